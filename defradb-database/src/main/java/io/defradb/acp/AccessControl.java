@@ -1,6 +1,9 @@
 package io.defradb.acp;
 
-/** Gives access to the document permissions of a node. Safe for use by many threads. */
+/**
+ * Provides each transaction with the {@link DocumentAccess} that checks and changes document
+ * permissions. Safe for use by many threads.
+ */
 @FunctionalInterface
 public interface AccessControl {
   /** Grants every permission; used while access control is disabled. */

@@ -1,9 +1,9 @@
 package io.defradb.benchmarks.node;
 
 /**
- * Documents with five fields that are computed from their number: {@code age} is one of 100
- * integers, {@code city} one of 100 names, and {@code points} a float between 0 and 1, all
- * uniformly distributed.
+ * Generates the benchmarks' test documents, each a person with five fields that are computed from
+ * the document's number. {@code age} is one of 100 integers, {@code city} one of 100 names, and
+ * {@code points} a float between 0 and 1, all uniformly distributed.
  */
 final class People {
   private static final String FIELDS =

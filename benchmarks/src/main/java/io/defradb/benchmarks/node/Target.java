@@ -10,8 +10,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node to measure: the command that starts it, and two stores, one for writes, and one that is
- * loaded once and then read. At most one of its nodes runs at a time.
+ * Starts and stops one of the nodes that a benchmark measures, and manages its two stores. One
+ * store is for writes; the other is loaded once and then read. At most one process runs at a time,
+ * on one of the stores.
  */
 final class Target implements AutoCloseable {
   enum Store {

@@ -4,9 +4,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Finds the setting that corresponds to one of a connector for SQL databases or MongoDB, for the
- * hints in errors about unknown settings. The names of these settings are not similar enough for
- * {@link NearestName}, or resemble wrong ones.
+ * Maps settings of SQL and MongoDB connectors to their DefraDB equivalents, which errors about
+ * unknown settings suggest. For these names, {@link NearestName} would find no setting or a wrong
+ * one.
  */
 final class EquivalentSettings {
   private static final Map<String, String> EQUIVALENTS =

@@ -9,7 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commits of one transaction that are in memory, in order, with their blocks. Not thread-safe.
+ * Buffers the commits that an open transaction has applied, in order, so that it can read their
+ * blocks before they are stored. Not thread-safe.
  */
 public final class CommitList {
   /** Approximate memory of a commit without its blocks and its image, in bytes. */

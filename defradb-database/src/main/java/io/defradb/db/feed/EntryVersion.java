@@ -6,7 +6,9 @@ import io.defradb.document.DocId;
 import io.defradb.schema.CollectionVersion;
 import java.util.Optional;
 
-/** Finds the collection version with which a log entry is printed. */
+/**
+ * Finds the collection version by which the change feed and subscriptions interpret a log entry.
+ */
 public final class EntryVersion {
   private EntryVersion() {}
 

@@ -12,9 +12,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Folds the entries of one transaction into one for each document, in the order of their last
- * entries. A document that is created and deleted in one transaction yields two entries. Entries
- * that are not changes of a document stay unchanged. Not thread-safe.
+ * Combines the log entries of one transaction so that the change feed reports one change for each
+ * document. The results are in the order of each document's last entry. A document that is created
+ * and deleted in one transaction yields two entries. Entries that are not changes of a document
+ * stay unchanged. Not thread-safe.
  */
 final class TransactionFold {
   private final List<@Nullable FoldedEntry> places = new ArrayList<>();

@@ -15,7 +15,8 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A collection version with its precomputed JSON.
+ * Writes the field values of one collection version as JSON for the change feed, with member names
+ * that are encoded in advance.
  *
  * @param kinds of its scalar fields
  * @param names of the same fields, encoded as JSON member names

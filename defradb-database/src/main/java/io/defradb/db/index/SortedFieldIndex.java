@@ -18,8 +18,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An index in memory: the documents of one collection, sorted by the rank of one field, as of a log
- * entry. Includes deleted documents, but not those without a value. Immutable.
+ * An in-memory index for range queries on one numeric or date-time field of a collection. It lists
+ * the documents as of one log entry, sorted by the {@link ValueRank} of their values. Includes
+ * deleted documents, but not those without a value. Immutable.
  */
 final class SortedFieldIndex {
   /**

@@ -2,7 +2,10 @@ package io.defradb.graphql.syntax;
 
 import io.defradb.error.ErrorCode;
 
-/** The kind of a source text. It determines the name and the code of syntax errors. */
+/**
+ * Specifies whether a GraphQL text is parsed as a request, as SDL or as a single literal. The kind
+ * determines the name of the source in syntax errors, and their error code.
+ */
 enum SourceKind {
   REQUEST("GraphQL request", ErrorCode.INVALID_REQUEST),
   SDL("GraphQL", ErrorCode.INVALID_SCHEMA),

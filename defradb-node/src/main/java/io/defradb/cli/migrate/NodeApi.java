@@ -19,7 +19,10 @@ import java.util.Map;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/** The HTTP API of one node. Exceptions contain the node's URL and its own error text. */
+/**
+ * An HTTP client for the old or the new node of a migration. Exceptions contain the node's URL and
+ * its own error text.
+ */
 final class NodeApi {
   static final ObjectMapper JSON =
       new ObjectMapper(

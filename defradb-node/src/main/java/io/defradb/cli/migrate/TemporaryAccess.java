@@ -8,8 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the documents that the new node may read temporarily. Revokes the access when closed, or
- * when the process is stopped. For one thread, besides that of the shutdown.
+ * Grants the new node of a migration read access to protected documents of the old node, and
+ * revokes it afterwards. The access is revoked when this object is closed or the process is
+ * stopped. For use by one thread and the shutdown hook.
  */
 final class TemporaryAccess implements AutoCloseable {
   private final ProtectedDocuments documents;

@@ -6,7 +6,7 @@ import io.defradb.crypto.Pbkdf2;
 import io.defradb.crypto.PrivateKey;
 
 /**
- * Loads and compiles the cryptography of a start on a second core, which is idle while the settings
+ * Shortens a node's start by warming up the cryptographic code on a second core while the settings
  * are read. It uses no real keys, and no class that logs, because logging is not configured yet.
  */
 final class Preloader {
