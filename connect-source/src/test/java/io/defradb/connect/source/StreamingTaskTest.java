@@ -200,6 +200,40 @@ class StreamingTaskTest {
     assertThat(((Struct) records.get(2).value()).getInt64("event_count")).isEqualTo(3);
   }
 
+  /** The node combines the two commits with which the sink creates a document. */
+  @Test
+  void givenATransactionWithMoreCommitsThanEvents_whenStreamed_thenEventsAreNumberedWithoutGaps() {
+    log =
+        once(
+            entry("document", "A", 11, 10, 1, 6),
+            entry("document", "B", 13, 10, 3, 6),
+            entry("document", "A", 15, 10, 5, 6));
+    goOnAt(at(9), A, B);
+    assertThat(orders(read(Map.of(), all -> all.size() > 2)))
+        .containsExactly("p.A 1 1", "p.A 2 2", "p.B 3 1");
+  }
+
+  @Test
+  void givenARestartDuringATransaction_whenItGoesOn_thenItsEventsKeepTheirNumbers() {
+    log = once(entry("document", "A", 11, 10, 1, 4), entry("document", "B", 13, 10, 3, 4));
+    goOnAt(new SourceOffset.Streaming("f", 9, 1, SnapshotParts.NONE), A);
+    goOnAt(at(9), B);
+    assertThat(orders(read(Map.of(), all -> !all.isEmpty()))).containsExactly("p.B 2 1");
+  }
+
+  /** Returns the topic, {@code total_order} and {@code data_collection_order} of each event. */
+  private static List<String> orders(List<SourceRecord> events) {
+    return events.stream()
+        .map(
+            event -> {
+              Struct place = ((Struct) event.value()).getStruct("transaction");
+              return "%s %s %s"
+                  .formatted(
+                      event.topic(), place.get("total_order"), place.get("data_collection_order"));
+            })
+        .toList();
+  }
+
   /** Brokers reject timestamps an hour in the future, and immediately delete old ones. */
   @Test
   void givenTheNodesClock_whenStreamed_thenNoRecordHasItsTimeAsTimestamp() {

@@ -12,13 +12,15 @@ import org.apache.kafka.connect.data.Struct;
  *     #LATE}; {@link #SCHEMA}
  * @param order number of the change in its source partition and transaction, from 1
  * @param conflicts conflicting values in the change
+ * @param totalOrder the same as {@code order}, among the changes of all collections
  */
 public record DocumentChange(
     String op,
     Change<Struct> first,
     Change<Struct> last,
     int order,
-    List<Change.FieldConflict> conflicts) {
+    List<Change.FieldConflict> conflicts,
+    int totalOrder) {
   /** An update of a deleted document. It causes no event, but its values are lost. */
   public static final String LATE = "late";
 
@@ -31,5 +33,20 @@ public record DocumentChange(
 
   public DocumentChange(String op, Change<Struct> first, Change<Struct> last, int order) {
     this(op, first, last, order, last.conflicts());
+  }
+
+  /** Creates a change of a transaction that has one collection. */
+  public DocumentChange(
+      String op,
+      Change<Struct> first,
+      Change<Struct> last,
+      int order,
+      List<Change.FieldConflict> conflicts) {
+    this(op, first, last, order, conflicts, order);
+  }
+
+  /** Returns this change with other numbers. */
+  public DocumentChange withOrder(int newOrder, int newTotalOrder) {
+    return new DocumentChange(op, first, last, newOrder, conflicts, newTotalOrder);
   }
 }

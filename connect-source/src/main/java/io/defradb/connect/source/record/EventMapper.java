@@ -138,7 +138,7 @@ public final class EventMapper {
     Change.Place place = change.last().place();
     return new Struct(types.transaction())
         .put("id", feedId + ":" + place.id())
-        .put("total_order", place.index() + 1)
+        .put("total_order", (long) change.totalOrder())
         .put("data_collection_order", (long) change.order());
   }
 

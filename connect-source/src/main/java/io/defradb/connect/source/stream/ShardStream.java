@@ -224,9 +224,6 @@ public final class ShardStream implements AutoCloseable {
     SourceOffset.Streaming offset = at(sourcePartition);
     long lastSeq = entries.get(0).place().lastSeq();
     boolean isDone = lastSeq <= offset.seq();
-    if (isDone && !marks.isEnabled()) {
-      return;
-    }
     List<DocumentChange> changes =
         areCommits ? PartitionChanges.each(entries) : PartitionChanges.fold(entries);
     SourceOffset.Streaming end = offset.readTo(lastSeq, 0, seen(entries, offset));
@@ -236,14 +233,13 @@ public final class ShardStream implements AutoCloseable {
       Change<Struct> last = change.last();
       boolean isSent = isDone || i < offset.index();
       boolean isCovered = offset.parts().covers(last.docId(), last.seq());
-      if (isSent && !marks.isEnabled() || isCovered || !filter.hasDocument(last.docId())) {
+      if (isCovered || !filter.hasDocument(last.docId())) {
         continue;
       }
-      boolean isEvent = !isFilteredOut(change);
+      boolean isOfDocument = isOfDocument(change);
+      boolean isEvent = isOfDocument && !isFilteredOut(change);
+      DocumentChange numbered = isEvent ? marks.count(sourcePartition, change) : change;
       if (isSent) {
-        if (isEvent) {
-          marks.count(sourcePartition);
-        }
         continue;
       }
       boolean isEnd = i == changes.size() - 1;
@@ -253,8 +249,10 @@ public final class ShardStream implements AutoCloseable {
               sourcePartition, feedId, change, reached, isEvent ? reached : after, records);
       if (isEvent) {
         marks.beforeEvent(sourcePartition, feedId, change, reached, records);
-        mapper.map(sourcePartition, feedId, change, reached, after, records);
+        mapper.map(sourcePartition, feedId, numbered, reached, after, records);
         metrics.event(change.op(), last.docId());
+      } else if (isOfDocument) {
+        metrics.filtered();
       }
       reached = isEvent || hasAuxiliaryEvents ? after : reached;
     }
@@ -270,22 +268,18 @@ public final class ShardStream implements AutoCloseable {
     return time == null ? before.seen() : SourceOffset.Seen.of(last.seq(), time);
   }
 
+  private static boolean isOfDocument(DocumentChange change) {
+    return !change.op().equals(DocumentChange.LATE) && !change.op().equals(DocumentChange.SCHEMA);
+  }
+
   private boolean isFilteredOut(DocumentChange change) {
     String op = change.op();
-    if (op.equals(DocumentChange.LATE) || op.equals(DocumentChange.SCHEMA)) {
-      return true;
-    }
     Struct after = change.last().after();
-    boolean isFilteredOut =
-        filter.skippedOps().contains(op)
-            || filter.isUnchangedSkipped()
-                && op.equals("u")
-                && after != null
-                && after.equals(change.first().before());
-    if (isFilteredOut) {
-      metrics.filtered();
-    }
-    return isFilteredOut;
+    return filter.skippedOps().contains(op)
+        || filter.isUnchangedSkipped()
+            && op.equals("u")
+            && after != null
+            && after.equals(change.first().before());
   }
 
   private void advance(SourcePartition sourcePartition, ChangePage<?> page) {

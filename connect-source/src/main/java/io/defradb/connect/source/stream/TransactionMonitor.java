@@ -17,9 +17,9 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the beginning and end of each transaction of the node on a separate topic, in Debezium's
- * format. These records contain the offset that was reached without them, so that they never change
- * it. For one thread.
+ * Numbers the events of each transaction of the node, and can report its beginning and end on a
+ * separate topic, in Debezium's format. These records contain the offset that was reached without
+ * them, so that they never change it. For one thread.
  */
 final class TransactionMonitor {
   private static final Schema KEY =
@@ -47,7 +47,8 @@ final class TransactionMonitor {
           .build();
 
   private final String topic;
-  private final Map<String, Long> counts = new LinkedHashMap<>();
+  private final Map<String, Integer> counts = new LinkedHashMap<>();
+  private int total;
   private @Nullable String id;
   private long millis;
 
@@ -55,13 +56,13 @@ final class TransactionMonitor {
     this.topic = settings.hasTransactionEvents() ? settings.topics().transactionTopic() : "";
   }
 
-  boolean isEnabled() {
-    return !topic.isEmpty();
-  }
-
-  /** Counts an event of the transaction, even if it was sent before a restart. */
-  void count(SourcePartition sourcePartition) {
-    counts.merge(sourcePartition.collection(), 1L, Long::sum);
+  /**
+   * Counts an event of the transaction, even if it was sent before a restart, and returns it with
+   * its numbers.
+   */
+  DocumentChange count(SourcePartition sourcePartition, DocumentChange change) {
+    total++;
+    return change.withOrder(counts.merge(sourcePartition.collection(), 1, Integer::sum), total);
   }
 
   /**
@@ -73,18 +74,14 @@ final class TransactionMonitor {
       DocumentChange change,
       SourceOffset reached,
       List<SourceRecord> records) {
-    if (!isEnabled()) {
-      return;
-    }
-    Change<?> entry = change.last();
-    if (id == null) {
+    if (id == null && !topic.isEmpty()) {
+      Change<?> entry = change.last();
       id = feedId + ":" + entry.place().id();
       Instant time = entry.time();
       millis = time == null ? 0 : time.toEpochMilli();
       records.add(
           record(sourcePartition.toPartition(), reached.toMap(), new Struct(VALUE), "BEGIN"));
     }
-    count(sourcePartition);
   }
 
   /** Ends a transaction after all its events. */
@@ -97,9 +94,9 @@ final class TransactionMonitor {
     counts.forEach(
         (name, count) ->
             collections.add(
-                new Struct(COUNT).put("data_collection", name).put("event_count", count)));
-    long all = counts.values().stream().mapToLong(Long::longValue).sum();
-    Struct value = new Struct(VALUE).put("event_count", all).put("data_collections", collections);
+                new Struct(COUNT).put("data_collection", name).put("event_count", (long) count)));
+    Struct value =
+        new Struct(VALUE).put("event_count", (long) total).put("data_collections", collections);
     SourceRecord last = records.get(records.size() - 1);
     records.add(record(last.sourcePartition(), last.sourceOffset(), value, "END"));
     forget();
@@ -108,6 +105,7 @@ final class TransactionMonitor {
   /** Discards a transaction that sends no event, or not yet. */
   void forget() {
     counts.clear();
+    total = 0;
     id = null;
   }
 
