@@ -103,7 +103,9 @@ public final class Reachability implements AutoCloseable {
     this.reachMin = reachMin;
     this.listener = listener;
     this.clients =
-        List.of(AddressCheckClient.serve(host, random), new HostCheckClient(host.id(), observed));
+        List.of(
+            AddressCheckClient.serve(host, random),
+            new ConnectionSavingClient(new HostCheckClient(host.id(), observed)));
   }
 
   /**

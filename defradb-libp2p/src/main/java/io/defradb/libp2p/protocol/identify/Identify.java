@@ -2,6 +2,7 @@ package io.defradb.libp2p.protocol.identify;
 
 import io.defradb.crypto.Signer;
 import io.defradb.error.DefraException;
+import io.defradb.libp2p.address.AddressProtocol;
 import io.defradb.libp2p.address.AddressReach;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.host.Connection;
@@ -198,7 +199,13 @@ public final class Identify {
     }
     Bytes observed = message.observedAddress();
     if (observed != null && !connection.remoteAddress().isRelayed()) {
-      Multiaddr.read(observed).ifPresent(address -> host.observed(connection, address));
+      Multiaddr.read(observed)
+          .flatMap( // js-libp2p appends the ID of this host
+              seen ->
+                  seen.last().protocol() == AddressProtocol.P2P
+                      ? seen.withoutLast()
+                      : Optional.of(seen))
+          .ifPresent(address -> host.observed(connection, address));
     }
     if (!message.protocols().isEmpty()) {
       host.identified(connection, new LinkedHashSet<>(message.protocols()));

@@ -150,6 +150,29 @@ class ReachabilityTest {
   }
 
   @Test
+  void givenAServerThatClosesTheConnection_whenItIsConnectedAgain_thenItIsNotAskedForHours() {
+    List<Stream> requests = new ArrayList<>();
+    server.removeHandler(DialBackService.PROTOCOL);
+    server.handle(
+        List.of(DialBackService.PROTOCOL),
+        request -> {
+          requests.add(request);
+          server.disconnect(request.remotePeer());
+        });
+    NetworkHost own = identified(hosts.host("own"), "own");
+    watch(own);
+    hosts.await(own.connect(MemoryHosts.addresses(server)));
+    runUntil(() -> !own.isConnected(server.id()));
+
+    hosts.await(own.connect(MemoryHosts.addresses(server)));
+    schedule.runFor(Duration.ofHours(5));
+    assertThat(requests).hasSize(1);
+    assertThat(own.isConnected(server.id())).isTrue();
+    schedule.runFor(Duration.ofHours(2));
+    assertThat(requests).hasSize(2);
+  }
+
+  @Test
   void givenAHostThatCanBeDialled_whenAPeerTries_thenItIsReachable() {
     NetworkHost open = identified(hosts.host("open"), "open");
     Reachability reachability = watch(open);
