@@ -19,6 +19,7 @@ import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.security.plain.PlainSecurity;
 import io.defradb.libp2p.testing.MemoryHosts;
+import io.defradb.libp2p.transport.Transport;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
@@ -26,10 +27,12 @@ import io.defradb.replication.PeerInfo;
 import io.defradb.replication.Replication;
 import io.defradb.replication.ReplicatorTarget;
 import io.defradb.replication.headexchange.HeadExchange;
+import io.defradb.replication.provider.BlockProviders;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.replication.pushlog.PushLogSender;
 import io.defradb.replication.rpc.RpcClient;
 import io.defradb.replication.subdag.SubDags;
+import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -60,6 +63,7 @@ final class SimulatedNode {
   private final InstantSource clock;
   private NodeConfig.Topics topics = NodeConfig.Topics.DEFAULT;
   private boolean hasHeadExchange = true;
+  private @Nullable ByteArrayOutputStream sent;
   private @Nullable RunningServices running;
 
   /** The way in which peers determine the author of a node's commits. */
@@ -76,6 +80,7 @@ final class SimulatedNode {
       SimulatedProcess process,
       Replica replica,
       NetworkHost host,
+      PeerNetwork network,
       PeerServices services,
       PushLogSender repeater) {}
 
@@ -130,11 +135,12 @@ final class SimulatedNode {
             proof == Proof.SIGNED ? identity.privateKey() : null,
             clock,
             protection);
+    Transport transport = network.transport(name);
     var host =
         new NetworkHost(
             id(),
             process,
-            List.of(network.transport(name)),
+            List.of(sent == null ? transport : new WireTap(transport, sent)),
             List.of(new PlainSecurity(id())),
             new Yamux(YamuxSettings.DEFAULT),
             HostSettings.DEFAULT);
@@ -163,7 +169,7 @@ final class SimulatedNode {
             random);
     running =
         new RunningServices(
-            process, replica, host, services, new PushLogSender(new RpcClient(host)));
+            process, replica, host, met, services, new PushLogSender(new RpcClient(host)));
     if (isPlain) {
       host.removeHandler(SubDags.PROTOCOL);
     }
@@ -231,6 +237,10 @@ final class SimulatedNode {
     return running().host;
   }
 
+  BlockProviders providers() {
+    return running().network.providers();
+  }
+
   /** Returns the message for one of its own commits. */
   PushLog pushLog(Cid cid, String collection) {
     Bytes block = replica().raw(cid);
@@ -264,6 +274,11 @@ final class SimulatedNode {
   /** Serves no head exchange from the next start on, like version 0.1.0. */
   void removeHeadExchange() {
     hasHeadExchange = false;
+  }
+
+  /** Copies every byte that the node sends, from the next start on. */
+  void copySentBytesTo(ByteArrayOutputStream copy) {
+    sent = copy;
   }
 
   /** Sets the identity to use from the next start on. */
