@@ -4,27 +4,16 @@ import (
 	"context"
 	"errors"
 	"reflect"
+	"strings"
 	"time"
 	"unsafe"
 
-	"github.com/libp2p/go-libp2p"
 	"github.com/libp2p/go-libp2p/core/host"
+	"github.com/libp2p/go-libp2p/core/peer"
+	"github.com/libp2p/go-libp2p/p2p/host/autonat"
 	"github.com/libp2p/go-libp2p/p2p/protocol/autonatv2"
 	"github.com/multiformats/go-multiaddr"
 )
-
-// serveChecks starts client and server of AutoNAT v2.
-func serveChecks(own host.Host) (*autonatv2.AutoNAT, error) {
-	dialer, err := libp2p.New(libp2p.NoListenAddrs)
-	if err != nil {
-		return nil, err
-	}
-	checks, err := autonatv2.New(dialer, allowPrivate())
-	if err != nil {
-		return nil, err
-	}
-	return checks, checks.Start(own)
-}
 
 // check asks a connected peer to dial an address of this one. AutoNAT learns only after the
 // connection is made that the peer is a server, so until then it is asked again.
@@ -35,11 +24,30 @@ func check(ctx context.Context, checks *autonatv2.AutoNAT, text string) (string,
 	}
 	request := autonatv2.Request{Addr: address, SendDialData: true}
 	result, err := checks.GetReachability(ctx, []autonatv2.Request{request})
-	for errors.Is(err, autonatv2.ErrNoPeers) && ctx.Err() == nil {
+	for errors.Is(err, errNoServer) && ctx.Err() == nil {
 		time.Sleep(10 * time.Millisecond)
 		result, err = checks.GetReachability(ctx, []autonatv2.Request{request})
 	}
 	return result.Reachability.String(), err
+}
+
+// checkByVersion1 does the same by AutoNAT v1. Its argument is the peer's ID and the address.
+func checkByVersion1(ctx context.Context, own host.Host, argument string) (string, error) {
+	idText, addressText, _ := strings.Cut(argument, " ")
+	server, err := peer.Decode(idText)
+	if err != nil {
+		return "", err
+	}
+	address, err := multiaddr.NewMultiaddr(addressText)
+	if err != nil {
+		return "", err
+	}
+	addresses := func() []multiaddr.Multiaddr { return []multiaddr.Multiaddr{address} }
+	err = autonat.NewAutoNATClient(own, addresses, nil).DialBack(ctx, server)
+	if autonat.IsDialError(err) {
+		return "Private", nil
+	}
+	return "Public", err
 }
 
 // allowPrivate returns the options that go-libp2p has for its own tests on one machine: private
@@ -49,8 +57,9 @@ func allowPrivate() autonatv2.AutoNATOption {
 	option := reflect.MakeFunc(kind, func(settings []reflect.Value) []reflect.Value {
 		field := settings[0].Elem().FieldByName("allowPrivateAddrs")
 		*(*bool)(unsafe.Pointer(field.UnsafeAddr())) = true
-		pause := settings[0].Elem().FieldByName("throttlePeerDuration")
-		*(*time.Duration)(unsafe.Pointer(pause.UnsafeAddr())) = 0
+		if pause := settings[0].Elem().FieldByName("throttlePeerDuration"); pause.IsValid() {
+			*(*time.Duration)(unsafe.Pointer(pause.UnsafeAddr())) = 0
+		}
 		return []reflect.Value{reflect.Zero(kind.Out(0))}
 	})
 	return option.Interface().(autonatv2.AutoNATOption)

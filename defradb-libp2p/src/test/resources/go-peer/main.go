@@ -16,12 +16,15 @@ import (
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/protocol"
+	"github.com/libp2p/go-libp2p/p2p/discovery/mdns"
 	"github.com/libp2p/go-libp2p/p2p/protocol/autonatv2"
 	"github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/client"
 	manet "github.com/multiformats/go-multiaddr/net"
 )
 
 const echo = "/echo/1.0.0"
+
+var found discoveries
 
 func main() {
 	manet.Unroutable4 = nil // tests use addresses for documentation as public ones
@@ -35,11 +38,16 @@ func main() {
 	if err != nil {
 		panic(err)
 	}
+	adjust(own)
 	own.SetStreamHandler(echo, func(stream network.Stream) {
 		_, _ = io.Copy(stream, stream)
 		_ = stream.Close()
 	})
-	checks, err := serveChecks(own)
+	dialer, err := libp2p.New(libp2p.NoListenAddrs)
+	if err != nil {
+		panic(err)
+	}
+	checks, err := serveChecks(own, dialer)
 	if err != nil {
 		panic(err)
 	}
@@ -93,6 +101,15 @@ func run(own host.Host, checks *autonatv2.AutoNAT, command string, argument stri
 		return ways(own, target.ID), nil
 	case "check":
 		return check(ctx, checks, argument)
+	case "check-v1":
+		return checkByVersion1(ctx, own, argument)
+	case "remove":
+		own.RemoveStreamHandler(protocol.ID(argument))
+		return "removed", nil
+	case "search":
+		return "searching", mdns.NewMdnsService(own, "", &found).Start()
+	case "discovered":
+		return found.String(), nil
 	case "ways":
 		id, err := peer.Decode(argument)
 		return ways(own, id), err

@@ -1,6 +1,7 @@
 // A libp2p peer that a test directs: commands come as lines of JSON, each is answered by one.
 // LISTEN is the address to listen on; CERTIFICATE and KEY are the PEM files for secure WebSockets;
-// with MDNS, it searches for peers in the local network.
+// with MDNS, it searches for peers in the local network; ANNOUNCE is its public address;
+// NAT is a further service: dcutr or autonat.
 import { readFileSync } from 'node:fs'
 import { createInterface } from 'node:readline'
 
@@ -21,9 +22,18 @@ const { ping } = await import('@libp2p/ping')
 const { gossipsub } = await import('@chainsafe/libp2p-gossipsub')
 const { kadDHT, passthroughMapper } = await import('@libp2p/kad-dht')
 const { circuitRelayTransport, circuitRelayServer } = await import('@libp2p/circuit-relay-v2')
+const { dcutr } = await import('@libp2p/dcutr')
+const { autoNAT } = await import('@libp2p/autonat')
+const { Netmask } = await import('netmask')
 const { generateKeyPair } = await import('@libp2p/crypto/keys')
 const { multiaddr } = await import('@multiformats/multiaddr')
 const { peerIdFromString } = await import('@libp2p/peer-id')
+
+// Tests use addresses for documentation as public ones.
+const contains = Netmask.prototype.contains
+Netmask.prototype.contains = function (ip) {
+  return this.base !== '198.51.100.0' && contains.call(this, ip)
+}
 
 // QUIC is a native library, which is not there for every platform.
 const quic = await import('@chainsafe/libp2p-quic').then(({ quic }) => [quic()], () => [])
@@ -33,12 +43,12 @@ const privateKey = await generateKeyPair(process.argv[2] ?? 'Ed25519')
 const say = line => process.stdout.write(JSON.stringify(line) + '\n')
 const received = []
 const discovered = []
-const { LISTEN, CERTIFICATE, KEY, MDNS } = process.env
+const { LISTEN, CERTIFICATE, KEY, MDNS, ANNOUNCE, NAT } = process.env
 const https = CERTIFICATE && { cert: readFileSync(CERTIFICATE), key: readFileSync(KEY) }
 
 const node = await createLibp2p({
   privateKey,
-  addresses: { listen: [LISTEN ?? '/ip4/127.0.0.1/tcp/0'] },
+  addresses: { listen: [LISTEN ?? '/ip4/127.0.0.1/tcp/0'], appendAnnounce: ANNOUNCE ? [ANNOUNCE] : [] },
   transports: [tcp(), ...quic, webSockets({ https }), circuitRelayTransport()],
   peerDiscovery: MDNS ? [mdns()] : [],
   connectionEncrypters: [noise()],
@@ -50,6 +60,8 @@ const node = await createLibp2p({
     identify: identify(),
     identifyPush: identifyPush(),
     ping: ping(),
+    ...(NAT === 'dcutr' && { dcutr: dcutr({ timeout: 20000 }) }),
+    ...(NAT === 'autonat' && { autonat: autoNAT() }),
     relay: circuitRelayServer(),
     dht: kadDHT({
       protocol: '/ipfs/lan/kad/1.0.0', clientMode: false, peerInfoMapper: passthroughMapper
@@ -75,6 +87,8 @@ const commands = {
     await node.dial(multiaddr(address))
     return {}
   },
+  // Returns the addresses that it announces: public ones only after AutoNAT has confirmed them.
+  addresses: async () => ({ addresses: node.getMultiaddrs().map(String) }),
   hangUp: async ({ peer }) => {
     await node.hangUp(peerIdFromString(peer))
     return {}

@@ -62,8 +62,8 @@ class JsInteropTest {
     peer.call("dial", Map.of("address", host.addresses().get(0) + "/p2p/" + host.id()));
   }
 
-  /** Waits until the peer knows one of our protocols. */
-  private void awaitKnown(String protocol) {
+  /** Waits until the peer knows these protocols of ours. */
+  private void awaitKnown(String... protocols) {
     await()
         .atMost(PATIENCE)
         .ignoreExceptions() // its peer store may not have us yet
@@ -73,7 +73,7 @@ class JsInteropTest {
                         peer.call("protocols", Map.of("peer", host.id().toString()))
                             .get("protocols"))
                     .extracting(JsonNode::asText)
-                    .contains(protocol));
+                    .contains(protocols));
   }
 
   private Connection weDialIt() {
@@ -101,13 +101,7 @@ class JsInteropTest {
     assertThat(peer.call("ping", us).get("millis").isNumber()).isTrue();
     assertThat(peer.call("echo", Map.of("peer", us.get("peer"), "bytes", MUCH)))
         .hasToString("{\"count\":" + MUCH + "}");
-    await()
-        .atMost(PATIENCE)
-        .untilAsserted(
-            () ->
-                assertThat(peer.call("protocols", us).get("protocols"))
-                    .extracting(JsonNode::asText)
-                    .contains(ECHO, Ping.PROTOCOL, Identify.PUSH_PROTOCOL));
+    awaitKnown(ECHO, Ping.PROTOCOL, Identify.PUSH_PROTOCOL);
     assertThat(TcpHosts.await(new Ping(host, new Random(1)).ping(peer.id()))).isPositive();
   }
 
@@ -120,6 +114,7 @@ class JsInteropTest {
     Map<String, String> us = Map.of("peer", host.id().toString());
     host.disconnect(peer.id());
     peer.call("hangUp", us); // or it may dial by the connection that is closing
+    await().atMost(PATIENCE).until(() -> host.connections().isEmpty());
     peer.call("dial", Map.of("address", host.addresses().get(0) + "/p2p/" + host.id()));
     assertThat(peer.call("ping", us).get("millis").isNumber()).isTrue();
   }

@@ -3,13 +3,18 @@ package io.defradb.libp2p;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.defradb.libp2p.testing.GoPeer;
 import io.defradb.libp2p.testing.HomeNetworks;
+import io.defradb.libp2p.testing.JsPeer;
 import io.defradb.libp2p.testing.PeerProcess;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Peers behind routers that translate addresses, in network namespaces of this machine. */
 class NatTraversalTest {
@@ -36,9 +41,13 @@ class NatTraversalTest {
   }
 
   private static void awaitDirect(PeerProcess peer, PeerProcess other) {
+    awaitDirect(peer, other.id());
+  }
+
+  private static void awaitDirect(PeerProcess peer, String otherId) {
     await()
         .atMost(PATIENCE)
-        .untilAsserted(() -> assertThat(peer.call("ways " + other.id())).isEqualTo("direct"));
+        .untilAsserted(() -> assertThat(peer.call("ways " + otherId)).isEqualTo("direct"));
   }
 
   private static void awaitRelayed(PeerProcess peer) {
@@ -126,8 +135,8 @@ class NatTraversalTest {
       throws Exception {
     try (var networks = new HomeNetworks(false);
         PeerProcess relay = networks.publicPeer("relay-service", "listen=" + LISTEN_QUIC);
-        PeerProcess one = quicPeer(networks, 1, relay);
-        PeerProcess two = quicPeer(networks, 2, relay)) {
+        PeerProcess one = peerAt(QUIC, networks, 1, relay);
+        PeerProcess two = peerAt(QUIC, networks, 2, relay)) {
       awaitRelayed(one);
       assertThat(two.call("connect " + through(address(relay, QUIC), one))).isEqualTo("relayed");
       assertThat(two.call("echo " + one.id())).isEqualTo("hello");
@@ -143,8 +152,8 @@ class NatTraversalTest {
       throws Exception {
     try (var networks = new HomeNetworks(false);
         PeerProcess relay = networks.publicPeer("relay-service", "listen=" + LISTEN_QUIC);
-        PeerProcess one = quicPeer(networks, 1, relay);
-        PeerProcess two = quicPeer(networks, 2, relay)) {
+        PeerProcess one = peerAt(QUIC, networks, 1, relay);
+        PeerProcess two = peerAt(QUIC, networks, 2, relay)) {
       awaitRelayed(one);
       two.call("connect " + through(address(relay, QUIC), one));
       awaitDirect(two, one);
@@ -160,9 +169,9 @@ class NatTraversalTest {
     }
   }
 
-  private static PeerProcess quicPeer(HomeNetworks networks, int home, PeerProcess relay)
+  private static PeerProcess peerAt(String port, HomeNetworks networks, int home, PeerProcess relay)
       throws IOException {
-    return networks.homePeer(home, "listen=" + LISTEN_QUIC, "relay=" + address(relay, QUIC));
+    return networks.homePeer(home, "listen=/ip4/0.0.0.0" + port, "relay=" + address(relay, port));
   }
 
   @Test
@@ -183,6 +192,11 @@ class NatTraversalTest {
     }
   }
 
+  static Stream<Arguments> goPeers() {
+    return Stream.of(GoPeer.values())
+        .flatMap(version -> Stream.of(Arguments.of(version, TCP), Arguments.of(version, QUIC)));
+  }
+
   /** Waits until Go has learned its address: it replaces only connections that are opened later. */
   private static void awaitHolePunching(PeerProcess go) {
     await()
@@ -191,15 +205,14 @@ class NatTraversalTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {TCP, QUIC})
-  void givenGoBehindARouter_whenItIsCalledThroughARelay_thenItBecomesDirectlyConnected(String port)
-      throws Exception {
+  @MethodSource("goPeers")
+  void givenGoBehindARouter_whenItIsCalledThroughARelay_thenItBecomesDirectlyConnected(
+      GoPeer version, String port) throws Exception {
     String listen = "/ip4/0.0.0.0" + port;
     try (var networks = new HomeNetworks(false);
         PeerProcess relay = networks.publicPeer("relay-service", "listen=" + listen);
-        PeerProcess own =
-            networks.homePeer(1, "listen=" + listen, "relay=" + address(relay, port));
-        PeerProcess go = networks.homeGoPeer(2, listen)) {
+        PeerProcess own = peerAt(port, networks, 1, relay);
+        PeerProcess go = networks.homeGoPeer(2, version, listen)) {
       assertThat(go.call("reserve " + address(relay, port))).startsWith("reserved");
       awaitHolePunching(go);
       awaitRelayed(own);
@@ -210,15 +223,14 @@ class NatTraversalTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {TCP, QUIC})
-  void givenGoBehindARouter_whenItCallsThroughARelay_thenItBecomesDirectlyConnected(String port)
-      throws Exception {
+  @MethodSource("goPeers")
+  void givenGoBehindARouter_whenItCallsThroughARelay_thenItBecomesDirectlyConnected(
+      GoPeer version, String port) throws Exception {
     String listen = "/ip4/0.0.0.0" + port;
     try (var networks = new HomeNetworks(false);
         PeerProcess relay = networks.publicPeer("relay-service", "listen=" + listen);
-        PeerProcess own =
-            networks.homePeer(1, "listen=" + listen, "relay=" + address(relay, port));
-        PeerProcess go = networks.homeGoPeer(2, listen)) {
+        PeerProcess own = peerAt(port, networks, 1, relay);
+        PeerProcess go = networks.homeGoPeer(2, version, listen)) {
       awaitRelayed(own);
       assertThat(go.call("connect " + address(relay, port))).isEqualTo("direct");
       awaitHolePunching(go);
@@ -226,6 +238,43 @@ class NatTraversalTest {
       awaitDirect(own, go);
       assertThat(go.call("echo " + own.id())).isEqualTo("hello");
     }
+  }
+
+  /** js-libp2p dials from other ports than it listens on, so one router forwards a port. */
+  @Test
+  void givenJsBehindARouter_whenItIsCalledThroughARelay_thenItGetsItselfDialledDirectly()
+      throws Exception {
+    try (var networks = new HomeNetworks(false);
+        PeerProcess relay = networks.publicPeer("relay-service");
+        PeerProcess own = peerAt(TCP, networks, 1, relay);
+        JsPeer js = jsPeer(networks, networks.forwardPort(2))) {
+      js.call("reserve", Map.of("address", address(relay)));
+      awaitRelayed(own);
+      assertThat(own.call("connect " + address(relay) + "/p2p-circuit/p2p/" + js.id()))
+          .isEqualTo("relayed");
+      awaitDirect(own, js.id().toString());
+      assertThat(own.call("echo " + js.id())).isEqualTo("hello");
+    }
+  }
+
+  @Test
+  void givenJsBehindARouter_whenItCallsThroughARelay_thenItIsMadeToDialDirectly() throws Exception {
+    try (var networks = new HomeNetworks(false);
+        PeerProcess relay = networks.publicPeer("relay-service");
+        PeerProcess own = peerAt(TCP, networks, 1, relay);
+        JsPeer js = jsPeer(networks, "/ip4/198.51.100.12" + TCP)) {
+      networks.forwardPort(1);
+      awaitRelayed(own);
+      js.call("dial", Map.of("address", through(relay, own)));
+      awaitDirect(own, js.id().toString());
+      assertThat(own.call("echo " + js.id())).isEqualTo("hello");
+    }
+  }
+
+  private static JsPeer jsPeer(HomeNetworks networks, String announced)
+      throws IOException, InterruptedException {
+    return networks.homeJsPeer(
+        2, Map.of("LISTEN", "/ip4/0.0.0.0" + TCP, "ANNOUNCE", announced, "NAT", "dcutr"));
   }
 
   @Test

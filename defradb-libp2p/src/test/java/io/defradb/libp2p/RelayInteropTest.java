@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Circuit relay v2 with go-libp2p and js-libp2p, each as the relay and as its user. */
 class RelayInteropTest {
@@ -46,16 +48,20 @@ class RelayInteropTest {
         .isEqualTo(Bytes.utf8("hello"));
   }
 
-  @Test
-  void givenGoAsRelay_whenOwnPeersConnectThroughIt_thenStreamsWork() throws Exception {
-    try (PeerProcess relay = GoPeer.start()) {
+  @ParameterizedTest
+  @EnumSource
+  void givenGoAsRelay_whenOwnPeersConnectThroughIt_thenStreamsWork(GoPeer version)
+      throws Exception {
+    try (PeerProcess relay = version.start()) {
       connectThrough(relay.call("addresses").split(" ")[0]);
     }
   }
 
-  @Test
-  void givenGoAsRelayOverQuic_whenOwnPeersConnectThroughIt_thenStreamsWork() throws Exception {
-    try (PeerProcess relay = GoPeer.start(LISTEN_QUIC)) {
+  @ParameterizedTest
+  @EnumSource
+  void givenGoAsRelayOverQuic_whenOwnPeersConnectThroughIt_thenStreamsWork(GoPeer version)
+      throws Exception {
+    try (PeerProcess relay = version.start(LISTEN_QUIC)) {
       connectThrough(relay.call("addresses").split(" ")[0]);
     }
   }
@@ -74,12 +80,14 @@ class RelayInteropTest {
     }
   }
 
-  @Test
-  void givenAnOwnRelay_whenGoReservesOrDials_thenItIsReachedAndReachesOthers() throws Exception {
+  @ParameterizedTest
+  @EnumSource
+  void givenAnOwnRelay_whenGoReservesOrDials_thenItIsReachedAndReachesOthers(GoPeer version)
+      throws Exception {
     try (Libp2p relay = peer().listen(LISTEN).relayService().start();
         Libp2p hidden = peer().relay(relay.addresses().get(0)).start();
         Libp2p caller = peer().start();
-        PeerProcess go = GoPeer.start()) {
+        PeerProcess go = version.start()) {
       String circuit = relay.addresses().get(0) + "/p2p-circuit/p2p/";
       assertThat(go.call("reserve " + relay.addresses().get(0))).startsWith("reserved");
       echo(caller, circuit + go.id());

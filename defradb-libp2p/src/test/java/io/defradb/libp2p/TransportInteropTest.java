@@ -16,10 +16,12 @@ import io.defradb.multiformats.Bytes;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Connections with go-libp2p over QUIC and WebSocket, and with js-libp2p over QUIC, dialled by
@@ -57,10 +59,16 @@ class TransportInteropTest {
     assertThat(TcpHosts.await(new Ping(host, new Random(1)).ping(peer))).isPositive();
   }
 
+  static Stream<Arguments> goPeers() {
+    return Stream.of(GoPeer.values())
+        .flatMap(
+            version -> Stream.of(Arguments.of(version, QUIC), Arguments.of(version, WEB_SOCKET)));
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {QUIC, WEB_SOCKET})
-  void givenGo_whenWeDial_thenStreamsWork(String listened) throws Exception {
-    try (PeerProcess go = GoPeer.start(listened)) {
+  @MethodSource("goPeers")
+  void givenGo_whenWeDial_thenStreamsWork(GoPeer version, String listened) throws Exception {
+    try (PeerProcess go = version.start(listened)) {
       Multiaddr address = Multiaddr.parse(go.call("addresses").split(" ")[0]);
       TcpHosts.await(host.connect(address.withoutLast().orElseThrow()));
       assertMuchComesBack(PeerId.parse(go.id()), listened);
@@ -68,9 +76,9 @@ class TransportInteropTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {QUIC, WEB_SOCKET})
-  void givenGo_whenItDials_thenStreamsWork(String listened) throws Exception {
-    try (PeerProcess go = GoPeer.start(listened)) {
+  @MethodSource("goPeers")
+  void givenGo_whenItDials_thenStreamsWork(GoPeer version, String listened) throws Exception {
+    try (PeerProcess go = version.start(listened)) {
       assertThat(go.call("connect " + listen(listened))).isEqualTo("direct");
       assertThat(go.call("echo " + host.id())).isEqualTo("hello");
       assertMuchComesBack(PeerId.parse(go.id()), listened);

@@ -18,7 +18,7 @@ import java.util.List;
  */
 record BuildDirectory(Path path, FileChannel lock) implements AutoCloseable {
 
-  /** Opens the directory {@code name}, which is also the name of the folder of test resources. */
+  /** Opens the directory {@code name} of the module's build. */
   static BuildDirectory open(String name) throws IOException {
     Path path = Files.createDirectories(Path.of("target", name).toAbsolutePath());
     FileChannel channel =
@@ -36,11 +36,12 @@ record BuildDirectory(Path path, FileChannel lock) implements AutoCloseable {
    * Copies the sources that have changed. Unchanged ones stay as they are, because running peers
    * may read them.
    *
+   * @param folder the folder of test resources that has the sources
    * @param product a file made from the sources; it is deleted before the first change
    */
-  void update(List<String> sources, Path product) throws IOException {
+  void update(String folder, List<String> sources, Path product) throws IOException {
     for (String source : sources) {
-      String resource = "/" + path.getFileName() + "/" + source;
+      String resource = "/" + folder + "/" + source;
       try (InputStream content = BuildDirectory.class.getResourceAsStream(resource)) {
         byte[] bytes = content.readAllBytes();
         Path copy = path.resolve(source);

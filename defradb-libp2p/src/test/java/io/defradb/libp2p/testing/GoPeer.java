@@ -1,47 +1,60 @@
 package io.defradb.libp2p.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Builds and starts go-libp2p peers ({@code go-peer}). Without Go or its modules the test is
- * skipped with a message; a program that does not compile fails it.
+ * The versions of go-libp2p, whose peers ({@code go-peer}) it builds and starts. Without Go or its
+ * modules the test is skipped with a message; a program that does not compile fails it.
  */
-public final class GoPeer {
-  private static final List<String> FILES = List.of("go.mod", "go.sum", "main.go", "autonat.go");
+public enum GoPeer {
+  /** Version 0.41, which DefraDB v0.19 uses. */
+  REFERENCE,
+  NEWEST;
+
+  private static final List<String> COMMON_FILES = List.of("main.go", "autonat.go", "mdns.go");
+  private static final List<String> VERSION_FILES = List.of("go.mod", "go.sum", "version.go");
   private static final long BUILD_SECONDS = 600;
   private static final String LOG = "build.log";
-  private static boolean hasModules = true; // a failed download is not tried again
 
-  private GoPeer() {}
+  /** The versions whose download has failed, which is not tried again. */
+  private static final Set<GoPeer> UNAVAILABLE = ConcurrentHashMap.newKeySet();
 
   /** Starts a peer that listens on a free TCP port of this machine. */
-  public static PeerProcess start() throws IOException, InterruptedException {
+  public PeerProcess start() throws IOException, InterruptedException {
     return start("/ip4/127.0.0.1/tcp/0");
   }
 
   /** Starts a peer that listens on an address. */
-  public static PeerProcess start(String address) throws IOException, InterruptedException {
+  public PeerProcess start(String address) throws IOException, InterruptedException {
     return PeerProcess.start(List.of(program().toString(), address));
   }
 
   /** Builds the program once for each build directory, and again when its source has changed. */
-  static synchronized Path program() throws IOException, InterruptedException {
-    try (var build = BuildDirectory.open("go-peer")) {
+  public synchronized Path program() throws IOException, InterruptedException {
+    String version = name().toLowerCase(Locale.ROOT);
+    try (var build = BuildDirectory.open("go-peer-" + version)) {
       Path directory = build.path();
       Path program = directory.resolve("peer");
-      build.update(FILES, program);
+      build.update("go-peer", COMMON_FILES, program);
+      build.update("go-peer/" + version, VERSION_FILES, program);
       if (!Files.exists(program)) {
-        hasModules = hasModules && go(directory, "mod", "download") == 0;
-        assumeTrue(
-            hasModules, "Go is not installed, or the modules of go-libp2p are not available");
+        if (!UNAVAILABLE.contains(this) && go(directory, "mod", "download") != 0) {
+          UNAVAILABLE.add(this);
+        }
+        assumeFalse(
+            UNAVAILABLE.contains(this),
+            "Go is not installed, or the modules of go-libp2p are not available");
         int code = go(directory, "build", "-o", program.toString(), ".");
         assertThat(code).as("go build, see %s", directory.resolve(LOG)).isZero();
       }

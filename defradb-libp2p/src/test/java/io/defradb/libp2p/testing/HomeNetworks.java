@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -69,6 +70,18 @@ public final class HomeNetworks implements AutoCloseable {
       END
       """;
 
+  private static final String FORWARD =
+      """
+      ip netns exec $P-router$i nft -f - <<END
+      table ip home {
+        chain forwarded {
+          type nat hook prerouting priority -100; iifname "wan" tcp dport 4001 dnat to 10.$i.0.2;
+        }
+        chain through { ct status dnat accept; }
+      }
+      END
+      """;
+
   private static final String REMOVE =
       "for name in public router1 router2 home1 home2; do ip netns del $P-$name; done";
 
@@ -124,10 +137,33 @@ public final class HomeNetworks implements AutoCloseable {
   }
 
   /** Starts a go-libp2p peer in a home network. Its commands are those of {@link GoPeer}. */
-  public PeerProcess homeGoPeer(int home, String listenAddress)
+  public PeerProcess homeGoPeer(int home, GoPeer version, String listenAddress)
       throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(inside("home" + home));
-    command.addAll(List.of(GoPeer.program().toString(), listenAddress));
+    return startGo("home" + home, version, listenAddress);
+  }
+
+  /** Starts a go-libp2p peer on the public machine. */
+  public PeerProcess publicGoPeer(GoPeer version, String listenAddress)
+      throws IOException, InterruptedException {
+    return startGo("public", version, listenAddress);
+  }
+
+  /** Starts a js-libp2p peer in a home network, with the variables of {@link JsPeer}. */
+  public JsPeer homeJsPeer(int home, Map<String, String> environment)
+      throws IOException, InterruptedException {
+    return JsPeer.start(inside("home" + home), "Ed25519", environment);
+  }
+
+  /** Starts a js-libp2p peer on the public machine. */
+  public JsPeer publicJsPeer(Map<String, String> environment)
+      throws IOException, InterruptedException {
+    return JsPeer.start(inside("public"), "Ed25519", environment);
+  }
+
+  private PeerProcess startGo(String place, GoPeer version, String listenAddress)
+      throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(inside(place));
+    command.addAll(List.of(version.program().toString(), listenAddress));
     return PeerProcess.start(command);
   }
 
@@ -137,6 +173,14 @@ public final class HomeNetworks implements AutoCloseable {
 
   private List<String> inside(String place) {
     return List.of("ip", "netns", "exec", prefix + "-" + place);
+  }
+
+  /** Lets a router forward TCP port 4001 to its home network, and returns the public address. */
+  public String forwardPort(int home) throws IOException, InterruptedException {
+    if (!run("i=" + home + "\n" + FORWARD, "")) {
+      throw new IOException("cannot forward the port, see the standard error output");
+    }
+    return "/ip4/198.51.100.1" + home + "/tcp/4001";
   }
 
   /** Gives a router another public address, as after a restart. Open connections are lost. */

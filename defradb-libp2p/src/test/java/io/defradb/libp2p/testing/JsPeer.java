@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -53,20 +54,23 @@ public final class JsPeer implements AutoCloseable {
 
   /** Starts a peer. {@code keyType} is a name of js-libp2p, for example {@code RSA}. */
   public static JsPeer start(String keyType) throws IOException, InterruptedException {
-    return start(keyType, Map.of());
+    return start(List.of(), keyType, Map.of());
   }
 
   /** Starts a peer with the variables that {@code peer.mjs} explains. */
   public static JsPeer start(Map<String, String> environment)
       throws IOException, InterruptedException {
-    return start("Ed25519", environment);
+    return start(List.of(), "Ed25519", environment);
   }
 
-  private static JsPeer start(String keyType, Map<String, String> environment)
+  /** Starts a peer by a command that runs the given one, such as {@code ip netns}. */
+  static JsPeer start(List<String> prefix, String keyType, Map<String, String> environment)
       throws IOException, InterruptedException {
     Path directory = installed();
+    List<String> words = new ArrayList<>(prefix);
+    words.addAll(List.of("node", "peer.mjs", keyType));
     var command =
-        new ProcessBuilder("node", "peer.mjs", keyType)
+        new ProcessBuilder(words)
             .directory(directory.toFile())
             .redirectError(directory.resolve("errors.log").toFile());
     command.environment().putAll(environment);
@@ -79,7 +83,7 @@ public final class JsPeer implements AutoCloseable {
     try (var build = BuildDirectory.open("js-peer")) {
       Path directory = build.path();
       Path installed = directory.resolve("node_modules/.package-lock.json"); // npm's last step
-      build.update(FILES, installed);
+      build.update("js-peer", FILES, installed);
       if (!Files.exists(installed)) {
         assumeTrue(isThere("npm"), "npm is not installed");
         isInstallable =

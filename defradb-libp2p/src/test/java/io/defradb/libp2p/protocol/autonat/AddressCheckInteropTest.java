@@ -13,11 +13,13 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Checks of single addresses (AutoNAT v2) with go-libp2p in both roles, on the loopback interface.
- * An address at 127.0.0.2 is another IP than that of the connection, so it costs data.
+ * Checks of single addresses (AutoNAT v2) with go-libp2p in both roles, and its requests by version
+ * 1, on the loopback interface. An address at 127.0.0.2 is another IP than that of the connection,
+ * so it costs data.
  */
 class AddressCheckInteropTest {
   private static final String QUIC = "/ip4/127.0.0.1/udp/0/quic-v1";
@@ -34,14 +36,16 @@ class AddressCheckInteropTest {
     return Multiaddr.parse(address.toString().replace("127.0.0.1", "127.0.0.2"));
   }
 
-  @Test
-  void givenGoAsServer_whenAddressesAreChecked_thenEachHasItsOwnResult() throws Exception {
+  @ParameterizedTest
+  @EnumSource
+  void givenGoAsServer_whenAddressesAreChecked_thenEachHasItsOwnResult(GoPeer version)
+      throws Exception {
     AddressCheckClient checks = AddressCheckClient.serve(host, new SecureRandom());
     TcpHosts.listening(host);
     Multiaddr open = host.listenAddresses().get(0);
     host.bind(List.of(Multiaddr.parse("/ip4/127.0.0.2/tcp/0")));
     Multiaddr openElsewhere = host.listenAddresses().get(1);
-    try (PeerProcess go = GoPeer.start()) {
+    try (PeerProcess go = version.start()) {
       String address = go.call("addresses").split(" ")[0];
       Connection server =
           TcpHosts.await(host.connect(Multiaddr.parse(address).withoutLast().orElseThrow()));
@@ -54,31 +58,52 @@ class AddressCheckInteropTest {
     }
   }
 
-  @Test
-  void givenGoAsClient_whenItsAddressesAreChecked_thenEachHasItsOwnResult() throws Exception {
+  @ParameterizedTest
+  @EnumSource
+  void givenGoAsClient_whenItsAddressesAreChecked_thenEachHasItsOwnResult(GoPeer version)
+      throws Exception {
     CheckDialler dialler = CheckDialler.of(host, new SecureRandom());
     AddressCheckService.serve(host, dialler, AddressReach.LOOPBACK);
     TcpHosts.listening(host);
-    assertThat(checkOfGo(false)).isEqualTo("Public");
-    assertThat(checkOfGo(true)).isEqualTo("Private");
+    assertThat(checkOfGo(version, false)).isEqualTo("Public");
+    assertThat(checkOfGo(version, true)).isEqualTo("Private");
   }
 
-  @Test
-  void givenGoAsClientOverQuic_whenItsAddressIsChecked_thenItIsDialledOverQuic() throws Exception {
+  @ParameterizedTest
+  @EnumSource
+  void givenGoAsClientOverQuic_whenItsAddressIsChecked_thenItIsDialledOverQuic(GoPeer version)
+      throws Exception {
     AddressCheckService.serve(
         host, CheckDialler.of(host, new SecureRandom()), AddressReach.LOOPBACK);
     TcpHosts.listening(host);
-    assertThat(checkOfGo(false, QUIC)).isEqualTo("Public");
-    assertThat(checkOfGo(true, QUIC)).isEqualTo("Private");
+    assertThat(checkOfGo(version, false, QUIC)).isEqualTo("Public");
+    assertThat(checkOfGo(version, true, QUIC)).isEqualTo("Private");
   }
 
-  private String checkOfGo(boolean isAtOtherIp) throws Exception {
-    return checkOfGo(isAtOtherIp, "/ip4/127.0.0.1/tcp/0");
+  @ParameterizedTest
+  @EnumSource
+  void givenGoAsClientOfVersion1_whenItAsks_thenItLearnsWhetherItIsReachable(GoPeer version)
+      throws Exception {
+    DialBackService.serve(host, CheckDialler.of(host, new SecureRandom()), AddressReach.LOOPBACK);
+    TcpHosts.listening(host);
+    try (PeerProcess go = version.start()) {
+      go.call("connect " + host.id().in(host.listenAddresses().get(0)));
+      Multiaddr open =
+          Multiaddr.parse(go.call("addresses").split(" ")[0]).withoutLast().orElseThrow();
+      Multiaddr ofOtherPeer = host.listenAddresses().get(0);
+      assertThat(go.call("check-v1 " + host.id() + " " + open)).isEqualTo("Public");
+      assertThat(go.call("check-v1 " + host.id() + " " + ofOtherPeer)).isEqualTo("Private");
+    }
+  }
+
+  private String checkOfGo(GoPeer version, boolean isAtOtherIp) throws Exception {
+    return checkOfGo(version, isAtOtherIp, "/ip4/127.0.0.1/tcp/0");
   }
 
   /** Returns the result for a new peer, because Go asks the same server only every few minutes. */
-  private String checkOfGo(boolean isAtOtherIp, String listenAddress) throws Exception {
-    try (PeerProcess go = GoPeer.start(listenAddress)) {
+  private String checkOfGo(GoPeer version, boolean isAtOtherIp, String listenAddress)
+      throws Exception {
+    try (PeerProcess go = version.start(listenAddress)) {
       String own = host.id().in(host.listenAddresses().get(0)).toString();
       assertThat(go.call("connect " + own)).isEqualTo("direct");
       Multiaddr open =
