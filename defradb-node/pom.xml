@@ -158,6 +158,7 @@
             <manifestEntries>
               <!-- Else newer JVMs warn of RocksDB and the like. -->
               <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+              <Class-Path>libraries.jar</Class-Path>
             </manifestEntries>
           </archive>
         </configuration>
@@ -202,6 +203,68 @@
                   </excludes>
                 </filter>
               </filters>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Libraries without native code are one more jar: Java opens every jar when it searches for a service, which each start of a node does. -->
+            <id>libraries</id>
+            <phase>package</phase>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <outputFile>${project.build.directory}/libraries.jar</outputFile>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
+              <artifactSet>
+                <excludes>
+                  <exclude>org.bouncycastle:*</exclude>
+                  <!-- The same list is in src/assembly/installed.xml. -->
+                  <exclude>org.rocksdb:*</exclude>
+                  <exclude>net.java.dev.jna:*</exclude>
+                  <exclude>at.yawk.lz4:*</exclude>
+                  <exclude>fr.acinq.secp256k1:*</exclude>
+                  <exclude>io.netty:netty-codec-native-quic</exclude>
+                </excludes>
+              </artifactSet>
+              <filters>
+                <filter>
+                  <!-- Only the node's manifest is used, instead of that of some library. -->
+                  <artifact>io.defradb:*</artifact>
+                  <excludes>
+                    <exclude>**</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>*:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/MANIFEST.MF</exclude>
+                    <exclude>META-INF/INDEX.LIST</exclude>
+                    <exclude>**/module-info.class</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+              <transformers>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
+                  <manifestEntries>
+                    <Class-Path/>
+                    <Main-Class/>
+                    <Multi-Release>true</Multi-Release>
+                  </manifestEntries>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/LICENSE</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/LICENSE.txt</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/NOTICE</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/io.netty.versions.properties</resource>
+                </transformer>
+              </transformers>
             </configuration>
           </execution>
         </executions>

@@ -9,10 +9,14 @@
       <outputDirectory>lib</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
       <scope>runtime</scope>
-      <excludes>
-        <exclude>io.defradb:*</exclude>
-        <exclude>org.bouncycastle:bcprov-jdk18on</exclude>
-      </excludes>
+      <!-- Libraries with native code. The others are in defradb.jar and libraries.jar. -->
+      <includes>
+        <include>org.rocksdb:*</include>
+        <include>net.java.dev.jna:*</include>
+        <include>at.yawk.lz4:*</include>
+        <include>fr.acinq.secp256k1:*</include>
+        <include>io.netty:netty-codec-native-quic</include>
+      </includes>
     </dependencySet>
   </dependencySets>
   <files>
@@ -20,6 +24,10 @@
       <source>target/defradb.jar</source>
       <outputDirectory>lib</outputDirectory>
       <destName>defradb.jar</destName>
+    </file>
+    <file>
+      <source>target/libraries.jar</source>
+      <outputDirectory>lib</outputDirectory>
     </file>
     <file>
       <source>../bin/defradb</source>

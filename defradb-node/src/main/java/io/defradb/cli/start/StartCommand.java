@@ -105,6 +105,7 @@ public final class StartCommand {
   }
 
   private static void run(Call call) throws InterruptedException {
+    ProviderOrder.preferCiphers();
     Preloader.start();
     Settings settings = Settings.of(call);
     LogSettingsReader.apply(settings);
