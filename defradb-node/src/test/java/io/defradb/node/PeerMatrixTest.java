@@ -33,11 +33,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * What a peer in each role may see and change, by every protocol that a node serves. A protocol,
- * call or topic that is neither in a {@link PeerWay} nor listed here fails the first test.
+ * Checks what a peer in each role may see and change, by every protocol that a node serves. A
+ * protocol, call or topic that is neither in a {@link PeerWay} nor listed here fails the first
+ * test.
  */
 class PeerMatrixTest {
-  /** What a node serves without reading or changing documents. */
+  /** The protocols and calls that neither read nor change documents. */
   private static final Set<String> WITHOUT_DOCUMENTS =
       Set.of(
           "/ipfs/id/1.0.0",
@@ -166,8 +167,15 @@ class PeerMatrixTest {
       network.schedule().runFor(Duration.ofSeconds(5));
     }
     way.deliver(pair.peer, pair.home, pair.docId);
+    boolean isDecided =
+        network
+            .schedule()
+            .runUntil(
+                () -> text(pair.home).equals("peer 2") || pair.home.refusedCommits() > 0,
+                way == PeerWay.HEAD_EXCHANGE ? LIMIT : Duration.ofSeconds(30));
     network.schedule().runFor(LIMIT);
 
+    assertThat(isDecided).isTrue();
     boolean isExpected = setup.kind() != Kind.PROTECTED || setup.role().mayUpdate();
     assertThat(text(pair.home)).isEqualTo(isExpected ? "peer 2" : "home");
     assertThat(pair.home.refusedCommits() > 0).isEqualTo(!isExpected);
