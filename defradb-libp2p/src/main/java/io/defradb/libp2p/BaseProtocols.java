@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * The basic libp2p protocols of a host: identify, ping, NAT traversal, and optionally the Kademlia
- * DHT.
+ * Starts and stops the standard protocols of a libp2p host: identify, ping, NAT traversal, and
+ * optionally the Kademlia DHT.
  *
  * @param reach the protocols that connect peers behind routers
  * @param dht empty if the host joins no network of the DHT

@@ -30,9 +30,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protocols that connect peers which cannot simply dial each other, as behind home routers: the
- * host learns its addresses in other networks, is reachable through relays, and replaces relayed
- * connections by direct ones. Thread-safe.
+ * Runs NAT traversal for a libp2p host: AutoNAT, circuit relay and hole punching. The host learns
+ * its addresses in other networks, is reachable through relays, and replaces relayed connections by
+ * direct ones. Thread-safe.
  */
 public final class PeerReach implements AutoCloseable {
   /** Pause between checks whether this machine has got other addresses. */

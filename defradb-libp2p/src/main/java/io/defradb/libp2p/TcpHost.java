@@ -32,9 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A host over TCP, WebSocket and QUIC with TLS, Noise, Yamux and DNS, and the threads that it
- * needs. It has no protocols yet. {@link Libp2p} adds the usual ones; use this class to choose
- * clock, threads and protocols.
+ * Assembles a libp2p host from the TCP, WebSocket and QUIC transports, TLS, Noise, Yamux and DNS
+ * resolution, and owns its threads. It has no protocols yet. {@link Libp2p} adds the usual ones;
+ * use this class to choose clock, threads and protocols.
  */
 public final class TcpHost implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("net");

@@ -7,8 +7,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protocols that a multiaddr can consist of (multiaddr, "protocols table"), with name, code and
- * value type.
+ * The protocols that can appear in a libp2p multiaddr, such as {@code ip4}, {@code tcp} and {@code
+ * p2p}, each with its name, numeric code and value type. See the "protocols table" of the multiaddr
+ * specification.
  */
 public enum AddressProtocol {
   IP4("ip4", 4, AddressValue.IP4),

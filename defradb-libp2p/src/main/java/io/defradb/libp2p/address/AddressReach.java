@@ -3,7 +3,7 @@ package io.defradb.libp2p.address;
 import io.defradb.multiformats.Bytes;
 import java.util.Locale;
 
-/** The distance from which an address can be reached, judged by its first part. */
+/** Classifies a libp2p multiaddr as loopback, private or public, by its IP address or host name. */
 public enum AddressReach {
   /** Reachable on this machine only, including addresses within this process. */
   LOOPBACK,

@@ -7,7 +7,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/** The value types of multiaddr parts, with their size, text form and validation. */
+/**
+ * The types of the values in a libp2p multiaddr, such as IP address or port, each with its size,
+ * validation and conversion between text and bytes.
+ */
 enum AddressValue {
   NONE(0) {
     @Override

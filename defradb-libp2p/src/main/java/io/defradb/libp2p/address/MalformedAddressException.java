@@ -4,7 +4,8 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 
 /**
- * Thrown for an invalid part of an address. {@link Multiaddr} adds the full address to the message.
+ * Thrown when a component of a libp2p multiaddr, such as its IP address or peer ID, is invalid.
+ * {@link Multiaddr} adds the full address to the message.
  */
 final class MalformedAddressException extends DefraException {
   private static final long serialVersionUID = 1L;

@@ -10,10 +10,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An address composed of parts, from the network outwards: {@code
- * /ip4/10.0.0.1/tcp/9171/p2p/12D3…}. In binary each part is {@code uvarint(code) | value}, where a
- * value of variable size is prefixed with its length (multiaddr specification). It has between one
- * and {@value #PARTS_MAX} parts and at most {@value #BYTES_MAX} bytes.
+ * A libp2p multiaddr: a self-describing network address such as {@code
+ * /ip4/10.0.0.1/tcp/9171/p2p/12D3…}, with its text and binary encodings. Its parts are ordered from
+ * the network layer upwards. In binary each part is {@code uvarint(code) | value}, where a value of
+ * variable size is prefixed with its length (multiaddr specification). It has between one and
+ * {@value #PARTS_MAX} parts and at most {@value #BYTES_MAX} bytes.
  */
 public record Multiaddr(List<Part> parts) {
   public static final int PARTS_MAX = 16;

@@ -6,8 +6,8 @@ import io.defradb.multiformats.Multibase;
 import io.defradb.multiformats.Varint;
 
 /**
- * Validates and converts multihashes of the form {@code <code> <length> <digest>}, without
- * verifying the digest.
+ * Parses, formats and validates the multihashes in libp2p multiaddrs, such as peer IDs. They have
+ * the form {@code <code> <length> <digest>}; the digest is not verified.
  */
 final class Multihash {
   private static final int BYTES_MAX = 128;

@@ -1,6 +1,9 @@
 package io.defradb.libp2p.host;
 
-/** The origin of a host's external address: observed by peers, or provided by a relay. */
+/**
+ * The source of an external address that a libp2p host announces: observed by other peers, or
+ * provided by a circuit relay.
+ */
 public enum AddressOrigin {
   /** Peers see this host at the address and can dial it there. */
   OBSERVED,

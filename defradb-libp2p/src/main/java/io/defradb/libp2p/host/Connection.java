@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** A secured, multiplexed connection to an authenticated peer. Thread-safe. */
+/**
+ * A secured, multiplexed libp2p connection to an authenticated peer, on which streams can be
+ * opened. Thread-safe.
+ */
 public interface Connection {
   PeerId remotePeer();
 

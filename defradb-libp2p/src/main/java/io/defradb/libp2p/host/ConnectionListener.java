@@ -4,8 +4,10 @@ import io.defradb.libp2p.address.Multiaddr;
 import java.util.Set;
 
 /**
- * Receives connection events on {@link Host#loop()}, one call at a time and in order. For each
- * connection: connected, then identified, observed and moved any number of times, disconnected.
+ * A listener that is notified when a libp2p host's connection to a peer opens or closes, when the
+ * peer is identified, and when addresses change. It is called on {@link Host#loop()}, one call at a
+ * time and in order. For each connection: connected, then identified, observed and moved any number
+ * of times, disconnected.
  */
 public interface ConnectionListener {
   default void connected(Connection connection) {}

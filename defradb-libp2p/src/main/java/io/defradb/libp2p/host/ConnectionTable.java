@@ -12,7 +12,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /**
- * The open connections by peer. Modified on the host's event loop only; readable from any thread.
+ * Tracks the open connections of a libp2p host by peer ID, and selects the best one to use and the
+ * surplus ones to close. Modified on the host's event loop only; readable from any thread.
  */
 final class ConnectionTable {
   private static final Comparator<HostConnection> BY_USE =

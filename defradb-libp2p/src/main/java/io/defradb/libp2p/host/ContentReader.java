@@ -8,7 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Collects everything that a peer writes to a stream, until it closes its write direction. */
+/** Reads a libp2p stream to its end into one byte array, with a size limit and a timeout. */
 final class ContentReader implements StreamReader {
   private final Stream stream;
   private final int bytesMax;

@@ -8,10 +8,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Delays further dials to addresses that could not be reached. After the nth failure in a row the
- * delay is 5 s + n² s, at most 5 minutes. For local and private addresses, where a dial is cheap
- * and a restart short, it is n² tenths of a second, at most 5 s. Used on the host's event loop
- * only.
+ * Applies a backoff to peer addresses that a libp2p host failed to dial, so that repeated failures
+ * delay the next dial. After the nth failure in a row the delay is 5 s + n² s, at most 5 minutes.
+ * For local and private addresses, where a dial is cheap and a restart short, it is n² tenths of a
+ * second, at most 5 s. Used on the host's event loop only.
  */
 final class DialBackoff {
   private static final int ADDRESSES_MAX = 4096;

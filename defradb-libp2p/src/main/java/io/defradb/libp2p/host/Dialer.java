@@ -21,9 +21,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Opens and secures connections over the transports of a host. Thread-safe. */
+/**
+ * Selects the libp2p transport for a multiaddr and uses it to listen, or to dial and secure a
+ * connection. Thread-safe.
+ */
 final class Dialer {
-  /** How a connection is opened. */
+  /** The ways to open a connection, which differ in source port and handshake role. */
   enum Way {
     /** From any free port. */
     NEW_PORT(true),

@@ -22,9 +22,9 @@ import javax.naming.directory.Attribute;
 import javax.naming.directory.InitialDirContext;
 
 /**
- * Resolves {@code /dnsaddr/NAME} addresses. The TXT records of {@code _dnsaddr.NAME} contain the
- * addresses as {@code dnsaddr=/ip4/…} and may refer to further names (multiaddr specification,
- * "dnsaddr").
+ * Resolves a {@code /dnsaddr/NAME} multiaddr to the addresses of libp2p peers by DNS TXT lookups.
+ * The TXT records of {@code _dnsaddr.NAME} contain the addresses as {@code dnsaddr=/ip4/…} and may
+ * refer to further names (multiaddr specification, "dnsaddr").
  */
 public final class DnsaddrResolver {
   private static final String RECORD_PREFIX = "dnsaddr=";

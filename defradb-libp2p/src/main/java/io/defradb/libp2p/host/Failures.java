@@ -4,7 +4,10 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.util.concurrent.CompletionException;
 
-/** Converts the failure of a completion stage to a {@link DefraException}. */
+/**
+ * Unwraps the exception of a failed {@code CompletionStage} in the libp2p host and converts it to a
+ * {@link DefraException}.
+ */
 final class Failures {
   private Failures() {}
 

@@ -4,9 +4,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Limits concurrent use of a resource by many peers. When the resource is exhausted, only peers
- * below their guaranteed share can acquire more of it, so a greedy peer cannot exclude the others.
- * Thread-safe.
+ * Limits the concurrent use of a resource that many peers share, while guaranteeing each peer a
+ * minimum share. When the resource is exhausted, only peers below their guaranteed share can
+ * acquire more of it, so a greedy peer cannot exclude the others. Thread-safe.
  *
  * @param <T> identifies the user of the resource, such as a peer or a network
  */

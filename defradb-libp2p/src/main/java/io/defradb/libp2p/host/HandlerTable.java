@@ -8,7 +8,10 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** The stream handlers by protocol. Thread-safe. */
+/**
+ * Maps libp2p protocol IDs to the handlers that serve inbound streams of these protocols.
+ * Thread-safe.
+ */
 final class HandlerTable {
   private final Map<String, StreamHandler> handlers = new ConcurrentHashMap<>();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A connection of a {@link NetworkHost}: negotiates the protocols of its multiplexed streams. */
+/**
+ * Implements a libp2p host's connection to one peer: opens and accepts streams on its multiplexer
+ * and negotiates the protocol of each. It belongs to a {@link NetworkHost}.
+ */
 final class HostConnection implements Connection, Muxer.Listener {
   private static final Logger LOG = LoggerFactory.getLogger("net");
 

@@ -3,7 +3,7 @@ package io.defradb.libp2p.host;
 import java.time.Duration;
 
 /**
- * The limits and timeouts of a host.
+ * The connection limits, dial limits and timeouts of a libp2p host.
  *
  * @param connectionsMax open connections; further inbound ones are closed
  * @param connectionsHigh open connections above which the least used ones are closed

@@ -15,7 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A multiplexed stream that negotiates its protocol first. A lazily opened stream sends the
+ * Implements a libp2p stream on top of a multiplexer's stream: negotiates its protocol with
+ * multistream-select, then carries that protocol's data. A lazily opened stream sends the
  * negotiation lines with its first write, or before its first read or its end if nothing was
  * written, and reads the peer's response when it arrives. Except for the methods of {@link Stream},
  * it is used on the connection's event loop only.

@@ -5,8 +5,8 @@ import io.defradb.multiformats.Bytes;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits the rate of inbound connections and the number of pending handshakes, with a guaranteed
- * share for each source network. Thread-safe.
+ * Limits the rate of a libp2p host's inbound connections and the number of their pending
+ * handshakes, with a guaranteed share for each source network. Thread-safe.
  */
 final class InboundConnectionLimiter {
   private static final int BURST_SECONDS = 2;

@@ -15,7 +15,10 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Replaces {@code 0.0.0.0} and {@code ::} by the addresses of this machine. */
+/**
+ * Expands a libp2p host's wildcard listen addresses, {@code 0.0.0.0} and {@code ::}, to the
+ * addresses of this machine's network interfaces.
+ */
 final class ListenAddresses {
   private static final Logger LOG = LoggerFactory.getLogger("net");
 

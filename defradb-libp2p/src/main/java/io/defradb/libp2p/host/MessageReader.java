@@ -7,8 +7,8 @@ import io.defradb.multiformats.Varint;
 import java.util.Arrays;
 
 /**
- * Splits a stream into messages, each prefixed with its length as a varint. A message above the
- * size limit is rejected as soon as its length is read.
+ * Base class for readers that split a libp2p stream into messages, each prefixed with its length as
+ * a varint. A message above the size limit is rejected as soon as its length is read.
  */
 public abstract class MessageReader implements StreamReader {
   private static final int FIRST_BYTES_MAX = 512;

@@ -32,9 +32,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements the host on top of transports, an upgrader that secures and multiplexes their
- * connections, and a table of the open ones. The connection table, dials and listeners are handled
- * on the host's own event loop, streams on their connection's.
+ * The implementation of the libp2p host: listens and dials over its transports, secures and
+ * multiplexes the connections, and dispatches inbound streams to protocol handlers. The connection
+ * table, dials and listeners are handled on the host's own event loop, streams on their
+ * connection's.
  */
 public final class NetworkHost implements Host {
   private static final Logger LOG = LoggerFactory.getLogger("net");

@@ -22,8 +22,9 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Dials peers: chooses their addresses, shares running dials and remembers failures. Used on the
- * host's event loop only, except for {@link #serves}.
+ * Coordinates the outbound dials of a libp2p host: chooses a peer's addresses, merges concurrent
+ * dials to the same peer and backs off after failures. Used on the host's event loop only, except
+ * for {@link #serves}.
  */
 final class OutboundConnections {
   private final EventLoop loop;

@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** The addresses at which other peers can reach a host. Thread-safe. */
+/**
+ * Tracks the listen, observed and relayed addresses that a libp2p host announces to other peers,
+ * and reports changes to listeners. Thread-safe.
+ */
 final class OwnAddresses {
   private final List<Transport.Listener> bound = new CopyOnWriteArrayList<>();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();

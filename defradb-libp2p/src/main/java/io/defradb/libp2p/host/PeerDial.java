@@ -23,9 +23,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Dials the addresses of one peer, several concurrently: the next one starts after a short delay or
- * as soon as one fails. The first connection wins and the others are closed. Used on the host's
- * event loop only.
+ * One attempt to connect to a libp2p peer, which races staggered dials to its addresses. The next
+ * dial starts after a short delay or as soon as one fails. The first connection wins and the others
+ * are closed. Used on the host's event loop only.
  */
 final class PeerDial {
   private static final int ADDRESSES_MAX = 128;

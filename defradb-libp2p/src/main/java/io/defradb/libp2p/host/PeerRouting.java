@@ -4,7 +4,9 @@ import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import java.util.concurrent.CompletionStage;
 
-/** Finds the addresses of a peer by its ID. */
+/**
+ * Looks up the network addresses of a libp2p peer by its peer ID, for example in the Kademlia DHT.
+ */
 @FunctionalInterface
 public interface PeerRouting {
   /**

@@ -10,8 +10,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * The running searches for peers whose known addresses do not work. Concurrent callers share one
- * search, which also ends when the peer connects by itself. Thread-safe.
+ * Looks up a libp2p peer by peer routing (the DHT) and connects to it when its known addresses do
+ * not work, with one search per peer at a time. Concurrent callers share one search, which also
+ * ends when the peer connects by itself. Thread-safe.
  */
 final class PeerSearches {
   private final Map<PeerId, CompletableFuture<Connection>> running = new ConcurrentHashMap<>();

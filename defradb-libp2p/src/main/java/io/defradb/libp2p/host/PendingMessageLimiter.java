@@ -4,8 +4,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Limits the messages of one stream that were received but not handled yet. Reading pauses when the
- * limit is reached and resumes when fewer than half of it are pending.
+ * Applies backpressure to a libp2p stream by limiting the messages that were received but not
+ * handled yet. Reading pauses when the limit is reached and resumes when fewer than half of it are
+ * pending.
  */
 public final class PendingMessageLimiter {
   private final Stream stream;

@@ -16,9 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps connections to the peers that the operator configured. They are dialled at the start and,
- * after a loss, until {@value #CONNECTED_WANTED} of them are connected. The delay between dials to
- * an unreachable peer grows. The state is used on the host's event loop only.
+ * Keeps a libp2p host connected to the peers that the operator configured, by redialling them with
+ * backoff. They are dialled at the start and, after a loss, until {@value #CONNECTED_WANTED} of
+ * them are connected. The delay between dials to an unreachable peer grows. The state is used on
+ * the host's event loop only.
  */
 public final class PersistentPeers implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("net");

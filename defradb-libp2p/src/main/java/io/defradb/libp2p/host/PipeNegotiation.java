@@ -10,7 +10,10 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Negotiates a protocol over a pipe. The caller sets the pipe's next reader on completion. */
+/**
+ * Runs libp2p's multistream-select on a connection's byte stream, to agree on its security protocol
+ * or stream multiplexer. The caller sets the pipe's next reader on completion.
+ */
 final class PipeNegotiation implements PipeReader {
   private final Pipe pipe;
   private final Negotiation negotiation;

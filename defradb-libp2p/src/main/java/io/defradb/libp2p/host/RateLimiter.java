@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Limits how often something happens within a period, because of one source and because of all.
- * Thread-safe.
+ * A fixed-window rate limiter with one limit per source, such as a peer, and one for all sources
+ * together. Thread-safe.
  *
  * @param <T> identifies the source, such as a peer or a network
  */

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * A bidirectional byte stream between this host and a peer, in one protocol. Thread-safe; all
- * callbacks run on the connection's event loop.
+ * A libp2p stream: a bidirectional byte stream to a peer that carries one negotiated protocol over
+ * a multiplexed connection. Thread-safe; all callbacks run on the connection's event loop.
  */
 public interface Stream extends Executor {
   /** Bytes of one stream that may wait for the peer's receive window. Further writes fail. */

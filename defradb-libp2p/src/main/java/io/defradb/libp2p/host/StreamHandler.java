@@ -1,6 +1,9 @@
 package io.defradb.libp2p.host;
 
-/** Serves streams that peers open. */
+/**
+ * A callback that serves the inbound libp2p streams of a protocol for which it is registered with
+ * the host.
+ */
 @FunctionalInterface
 public interface StreamHandler {
   /**

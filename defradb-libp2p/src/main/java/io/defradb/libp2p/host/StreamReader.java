@@ -4,9 +4,10 @@ import io.defradb.error.DefraException;
 import io.defradb.multiformats.Bytes;
 
 /**
- * Receives the data of a stream on the connection's event loop: data any number of times, then
- * either {@link #end} or {@link #failed}. After this side resets the stream, nothing is called. Any
- * exception resets the stream.
+ * A callback that receives the incoming data of a libp2p stream, followed by its end or failure. It
+ * is called on the connection's event loop: data any number of times, then either {@link #end} or
+ * {@link #failed}. After this side resets the stream, nothing is called. Any exception resets the
+ * stream.
  */
 public interface StreamReader {
   /** Receives the next bytes, at least one, with arbitrary boundaries. */

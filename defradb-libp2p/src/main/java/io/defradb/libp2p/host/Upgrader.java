@@ -19,7 +19,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Turns a raw connection into a secured one to an authenticated peer and negotiates its muxer. */
+/**
+ * Upgrades a raw libp2p transport connection: runs the security handshake that authenticates the
+ * peer, and negotiates the stream multiplexer.
+ */
 final class Upgrader {
   private final PeerId self;
   private final List<Security> securities;

@@ -9,8 +9,9 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes negotiation lines: {@code uvarint(length) | text | \n}, where the length
- * includes the newline.
+ * Encodes and decodes the length-prefixed text lines of multistream-select, libp2p's protocol
+ * negotiation. The format is {@code uvarint(length) | text | \n}, where the length includes the
+ * newline.
  */
 final class Line {
   static final int BYTES_MAX = 1024;

@@ -8,7 +8,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One side of a protocol negotiation: a {@link Proposal} or a {@link Response}. It is fed the
+ * Base class of the state machines for the two sides of multistream-select, by which libp2p peers
+ * agree on a protocol. The sides are {@link Proposal} and {@link Response}. Each is fed the
  * received bytes, returns the bytes to send, and consumes nothing beyond the agreement, where the
  * data of the agreed protocol begins.
  */

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The initiator of a negotiation: proposes its protocols, in order of preference, until the peer
- * accepts one by repeating it. Send {@link #opening} first. With a single protocol, data may follow
- * at once and the response be read later ("lazy" opening).
+ * The initiator's side of libp2p's multistream-select negotiation: proposes protocols, in order of
+ * preference, until the peer accepts one by echoing it. Send {@link #opening} first. With a single
+ * protocol, data may follow at once and the response be read later ("lazy" opening).
  */
 public final class Proposal extends Negotiation {
   private final List<String> protocols;

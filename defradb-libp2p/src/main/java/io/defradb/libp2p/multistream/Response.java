@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The responder of a negotiation: accepts the first supported protocol and rejects those proposed
- * before it.
+ * The responder's side of libp2p's multistream-select negotiation: accepts the first proposed
+ * protocol that it supports and rejects the earlier ones.
  */
 public final class Response extends Negotiation {
   /** Rejected proposals after which the negotiation fails. */

@@ -1,8 +1,9 @@
 package io.defradb.libp2p.muxer;
 
 /**
- * Counts the bytes that the streams of one connection buffer, against the connection's own limit
- * and those of the host. Used on the connection's event loop only.
+ * Tracks the memory that the streams of one libp2p connection use for unread and unsent data, and
+ * checks it against the per-connection and host-wide limits. Used on the connection's event loop
+ * only.
  */
 public final class BufferedBytes {
   private final HostResourceLimits host;

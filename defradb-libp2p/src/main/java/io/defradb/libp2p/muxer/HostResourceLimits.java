@@ -4,9 +4,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the streams and buffered bytes of all connections of a host together. Buffered bytes are
- * unread, incomplete or unsent. When a limit is reached, only connections below their guaranteed
- * share can use more, so greedy peers do not affect the others. Thread-safe.
+ * Limits the total number of streams and buffered bytes across all connections of a libp2p host.
+ * Buffered bytes are unread, incomplete or unsent. When a limit is reached, only connections below
+ * their guaranteed share can use more, so greedy peers do not affect the others. Thread-safe.
  */
 public final class HostResourceLimits {
   /** Guaranteed share of a connection. */

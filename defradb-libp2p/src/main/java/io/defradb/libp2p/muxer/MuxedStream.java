@@ -4,7 +4,10 @@ import io.defradb.error.DefraException;
 import io.defradb.multiformats.Bytes;
 import java.util.concurrent.CompletableFuture;
 
-/** A stream of a {@link Muxer} without protocol negotiation. Used on the pipe's event loop only. */
+/**
+ * A raw byte stream of a libp2p stream multiplexer (yamux or QUIC), below protocol negotiation. It
+ * belongs to a {@link Muxer}. Used on the pipe's event loop only.
+ */
 public interface MuxedStream {
   /**
    * Queues bytes. {@code taken} completes when all of them were sent within the receive window of

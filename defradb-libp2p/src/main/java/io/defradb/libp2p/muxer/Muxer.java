@@ -3,7 +3,10 @@ package io.defradb.libp2p.muxer;
 import io.defradb.error.DefraException;
 import io.defradb.libp2p.transport.Pipe;
 
-/** Multiplexes streams over one connection. Used on the pipe's event loop only. */
+/**
+ * A libp2p stream multiplexer, such as yamux, which opens and accepts many independent streams over
+ * one connection. Used on the pipe's event loop only.
+ */
 public interface Muxer {
   /** Starts reading the pipe and calling the listener. Call it once. */
   void start();

@@ -5,7 +5,8 @@ import io.defradb.libp2p.transport.Link;
 import java.util.function.Function;
 
 /**
- * A connection to an authenticated peer whose streams have not started yet.
+ * A libp2p connection after its security handshake: the transport connection, the authenticated
+ * peer ID, and a factory for the stream multiplexer, which has not started yet.
  *
  * @param muxer creates the multiplexer of its streams; call it once, on the link's event loop
  */

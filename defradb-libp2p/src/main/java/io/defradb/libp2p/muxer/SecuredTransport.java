@@ -12,8 +12,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Dials and accepts connections of a network protocol that itself authenticates the peers and
- * multiplexes streams, such as QUIC. Thread-safe; dialling does not block.
+ * A libp2p transport with built-in peer authentication and stream multiplexing, such as QUIC, that
+ * dials and accepts connections. Thread-safe; dialling does not block.
  */
 public interface SecuredTransport {
   /** Returns whether this transport can dial the address. */

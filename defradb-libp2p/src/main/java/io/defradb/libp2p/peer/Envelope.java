@@ -10,9 +10,10 @@ import io.defradb.multiformats.Varint;
 import java.io.ByteArrayOutputStream;
 
 /**
- * A signed payload: {@code {1: PublicKey, 2: payload_type, 3: payload, 5: signature}}. The
- * signature covers {@code lp(domain) | lp(payload_type) | lp(payload)}, where lp is
- * length-prefixed, so that a signature made for another purpose is invalid (libp2p RFC 0002).
+ * A libp2p signed envelope: a payload, such as a peer record, together with its signature and the
+ * signer's public key. Protobuf fields: {@code {1: PublicKey, 2: payload_type, 3: payload, 5:
+ * signature}}. The signature covers {@code lp(domain) | lp(payload_type) | lp(payload)}, where lp
+ * is length-prefixed, so that a signature made for another purpose is invalid (libp2p RFC 0002).
  *
  * @param key the signer's key as a {@code PublicKey} message
  */

@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A peer and its addresses, in order of preference. The suffix {@code /p2p/<id>} that peers often
- * send is removed; an address with the ID of another peer is dropped.
+ * A libp2p peer ID together with the multiaddrs at which the peer can be dialled, in order of
+ * preference. The suffix {@code /p2p/<id>} that peers often send is removed; an address with the ID
+ * of another peer is dropped.
  *
  * @param addresses may be empty
  */

@@ -12,9 +12,9 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
 
 /**
- * The ID of a peer: the multihash of its public key. A key of at most {@value #INLINE_BYTES_MAX}
- * bytes is embedded without hashing, so an Ed25519 ID contains its key (peer id specification).
- * Ordered by unsigned bytes.
+ * The ID of a libp2p peer: the multihash of its public key. A key of at most {@value
+ * #INLINE_BYTES_MAX} bytes is embedded without hashing, so an Ed25519 ID contains its key (peer id
+ * specification). Ordered by unsigned bytes.
  */
 public record PeerId(Bytes bytes) implements Comparable<PeerId> {
   private static final int INLINE_BYTES_MAX = 42;

@@ -13,8 +13,9 @@ import java.security.interfaces.RSAPublicKey;
 import java.security.spec.X509EncodedKeySpec;
 
 /**
- * The public key of a peer, of any type that libp2p defines (peer id specification, "Keys"). This
- * node's own key is an Ed25519 or secp256k1 key; RSA and ECDSA keys of peers can be verified, too.
+ * Verifies signatures with the public key of a libp2p peer, of any key type that libp2p defines.
+ * See the peer id specification, "Keys". This node's own key is an Ed25519 or secp256k1 key; RSA
+ * and ECDSA keys of peers can be verified, too.
  */
 @FunctionalInterface
 public interface PeerKey {

@@ -10,8 +10,9 @@ import io.defradb.libp2p.protobuf.ProtobufWriter;
 import io.defradb.multiformats.Bytes;
 
 /**
- * Encodes and decodes libp2p key messages: {@code PublicKey {1: Type, 2: Data}}, with both fields
- * always present and in this order (peer id specification, "Keys").
+ * Encodes and decodes public and private keys in libp2p's protobuf format. The message is {@code
+ * PublicKey {1: Type, 2: Data}}, with both fields always present and in this order (peer id
+ * specification, "Keys").
  */
 public final class PeerKeys {
   static final int RSA = 0;

@@ -11,9 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The addresses that a peer publishes about itself: {@code {1: peer_id, 2: seq, 3: repeated {1:
- * multiaddr}}}, sent in an {@link Envelope} (libp2p RFC 0003). The record with the greater {@code
- * seq} supersedes the other. Addresses with unknown protocols are dropped.
+ * A libp2p peer record: the list of addresses that a peer signs and publishes about itself, with a
+ * sequence number. It is sent in an {@link Envelope} (libp2p RFC 0003). Protobuf fields: {@code {1:
+ * peer_id, 2: seq, 3: repeated {1: multiaddr}}}. The record with the greater {@code seq} supersedes
+ * the other. Addresses with unknown protocols are dropped.
  */
 public record PeerRecord(PeerId peer, long seq, List<Multiaddr> addresses) {
   /** Maximum number of addresses; further ones are dropped. */

@@ -15,10 +15,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores addresses, protocols and signed records of peers in memory. It is bounded to {@link
- * #PEERS_MAX} peers, evicting the least recently used one, and to {@link #ADDRESSES_MAX} addresses
- * per peer, preferring those that can be dialled. Addresses configured by the operator are kept in
- * addition. Thread-safe.
+ * The in-memory address book of a libp2p host: stores the addresses, supported protocols and signed
+ * records of other peers. It is bounded to {@link #PEERS_MAX} peers, evicting the least recently
+ * used one, and to {@link #ADDRESSES_MAX} addresses per peer, preferring those that can be dialled.
+ * Addresses configured by the operator are kept in addition. Thread-safe.
  */
 public final class PeerStore {
   public static final int PEERS_MAX = 4096;

@@ -9,7 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Reads the fields of a message in the order in which they are encoded:
+ * A pull parser for Protocol Buffers messages, used to decode libp2p messages without generated
+ * code. It reads the fields in the order in which they are encoded:
  *
  * <pre>{@code
  * var in = new ProtobufReader(bytes);

@@ -7,8 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Writes the fields of a message in the order of the calls. Empty values are written, too; to omit
- * a field, do not write it. Not thread-safe.
+ * Encodes a Protocol Buffers message field by field, used for libp2p messages without generated
+ * code. Fields are written in the order of the calls. Empty values are written, too; to omit a
+ * field, do not write it. Not thread-safe.
  */
 public final class ProtobufWriter {
   private static final int VARINT_BYTES_MAX = 10;

@@ -14,10 +14,10 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The tokens by which clients prove their IP address (RFC 9000, section 8.1.2): the client gets one
- * at the address from which it sends and repeats its first packet with it. So no memory is used for
- * clients with forged addresses. Needed only while many handshakes are pending, because it costs a
- * round trip.
+ * Issues and validates QUIC retry tokens, by which a client proves that it owns its IP address (RFC
+ * 9000, section 8.1.2). The client receives a token at the address from which it sends and repeats
+ * its first packet with it. So no memory is used for clients with forged addresses. Needed only
+ * while many handshakes are pending, because it costs a round trip.
  *
  * <pre>
  * expiry 8 | HMAC-SHA-256 of expiry, connection ID, port and IP address, 16 | connection ID

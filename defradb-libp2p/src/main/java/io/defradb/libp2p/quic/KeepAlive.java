@@ -10,8 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps an idle connection open, by a libp2p ping whenever nothing was received for a while.
- * Netty's codec cannot send the pings of QUIC itself. Used on the connection's event loop only.
+ * Keeps an idle QUIC connection open by sending a libp2p ping whenever nothing was received for a
+ * while. Netty's codec cannot send the pings of QUIC itself. Used on the connection's event loop
+ * only.
  */
 final class KeepAlive {
   private static final Bytes PAYLOAD = Bytes.wrap(new byte[32]);

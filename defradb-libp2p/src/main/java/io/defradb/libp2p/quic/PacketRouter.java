@@ -11,9 +11,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Routes the packets of a shared UDP socket to the QUIC codec for inbound connections or to the one
- * for outbound connections. The outbound codec must follow the inbound one in the pipeline. A
- * packet names its connection by the ID that its receiver has chosen (RFC 9000, section 5.2).
+ * A Netty handler that routes the packets of a shared UDP socket to the QUIC codec for inbound
+ * connections or to the one for outbound connections. The outbound codec must follow the inbound
+ * one in the pipeline. A packet names its connection by the ID that its receiver has chosen (RFC
+ * 9000, section 5.2).
  */
 final class PacketRouter extends ChannelInboundHandlerAdapter {
   /** Length of the connection IDs that this host chooses. */

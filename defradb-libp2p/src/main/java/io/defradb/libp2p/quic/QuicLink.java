@@ -26,7 +26,10 @@ import java.util.concurrent.CompletionStage;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
-/** One end of a QUIC connection: authenticates the peer, then passes its streams to the muxer. */
+/**
+ * The Netty handler of one libp2p QUIC connection: authenticates the remote peer after the
+ * handshake, then passes inbound streams to the stream multiplexer.
+ */
 @SuppressWarnings("FutureReturnValueIgnored") // the result of closing a channel is irrelevant
 final class QuicLink extends ChannelInboundHandlerAdapter implements Link {
   private static final int NO_ERROR = 0;

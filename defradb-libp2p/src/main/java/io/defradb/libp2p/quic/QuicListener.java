@@ -11,7 +11,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 
 /**
- * A UDP socket on which a host listens, and from which it also dials.
+ * A UDP socket on which a libp2p host accepts QUIC connections, and from which it also dials.
  *
  * @param bound the requested IP address and the actual port
  * @param connections all connections that use the socket

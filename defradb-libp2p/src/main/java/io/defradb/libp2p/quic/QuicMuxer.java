@@ -19,7 +19,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The streams of a QUIC connection. Used on the link's event loop only. */
+/**
+ * Adapts the native streams of a QUIC connection to libp2p's stream multiplexer interface: opens,
+ * accepts and counts them. Used on the link's event loop only.
+ */
 @SuppressWarnings("FutureReturnValueIgnored") // streams report their own end
 final class QuicMuxer implements Muxer {
   /** Time between two checks whether the connection is idle, or has much unread data. */

@@ -46,8 +46,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The UDP sockets of QUIC connections: one for each listen address, with its inbound connections
- * and those that are dialled from there, and one for each other dialled connection. Thread-safe.
+ * Opens the UDP sockets of libp2p's QUIC transport, and dials and accepts QUIC connections on them.
+ * There is one socket for each listen address, with its inbound connections and those that are
+ * dialled from there, and one for each other dialled connection. Thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // the result of closing a channel is irrelevant
 final class QuicSockets {

@@ -18,9 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream of a QUIC connection. Once a piece of data waits for the reader, no more is taken from
- * the connection; the rest waits within the receive window. Used on the connection's event loop
- * only.
+ * Adapts a Netty QUIC stream channel to a libp2p multiplexed stream, with backpressure on reads.
+ * Once a piece of data waits for the reader, no more is taken from the connection; the rest waits
+ * within the receive window. Used on the connection's event loop only.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // the result of closing a channel is irrelevant
 final class QuicStream extends ChannelInboundHandlerAdapter implements MuxedStream {
@@ -36,7 +36,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter implements MuxedStre
   /** Data that has arrived since the reader paused. */
   private final Queue<Bytes> received = new ArrayDeque<>();
 
-  /** Whether the reader has got everything that the connection had received for it. */
+  /** True if the reader has consumed everything that the connection had received for it. */
   private boolean isDrained = true;
 
   private long beginOfWait;

@@ -27,9 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Dials and listens on {@code /udp/…/quic-v1}. The native library and the classes that use it are
- * loaded with the first such address, so that hosts without one start as fast as before. On
- * platforms that lack the library, the host cannot listen on QUIC and dials other addresses.
+ * The libp2p QUIC transport: dials and listens on {@code /udp/…/quic-v1} multiaddrs. The native
+ * library and the classes that use it are loaded with the first such address, so that hosts without
+ * one start as fast as before. On platforms that lack the library, the host cannot listen on QUIC
+ * and dials other addresses.
  */
 public final class QuicTransport implements SecuredTransport {
   private static final Logger LOG = LoggerFactory.getLogger("net");

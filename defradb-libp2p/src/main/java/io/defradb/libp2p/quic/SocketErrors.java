@@ -7,8 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Receives the errors of a UDP socket, such as a report that the target port is closed. They do not
- * end its connections, which have timeouts of their own.
+ * A Netty handler that logs the errors of a QUIC transport's UDP socket, such as "port
+ * unreachable", and passes them to a listener. They do not end its connections, which have timeouts
+ * of their own.
  */
 final class SocketErrors extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger("net");

@@ -16,9 +16,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sending half of a stream. Everything written by one task of the event loop is sent together.
- * Data waits here until the connection accepts it, which the peer's windows and the congestion of
- * the network limit. Used on the connection's event loop only.
+ * Buffers the data written to a QUIC stream and passes it to Netty as flow control allows.
+ * Everything written by one task of the event loop is sent together. Data waits here until the
+ * connection accepts it, which the peer's windows and the congestion of the network limit. Used on
+ * the connection's event loop only.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write is handled by its listener
 final class StreamOutput {

@@ -4,10 +4,10 @@ import io.defradb.libp2p.muxer.BufferedBytes;
 import java.util.OptionalLong;
 
 /**
- * Estimates the data that waits in Netty's codec because its readers have paused, and counts it
- * against the limits of the host. The codec does not report it, so it is what was received and not
- * passed on since the first of the waiting streams had nothing left to read. Used on the
- * connection's event loop only.
+ * Estimates how many received bytes Netty's QUIC codec buffers for a connection's paused streams,
+ * and counts them against the libp2p host's memory limit. The codec does not report this number, so
+ * the estimate is what was received and not passed on since the first of the waiting streams had
+ * nothing left to read. Used on the connection's event loop only.
  */
 final class UnreadEstimate {
   /** Largest window of a connection, to which the codec raises the initial one. */

@@ -7,7 +7,10 @@ import io.defradb.libp2p.transport.Pipe;
 import io.defradb.libp2p.transport.PipeInput;
 import io.defradb.libp2p.transport.PipeReader;
 
-/** Base class of pipes that transform the data of another pipe. */
+/**
+ * Base class of the encryption layers (Noise, TLS) of a libp2p connection, which wrap an underlying
+ * byte stream and transform its data.
+ */
 public abstract class LayeredPipe implements Pipe, PipeReader {
   protected final Pipe below;
   protected final PipeInput input = new PipeInput();

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** A protocol that authenticates and encrypts a connection. */
+/**
+ * A libp2p security protocol, such as Noise or TLS, that authenticates the remote peer and encrypts
+ * a raw connection.
+ */
 public interface Security {
   /** Returns the name used in protocol negotiation. */
   String protocol();

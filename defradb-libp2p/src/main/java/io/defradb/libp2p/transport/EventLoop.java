@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 
 /**
- * Runs tasks one after the other, in the order of submission. State that only tasks of one loop use
- * needs no lock. Tasks must not block. In a simulation all loops are one, and time advances only
- * when no task is due.
+ * A single-threaded executor with timers, on which the libp2p stack runs its tasks in the order of
+ * submission. State that only tasks of one loop use needs no lock. Tasks must not block. In a
+ * simulation all loops are one, and time advances only when no task is due.
  */
 public interface EventLoop extends Executor {
   /** A scheduled task. */

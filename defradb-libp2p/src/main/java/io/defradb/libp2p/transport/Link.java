@@ -2,7 +2,10 @@ package io.defradb.libp2p.transport;
 
 import io.defradb.libp2p.address.Multiaddr;
 
-/** One end of a connection between two hosts. Used on its {@link #loop} only. */
+/**
+ * One end of a transport-level connection between two libp2p hosts, such as TCP or QUIC, exposing
+ * its addresses and event loop. Used on its {@link #loop} only.
+ */
 public interface Link {
   EventLoop loop();
 

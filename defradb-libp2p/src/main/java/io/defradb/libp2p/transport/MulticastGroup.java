@@ -3,7 +3,10 @@ package io.defradb.libp2p.transport;
 import io.defradb.libp2p.address.AddressReach;
 import io.defradb.multiformats.Bytes;
 
-/** Sends datagrams to all members of a multicast group in the local networks. Thread-safe. */
+/**
+ * Sends and receives the datagrams of an IP multicast group in the local networks, for mDNS peer
+ * discovery. Thread-safe.
+ */
 public interface MulticastGroup extends AutoCloseable {
   /** Receives the datagrams of all members, which may include this one. */
   interface Receiver {

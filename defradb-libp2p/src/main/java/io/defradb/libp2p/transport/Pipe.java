@@ -1,8 +1,8 @@
 package io.defradb.libp2p.transport;
 
 /**
- * An ordered, bidirectional byte stream between two hosts: a transport connection, or a security
- * layer around another pipe. Used on its {@link #loop} only.
+ * An ordered, bidirectional byte stream between two libp2p hosts, below stream multiplexing: a raw
+ * connection such as TCP, or an encryption layer around one. Used on its {@link #loop} only.
  */
 public interface Pipe extends Link {
   /**

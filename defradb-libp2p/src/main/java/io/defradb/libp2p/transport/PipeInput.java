@@ -6,9 +6,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The receiving half of a pipe. Passes bytes to the current reader and buffers what the reader
- * leaves or what arrives without a reader, at most {@value #BUFFERED_BYTES_MAX} bytes. Used on the
- * pipe's event loop only.
+ * Delivers the bytes received on a libp2p connection to its current reader, and buffers those that
+ * are not consumed yet. It buffers what the reader leaves or what arrives without a reader, at most
+ * {@value #BUFFERED_BYTES_MAX} bytes. Used on the pipe's event loop only.
  */
 public final class PipeInput {
   static final int BUFFERED_BYTES_MAX = 256 * 1024;

@@ -3,7 +3,10 @@ package io.defradb.libp2p.transport;
 import io.defradb.error.DefraException;
 import java.nio.ByteBuffer;
 
-/** Receives the data and events of a {@link Pipe} on its event loop. */
+/**
+ * A callback that receives the incoming bytes, writability changes and closing of a libp2p
+ * connection's byte stream. It is called on the event loop of its {@link Pipe}.
+ */
 public interface PipeReader {
   /**
    * Receives bytes in an array-backed buffer that is valid only during the call. Unread bytes are

@@ -5,7 +5,10 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** Dials and accepts connections over one kind of network. Thread-safe; dialling does not block. */
+/**
+ * A libp2p transport, such as TCP or WebSocket, that dials and accepts raw connections on the
+ * multiaddrs that it supports. Thread-safe; dialling does not block.
+ */
 public interface Transport {
   /** Returns whether this transport can dial the address. */
   boolean serves(Multiaddr address);

@@ -4,7 +4,10 @@ import io.defradb.libp2p.muxer.HostResourceLimits;
 import io.defradb.libp2p.muxer.Muxer;
 import io.defradb.libp2p.transport.Pipe;
 
-/** Creates the yamux sessions of a host, which share its limits. */
+/**
+ * Creates a yamux stream multiplexer for each connection of a libp2p host; all of them share the
+ * host's stream and memory limits.
+ */
 public final class Yamux implements Muxer.Factory {
   public static final String PROTOCOL = "/yamux/1.0.0";
 

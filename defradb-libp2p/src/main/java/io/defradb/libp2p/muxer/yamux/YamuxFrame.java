@@ -5,7 +5,8 @@ import io.defradb.error.ErrorCode;
 import java.nio.ByteBuffer;
 
 /**
- * The header of a yamux frame, in big-endian order with sizes in bytes:
+ * The 12-byte header of a frame of the yamux stream multiplexer, with its encoding. The fields are
+ * big-endian, with these sizes in bytes:
  *
  * <pre>
  * version 1 | type 1 | flags 2 | stream id 4 | length 4

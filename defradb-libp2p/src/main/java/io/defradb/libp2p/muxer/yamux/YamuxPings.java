@@ -8,9 +8,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pings the peer periodically, to detect a dead connection and to measure the round-trip time. On a
- * slow link the response may be queued behind other data, so any received data counts as a sign of
- * life.
+ * Sends periodic keep-alive pings on a yamux session, to detect a dead connection and to measure
+ * the round-trip time. On a slow link the response may be queued behind other data, so any received
+ * data counts as a sign of life.
  */
 final class YamuxPings {
   private final YamuxSession session;

@@ -19,9 +19,9 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A yamux session: splits the received data into frames and sends the data of its streams in turn,
- * one frame each. Payloads are passed to a stream's reader in pieces as they arrive and never
- * assembled, so the length of a frame costs no memory.
+ * Multiplexes libp2p streams over one connection with the yamux protocol: parses incoming frames
+ * and sends the streams' data round-robin, one frame each. Payloads are passed to a stream's reader
+ * in pieces as they arrive and never assembled, so the length of a frame costs no memory.
  *
  * <p>The memory that a malicious peer can occupy is bounded. The settings limit streams and unread
  * bytes; if the peer does not read more than {@link #CONTROLS_MAX} control frames, the session

@@ -3,7 +3,7 @@ package io.defradb.libp2p.muxer.yamux;
 import java.time.Duration;
 
 /**
- * The limits and timeouts of yamux sessions.
+ * The stream limits, buffer sizes and ping timeouts of yamux, libp2p's stream multiplexer.
  *
  * @param inboundStreamsMax open streams that the peer opened; further ones are reset
  * @param unansweredStreamsMax own streams that the peer has not acknowledged

@@ -14,10 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A yamux stream. Written data waits in a queue for the peer's receive window. The own receive
- * window shrinks with every received byte and is refilled when half of it was read; its size
- * doubles if the reader needs only a few round trips for that. Used on the session's event loop
- * only.
+ * One stream of a connection multiplexed with yamux, with window-based flow control in both
+ * directions. Written data waits in a queue for the peer's receive window. The own receive window
+ * shrinks with every received byte and is refilled when half of it was read; its size doubles if
+ * the reader needs only a few round trips for that. Used on the session's event loop only.
  */
 final class YamuxStream implements MuxedStream {
   private static final int FAST_ROUND_TRIPS = 4;

@@ -23,8 +23,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
 
 /**
- * Asks a peer to dial one address of this host (AutoNAT v2). A success counts only if the peer has
- * sent a random number over the new connection. Thread-safe.
+ * The client of libp2p's AutoNAT v2: requests that a peer dial one address of this host, to test
+ * whether that address is publicly reachable. A success counts only if the peer has sent a random
+ * nonce over the new connection. Thread-safe.
  */
 final class AddressCheckClient implements DialBackClient {
   private static final Duration LIMIT = Duration.ofSeconds(30);

@@ -25,9 +25,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The AutoNAT v2 server, which tells peers whether their addresses can be reached. Within limits,
- * it dials the first one of a request that it can dial, and sends the number in the request over
- * the new connection. Thread-safe.
+ * The server of libp2p's AutoNAT v2: dials a peer back on request and reports whether its address
+ * is publicly reachable. Within limits, it dials the first address of a request that it can dial,
+ * and sends the request's nonce over the new connection. Thread-safe.
  */
 public final class AddressCheckService {
   static final String PROTOCOL = "/libp2p/autonat/2/dial-request";

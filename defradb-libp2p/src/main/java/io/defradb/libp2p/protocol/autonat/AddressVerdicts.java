@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The addresses of this host that peers have tried to dial, each with its results. One success is
- * enough to be reachable; a failure, which can have other causes, first has to outweigh earlier
- * successes. Not thread-safe.
+ * Records the AutoNAT dial-back results for each address of this libp2p host, and decides whether
+ * the address is reachable and when to check it again. One success is enough to be reachable; a
+ * failure, which can have other causes, first has to outweigh earlier successes. Not thread-safe.
  */
 final class AddressVerdicts {
   /** Equal results after which an address is checked rarely. */

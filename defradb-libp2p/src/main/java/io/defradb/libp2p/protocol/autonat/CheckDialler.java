@@ -9,9 +9,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The host that dials peers for their checks, created for the first one. It has an identity of its
- * own, because peers would otherwise use the short connections of checks for other streams.
- * Thread-safe.
+ * Lazily creates the separate libp2p host from which the AutoNAT server dials peers back to test
+ * their reachability. That host has an identity of its own, because peers would otherwise use the
+ * short connections of checks for other streams. Thread-safe.
  */
 public final class CheckDialler {
   private final Supplier<NetworkHost> creator;

@@ -9,8 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A message of AutoNAT v2, by which a peer checks single addresses. Exactly one field of {@code {1:
- * request, 2: response, 3: data request, 4: data}} is set.
+ * A protobuf message of libp2p's AutoNAT v2, the protocol by which a peer tests whether one of its
+ * addresses is publicly reachable. Exactly one field of {@code {1: request, 2: response, 3: data
+ * request, 4: data}} is set.
  */
 sealed interface CheckMessage {
   int BYTES_MAX = 8192;
@@ -21,7 +22,7 @@ sealed interface CheckMessage {
   /** Bytes of data in one message. */
   int DATA_BYTES_MAX = 4096;
 
-  /** Whether a request was served. */
+  /** The status of a response, which indicates whether the request was served. */
   enum Status {
     INTERNAL_ERROR(0),
     /** The peer has too many requests. */

@@ -11,8 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Stops asking peers that close the connection instead of responding, as js-libp2p does for AutoNAT
- * v1. Each new connection to such a peer would otherwise end after a few seconds. Thread-safe.
+ * Wraps an AutoNAT client and stops sending reachability checks to peers that close the connection
+ * instead of responding, as js-libp2p does for AutoNAT v1. Each new connection to such a peer would
+ * otherwise end after a few seconds. Thread-safe.
  */
 final class ConnectionSavingClient implements DialBackClient {
   /** Time until a peer is asked again, since its connection may have ended for another reason. */

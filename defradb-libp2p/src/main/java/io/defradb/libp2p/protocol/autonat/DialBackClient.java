@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** Asks peers to dial this host, by one version of AutoNAT. */
+/**
+ * The client side of one version of libp2p's AutoNAT: requests that a peer dial this host back, to
+ * learn which of its addresses are publicly reachable.
+ */
 interface DialBackClient {
   /** Returns the protocol that a peer must support. */
   String protocol();

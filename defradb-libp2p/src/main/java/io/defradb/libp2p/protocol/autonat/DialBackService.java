@@ -15,9 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Dials peers that want to know whether others can reach them, within limits (AutoNAT v1). Only
- * addresses with the IP from which the peer is connected are dialled, so that a peer cannot direct
- * dials at other hosts. The state is used on the host's event loop only.
+ * The server of libp2p's AutoNAT v1: dials a peer back on request, within limits, so that the peer
+ * learns whether it is publicly reachable. Only addresses with the IP from which the peer is
+ * connected are dialled, so that a peer cannot direct dials at other hosts. The state is used on
+ * the host's event loop only.
  */
 public final class DialBackService {
   static final String PROTOCOL = "/libp2p/autonat/1.0.0";

@@ -13,8 +13,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request to dial the sender, or its result: {@code {1: type, 2: {1: {1: id, 2: repeated addrs}},
- * 3: {1: status, 2: statusText, 3: addr}}}.
+ * A protobuf message of libp2p's AutoNAT v1: a request to dial the sender back, or the result of
+ * that dial. Protobuf fields: {@code {1: type, 2: {1: {1: id, 2: repeated addrs}}, 3: {1: status,
+ * 2: statusText, 3: addr}}}.
  */
 sealed interface DialMessage {
   /** Maximum number of addresses; further ones are ignored. */

@@ -15,12 +15,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Asks a peer whether it can dial this host at any address (AutoNAT v1). Its failure counts for all
- * addresses of the request, so these are only such that it dials for certain: with the IP at which
- * it sees this host, and of the transport of the connection.
+ * The client of libp2p's AutoNAT v1: requests that a peer dial this host at any of its addresses,
+ * to test whether it is publicly reachable. A failure counts for all addresses of the request.
+ * Therefore the request contains only addresses that the peer is certain to dial: those with the IP
+ * at which it sees this host and with the transport of the connection.
  *
  * @param self the ID of this host
- * @param observed knows at which IP a peer sees this host
+ * @param observed provides the IP at which a peer sees this host
  */
 record HostCheckClient(PeerId self, ObservedAddresses observed) implements DialBackClient {
   private static final Duration LIMIT = Duration.ofSeconds(40);

@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out at which of its addresses peers in other networks can dial this host, by asking
- * connected ones to do so. AutoNAT v2, which checks single addresses, is preferred to v1. The state
- * is used on the host's event loop only.
+ * Determines with AutoNAT which addresses of this libp2p host are publicly reachable, by requesting
+ * dial-backs from connected peers. AutoNAT v2, which checks single addresses, is preferred to v1.
+ * The state is used on the host's event loop only.
  */
 public final class Reachability implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("net");
@@ -46,7 +46,7 @@ public final class Reachability implements AutoCloseable {
   /** Addresses that are checked at most. */
   private static final int ADDRESSES_MAX = 16;
 
-  /** Whether peers in other networks can dial this host. */
+  /** The reachability of this host for peers in other networks. */
   public enum State {
     UNKNOWN,
     REACHABLE,
@@ -80,7 +80,7 @@ public final class Reachability implements AutoCloseable {
 
   private Duration refusedPause = REFUSED_PAUSE_MIN;
 
-  /** Whether no peer is left to ask until {@link #retryNanos}, except for new ones. */
+  /** True if no peer is left to query until {@link #retryNanos}, except for new ones. */
   private boolean areAllAsked;
 
   private long retryNanos;

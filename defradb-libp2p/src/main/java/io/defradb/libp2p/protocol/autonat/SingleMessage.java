@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Reads the single message that a peer sends on a stream.
+ * Reads and decodes one length-prefixed AutoNAT message from a libp2p stream, with a timeout.
  *
  * @param <T> the decoded message
  */

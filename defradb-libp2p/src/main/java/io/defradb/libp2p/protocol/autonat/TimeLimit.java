@@ -8,7 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** Limits the wait for a result. */
+/**
+ * Adds a timeout to an asynchronous operation ({@code CompletionStage}) of libp2p's AutoNAT, using
+ * an event loop's timer.
+ */
 final class TimeLimit {
   private TimeLimit() {}
 

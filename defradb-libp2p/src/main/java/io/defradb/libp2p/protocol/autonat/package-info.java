@@ -1,8 +1,8 @@
 /**
- * AutoNAT 1 and 2: peers find out whether others can dial them. {@link
- * io.defradb.libp2p.protocol.autonat.Reachability} asks other peers. {@link
- * io.defradb.libp2p.protocol.autonat.AddressCheckService} answers in version 2 and {@link
- * io.defradb.libp2p.protocol.autonat.DialBackService} in version 1.
+ * Implements libp2p's AutoNAT v1 and v2, by which a host learns whether it is publicly reachable by
+ * having other peers dial it back. {@link io.defradb.libp2p.protocol.autonat.Reachability} asks
+ * other peers. {@link io.defradb.libp2p.protocol.autonat.AddressCheckService} answers in version 2
+ * and {@link io.defradb.libp2p.protocol.autonat.DialBackService} in version 1.
  */
 @NullMarked
 package io.defradb.libp2p.protocol.autonat;

@@ -21,9 +21,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Implements {@link BlockExchange} over streams of a host. Wants are sent immediately; those added
- * while a message is being sent share the next one. Messages may use any stream, so each side opens
- * one for its wants and one for its responses. All decisions are made on the host's event loop.
+ * Implements the bitswap protocol on a libp2p host: fetches content-addressed blocks from peers by
+ * CID and serves local blocks to them. It is the implementation of {@link BlockExchange}. Wants are
+ * sent immediately; those added while a message is being sent share the next one. Messages may use
+ * any stream, so each side opens one for its wants and one for its responses. All decisions are
+ * made on the host's event loop.
  */
 public final class Bitswap implements BlockExchange, AutoCloseable {
   private static final Duration TICK = Duration.ofMillis(100);

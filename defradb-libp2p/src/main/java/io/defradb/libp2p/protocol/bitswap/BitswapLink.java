@@ -19,8 +19,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outgoing wants and responses for one peer, with a stream for each. Used on the host's event
- * loop only.
+ * Queues and sends the outgoing bitswap traffic for one peer: block requests (wants) on one libp2p
+ * stream and responses on another. Used on the host's event loop only.
  */
 final class BitswapLink {
   private final PeerId peer;

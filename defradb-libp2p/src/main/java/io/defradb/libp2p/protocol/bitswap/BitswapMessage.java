@@ -11,9 +11,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bitswap message: {@code {1: wantlist {1: repeated entry, 2: full}, 2: repeated block, 3:
- * repeated payload, 4: repeated presence, 5: pendingBytes}}. Entries with unsupported CIDs are
- * ignored when reading.
+ * A protobuf message of the bitswap protocol, carrying block requests (wants), blocks, and HAVE or
+ * DONT_HAVE responses. Protobuf fields: {@code {1: wantlist {1: repeated entry, 2: full}, 2:
+ * repeated block, 3: repeated payload, 4: repeated presence, 5: pendingBytes}}. Entries with
+ * unsupported CIDs are ignored when reading.
  *
  * @param isFull whether the wants replace all earlier ones
  * @param pendingBytes size of the blocks that the sender still has to send to the receiver

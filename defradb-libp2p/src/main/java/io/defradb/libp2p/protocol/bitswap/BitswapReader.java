@@ -8,8 +8,8 @@ import io.defradb.libp2p.host.Stream;
 import io.defradb.multiformats.Bytes;
 
 /**
- * Reads messages and hashes their blocks on the connection's event loop. Pauses reading while the
- * host's event loop is behind.
+ * Decodes the bitswap messages that a peer sends on a libp2p stream and hashes their blocks, on the
+ * connection's event loop. Pauses reading while the host's event loop is behind.
  */
 final class BitswapReader extends MessageReader {
   private static final int WAITING_MAX = 16;

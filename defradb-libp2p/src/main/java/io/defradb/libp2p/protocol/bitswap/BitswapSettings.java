@@ -3,7 +3,8 @@ package io.defradb.libp2p.protocol.bitswap;
 import java.time.Duration;
 
 /**
- * The limits and intervals of the block exchange.
+ * The concurrency limits, size limits and retry intervals for fetching and serving blocks with the
+ * bitswap protocol.
  *
  * @param activeMax blocks requested concurrently; above it, each origin has only a guaranteed share
  * @param waitingMax queued fetches; above it, each origin has only a guaranteed share

@@ -2,7 +2,10 @@ package io.defradb.libp2p.protocol.bitswap;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** The counters of the block exchange. Thread-safe. */
+/**
+ * Metric counters of the bitswap protocol, such as blocks received and sent, timed-out fetches and
+ * dropped requests. Thread-safe.
+ */
 public final class BitswapStats {
   final LongAdder received = new LongAdder();
   final LongAdder unasked = new LongAdder();

@@ -3,7 +3,10 @@ package io.defradb.libp2p.protocol.bitswap;
 import java.util.Collection;
 import java.util.List;
 
-/** The supported protocol versions, in order of preference. */
+/**
+ * The supported versions of the bitswap block exchange protocol, in order of preference, with their
+ * libp2p protocol IDs and features.
+ */
 enum BitswapVersion {
   V1_2("/ipfs/bitswap/1.2.0"),
   V1_1("/ipfs/bitswap/1.1.0"),

@@ -9,8 +9,9 @@ import io.defradb.multiformats.Varint;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A block whose CID the receiver computed from the data: {@code {1: prefix, 2: data}}. The prefix
- * contains the CID's version, codec, hash function and hash length.
+ * A content-addressed block in a bitswap message: its data, and the CID that the receiver computes
+ * from the data. Protobuf fields: {@code {1: prefix, 2: data}}. The prefix contains the CID's
+ * version, codec, hash function and hash length.
  */
 record Block(Cid cid, Bytes data) {
   private static final int SHA2_256 = 0x12;

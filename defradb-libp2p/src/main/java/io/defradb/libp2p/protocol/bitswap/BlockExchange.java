@@ -5,7 +5,10 @@ import io.defradb.multiformats.Cid;
 import java.util.Collection;
 import java.util.List;
 
-/** Fetches blocks from peers and serves blocks to them. Thread-safe and non-blocking. */
+/**
+ * Fetches content-addressed blocks from libp2p peers by CID and serves local blocks to them, as
+ * implemented by bitswap. Thread-safe and non-blocking.
+ */
 public interface BlockExchange {
   /**
    * Creates a session for fetches whose blocks are probably at the same peers.

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The search for one block: the waiting fetches, and the last request to and response from each
- * peer.
+ * Tracks bitswap's search for one wanted block among peers: the callers waiting for it, and the
+ * last request to and response from each peer.
  */
 final class BlockSearch {
   private final Cid cid;

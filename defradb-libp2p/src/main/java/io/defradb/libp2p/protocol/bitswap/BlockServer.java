@@ -20,9 +20,10 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the blocks that peers request. Requests for missing blocks are stored and served when the
- * block arrives. Used on the host's event loop only. Each peer has at most one read or response in
- * progress, so a peer that does not read costs at most {@link BitswapSettings#readBytes}.
+ * The server side of bitswap: responds to peers' block requests (wants) with blocks from the local
+ * store. Requests for missing blocks are stored and served when the block arrives. Used on the
+ * host's event loop only. Each peer has at most one read or response in progress, so a peer that
+ * does not read costs at most {@link BitswapSettings#readBytes}.
  */
 final class BlockServer {
   private static final int CIDS_PER_READ = 128;

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A group of related block fetches. Later fetches first ask the peers that sent earlier blocks.
- * Thread-safe.
+ * A bitswap session: fetches related blocks by CID from peers, preferring the peers that delivered
+ * its earlier blocks. Thread-safe.
  */
 public interface BlockSession extends AutoCloseable {
   /**

@@ -7,12 +7,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Reads the blocks that are served to peers and enforces access control. */
+/**
+ * Supplies bitswap with the locally stored blocks that a peer requests, omitting those that the
+ * peer may not read.
+ */
 @FunctionalInterface
 public interface BlockSource {
   /**
    * Reads blocks, in the order of {@code cids}. A block is empty if it is missing or {@code
-   * requester} may not read it. The result may cover only the first CIDs, but at least one, and
+   * principal} may not read it. The result may cover only the first CIDs, but at least one, and
    * should end when it contains {@code bytesMax} bytes; the rest is requested by another call.
    * Called on the host's event loop and must not block; the stage may complete on any thread. There
    * is at most one call at a time per peer.

@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One call that fetches a block; {@code group} is shared by its session. Used on the host's event
- * loop only.
+ * A caller's pending request to fetch one block with bitswap: its CID, timeout, preferred peers and
+ * result future. {@code group} is shared by the fetches of a session. Used on the host's event loop
+ * only.
  */
 record Fetch(Cid cid, Duration limit, Group group, CompletableFuture<Bytes> result) {
 

@@ -12,9 +12,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits concurrent fetches and queues the others. The capacity is shared fairly among the origins,
- * the peers that sessions initially prefer, in round-robin order, so missing blocks of one peer do
- * not delay those of others. Not thread-safe.
+ * Limits the number of concurrent bitswap block fetches and queues the others. The capacity is
+ * shared fairly among the origins, the peers that sessions initially prefer, in round-robin order,
+ * so missing blocks of one peer do not delay those of others. Not thread-safe.
  */
 final class FetchQueue {
   /** Guaranteed running and queued fetches per origin. */

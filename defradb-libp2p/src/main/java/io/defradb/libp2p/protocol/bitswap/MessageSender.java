@@ -11,9 +11,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends bitswap messages to a peer over a stream that is opened on demand, one message at a time.
- * Used on the host's event loop only. Each peer has two of them, so that wants do not wait behind
- * blocks.
+ * Sends bitswap messages to a peer over a libp2p stream that is opened on demand, one message at a
+ * time. Used on the host's event loop only. Each peer has two of them, so that wants do not wait
+ * behind blocks.
  */
 final class MessageSender {
   private final EventLoop loop;

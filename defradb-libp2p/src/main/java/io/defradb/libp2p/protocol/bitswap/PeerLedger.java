@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The wants of one peer, and those that are due to be read from the store. */
+/**
+ * The bitswap server's record of the blocks that one peer has requested (its want list), and of
+ * those still to be read from the local store.
+ */
 final class PeerLedger {
   private final PeerId peer;
   private final int wantsMax;

@@ -6,7 +6,10 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import org.jspecify.annotations.Nullable;
 
-/** A HAVE or DONT_HAVE message: {@code {1: cid, 2: Have 0|DontHave 1}}. */
+/**
+ * A bitswap HAVE or DONT_HAVE response, which states whether the sender has the block with a given
+ * CID. Protobuf fields: {@code {1: cid, 2: Have 0|DontHave 1}}.
+ */
 record Presence(Cid cid, boolean hasBlock) {
 
   ProtobufWriter write() {

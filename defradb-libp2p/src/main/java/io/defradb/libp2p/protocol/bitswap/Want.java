@@ -7,7 +7,9 @@ import io.defradb.multiformats.Cid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry of a want list: {@code {1: cid, 2: priority, 3: cancel, 4: wantType, 5: sendDontHave}}.
+ * An entry of a bitswap want list: requests a block or its availability from a peer by CID, or
+ * cancels such a request. Protobuf fields: {@code {1: cid, 2: priority, 3: cancel, 4: wantType, 5:
+ * sendDontHave}}.
  *
  * @param kind whether the block, only its presence, or the cancellation of the want is requested
  * @param sendsDontHave whether the peer must respond if it lacks the block

@@ -15,9 +15,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which peers are asked for which blocks. A single-threaded state machine: its inputs are
- * fetches, messages of peers and time; its decisions go to {@link WantOutput} and complete the
- * fetches.
+ * The client side of bitswap: tracks the blocks that this node wants and decides which peers to
+ * request them from, and when to retry. A single-threaded state machine: its inputs are fetches,
+ * messages of peers and time; its decisions go to {@link WantOutput} and complete the fetches.
  *
  * <p>The first preferred peer is asked for the block itself. If it lacks the block or does not
  * respond in time, the next one is asked, and finally all peers are asked whether they have it; one

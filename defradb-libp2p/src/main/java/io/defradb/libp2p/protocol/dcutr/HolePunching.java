@@ -27,11 +27,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces relayed connections by direct ones. The peer that was called through the relay first
- * dials the other's addresses; if that fails, both dial each other at the same time. Over QUIC, the
- * called peer opens its router by packets instead, and only the other one dials. Failed attempts
- * are repeated after growing pauses, and soon after this host has got another IP. The state is used
- * on the host's event loop only.
+ * Implements libp2p's DCUtR protocol, which replaces a relayed connection with a direct one by NAT
+ * hole punching. The peer that was called through the relay first dials the other's addresses; if
+ * that fails, both dial each other at the same time. Over QUIC, the called peer opens its NAT by
+ * sending packets instead, and only the other one dials. Failed attempts are repeated after growing
+ * pauses, and soon after this host has got another IP. The state is used on the host's event loop
+ * only.
  */
 public final class HolePunching {
   static final String PROTOCOL = "/libp2p/dcutr";

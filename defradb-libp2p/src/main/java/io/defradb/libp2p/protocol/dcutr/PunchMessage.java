@@ -10,7 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A message of two peers that prepare to dial each other: {@code {1: type, 2: repeated addrs}}.
+ * A CONNECT or SYNC message of libp2p's DCUtR protocol, by which two peers exchange addresses and
+ * synchronize their dials for NAT hole punching. Protobuf fields: {@code {1: type, 2: repeated
+ * addrs}}.
  *
  * @param addresses where the sender can probably be dialled; empty in a {@link Type#SYNC}
  */

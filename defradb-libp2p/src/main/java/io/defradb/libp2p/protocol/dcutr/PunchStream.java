@@ -14,7 +14,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The exchange before two peers dial each other. The initiator sends its addresses, the responder
+ * Runs the CONNECT and SYNC exchange of libp2p's DCUtR protocol on a stream, so that two peers dial
+ * each other simultaneously for NAT hole punching. The initiator sends its addresses, the responder
  * its own, then the initiator gives the start signal and waits for the time that the signal takes.
  * Used on the connection's event loop only.
  */

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Remembers the peers to which no direct connection was possible, and delays further attempts. The
- * delay grows with each failure, up to an hour. Thread-safe.
+ * Applies a per-peer backoff after NAT hole punching (libp2p DCUtR) has failed to upgrade a relayed
+ * connection to a direct one. The delay grows with each failure, up to an hour. Thread-safe.
  */
 final class UpgradeBackoff {
   private static final int PEERS_MAX = 512;

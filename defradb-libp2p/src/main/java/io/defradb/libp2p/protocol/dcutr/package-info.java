@@ -1,6 +1,6 @@
 /**
- * Direct connection upgrade through relay: two peers that are connected through a relay dial each
- * other at the same time, so that their routers let the connection in. The entry point is {@link
+ * Implements libp2p's DCUtR (direct connection upgrade through relay): two peers connected through
+ * a relay dial each other simultaneously to punch holes in their NATs. The entry point is {@link
  * io.defradb.libp2p.protocol.dcutr.HolePunching}.
  */
 @NullMarked

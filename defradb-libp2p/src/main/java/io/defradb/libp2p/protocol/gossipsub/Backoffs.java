@@ -5,7 +5,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The mesh back-offs: until when a peer must not be grafted for a topic. */
+/**
+ * Tracks gossipsub's PRUNE backoffs: for each topic and peer, the time until which the peer must
+ * not be grafted into the topic's mesh again.
+ */
 final class Backoffs {
   /** The longest back-off that a peer can request. */
   static final Duration MAX = Duration.ofHours(1);

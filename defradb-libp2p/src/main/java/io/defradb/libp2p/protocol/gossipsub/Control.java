@@ -7,9 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The control messages of the mesh: {@code {1: ihave {1: topic, 2: repeated ids}, 2: iwant {1:
- * repeated ids}, 3: graft {1: topic}, 4: prune, 5: idontwant {1: repeated ids}}}. Message IDs are
- * arbitrary bytes, although the schema declares strings.
+ * The control section of a gossipsub RPC: its IHAVE, IWANT, GRAFT, PRUNE and IDONTWANT messages.
+ * Protobuf fields: {@code {1: ihave {1: topic, 2: repeated ids}, 2: iwant {1: repeated ids}, 3:
+ * graft {1: topic}, 4: prune, 5: idontwant {1: repeated ids}}}. Message IDs are arbitrary bytes,
+ * although the schema declares strings.
  *
  * @param grafts topic names
  */

@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * Selects the peers that receive messages for topics to which this host publishes without being
- * subscribed. A selection lasts as long as the host keeps publishing (gossipsub v1.0, "Fanout").
- * Only used when own messages are not flooded to all peers.
+ * Maintains gossipsub's fanout sets: the peers that receive this host's messages for topics to
+ * which it publishes without being subscribed. A selection lasts as long as the host keeps
+ * publishing (gossipsub v1.0, "Fanout"). Only used when own messages are not flooded to all peers.
  */
 final class Fanouts {
   private final GossipSettings settings;

@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * Exchanges message IDs so that peers can request messages they missed: which messages are
- * available, wanted, or no longer wanted (gossipsub v1.0, "Gossip piggybacking"; v1.2,
- * "IDONTWANT"). This recovers messages that the mesh lost.
+ * Implements gossipsub's IHAVE, IWANT and IDONTWANT messages, by which peers advertise message IDs,
+ * request messages that they missed and decline duplicates. See gossipsub v1.0, "Gossip
+ * piggybacking", and v1.2, "IDONTWANT". This recovers messages that the mesh lost.
  */
 final class Gossip {
   private final GossipSettings settings;

@@ -12,8 +12,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections and the two one-way streams between this host and one peer. Used on the host's
- * event loop only. One frame is sent at a time; messages queued meanwhile share the next one.
+ * Holds gossipsub's inbound and outbound libp2p streams for one peer, tracks the connections to it,
+ * and writes the RPCs queued for it. Used on the host's event loop only. One frame is sent at a
+ * time; messages queued meanwhile share the next one.
  */
 final class GossipLink {
   /** Delay between the frames of a burst, which gives the peer time to process each one. */

@@ -6,7 +6,10 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** The router's state of one connected peer. */
+/**
+ * The gossipsub router's state for one connected peer: its protocol version, subscribed topics,
+ * declined message IDs and per-heartbeat limits.
+ */
 final class GossipPeer {
   private final PeerId id;
   private GossipProtocol protocol;

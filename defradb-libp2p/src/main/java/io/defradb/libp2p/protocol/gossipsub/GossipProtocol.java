@@ -4,7 +4,10 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The supported protocol versions, in order of preference. */
+/**
+ * The supported versions of libp2p's pubsub protocol (gossipsub and floodsub), in order of
+ * preference, with their protocol IDs and features.
+ */
 enum GossipProtocol {
   MESHSUB_1_2("/meshsub/1.2.0"),
   MESHSUB_1_1("/meshsub/1.1.0"),

@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Reads and verifies the frames of one peer on its connection's event loop, so that signatures of
- * many peers are verified in parallel. Verifies new messages only. Pauses reading while the host's
- * event loop is behind.
+ * Decodes the gossipsub RPCs that one peer sends on a libp2p stream and verifies the signatures of
+ * their messages. It runs on the connection's event loop, so that signatures of many peers are
+ * verified in parallel. Verifies new messages only. Pauses reading while the host's event loop is
+ * behind.
  */
 final class GossipReader extends MessageReader {
   private static final int WAITING_MAX = 32;

@@ -13,8 +13,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which messages are sent to which peers. A single-threaded state machine: its inputs are
- * peers, their frames and time; its decisions go to {@link GossipOutput}.
+ * The routing logic of gossipsub: tracks peers and their topic subscriptions, and decides which
+ * messages are sent to which peers. A single-threaded state machine: its inputs are peers, their
+ * frames and time; its decisions go to {@link GossipOutput}.
  *
  * <p>Peers are not scored. Limits bound what a peer can do to this host, and signatures what it can
  * do to a topic.

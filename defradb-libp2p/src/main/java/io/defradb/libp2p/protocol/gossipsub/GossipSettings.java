@@ -3,8 +3,9 @@ package io.defradb.libp2p.protocol.gossipsub;
 import java.time.Duration;
 
 /**
- * The mesh parameters and limits of gossipsub. {@link #DEFAULT} has the values of go-libp2p where
- * it defines them; peers may use different ones.
+ * The mesh sizes, heartbeat intervals and resource limits of gossipsub, libp2p's publish/subscribe
+ * protocol. {@link #DEFAULT} has the values of go-libp2p where it defines them; peers may use
+ * different ones.
  *
  * @param degree D: target number of mesh peers per topic when peers are added or removed
  * @param degreeMin Dlo: below this number, peers are added

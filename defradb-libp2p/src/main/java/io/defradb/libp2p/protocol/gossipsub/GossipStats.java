@@ -2,7 +2,10 @@ package io.defradb.libp2p.protocol.gossipsub;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** The counters of gossipsub. Thread-safe. */
+/**
+ * Metric counters of libp2p's gossipsub: messages sent, delivered and dropped, and peer
+ * subscriptions ignored. Thread-safe.
+ */
 public final class GossipStats {
   final LongAdder sent = new LongAdder();
   final LongAdder delivered = new LongAdder();

@@ -23,7 +23,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements {@link PubSub} over streams of a host. Each side writes only on the stream that it
+ * Implements topic-based publish/subscribe with the gossipsub protocol over the streams of a libp2p
+ * host. It is the implementation of {@link PubSub}. Each side writes only on the stream that it
  * opened. It never writes on or closes the other one, because go-libp2p treats any activity there
  * as the end of the peer. All decisions are made on the host's event loop.
  */

@@ -14,8 +14,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Queues the router's decisions for the affected peers. {@link #flush} sends them once a decision
- * is complete, so that they share a frame.
+ * Queues the gossipsub router's outgoing messages and control messages in the send queues of the
+ * affected peers. {@link #flush} sends them once a decision is complete, so that they share a
+ * frame.
  */
 final class LinkOutput implements GossipOutput {
   private final Map<PeerId, GossipLink> links;

@@ -17,10 +17,10 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * The mesh of each subscribed topic: the few peers with which full messages are exchanged
- * (gossipsub v1.0, "Topic membership"; v1.1, "Prune backoff and peer exchange", "Outbound mesh
- * quotas"). If enough peers are available, a mesh has between {@link GossipSettings#degreeMin} and
- * {@link GossipSettings#degreeMax} of them.
+ * Maintains the gossipsub mesh of each subscribed topic, the few peers with which full messages are
+ * exchanged, by grafting and pruning peers. See gossipsub v1.0, "Topic membership", and v1.1,
+ * "Prune backoff and peer exchange" and "Outbound mesh quotas". If enough peers are available, a
+ * mesh has between {@link GossipSettings#degreeMin} and {@link GossipSettings#degreeMax} of them.
  */
 final class Meshes {
   /** Heartbeats to wait after a back-off before grafting the peer again, as in go-libp2p-pubsub. */

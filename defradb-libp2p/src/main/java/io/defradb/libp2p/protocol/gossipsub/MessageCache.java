@@ -11,9 +11,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the messages of the last heartbeats for peers that request them. There is one window per
- * heartbeat, and the newest few are advertised. When the byte limit is exceeded, the oldest
- * messages are evicted.
+ * Caches recent gossipsub messages for a few heartbeats, to advertise them with IHAVE and to serve
+ * peers' IWANT requests. There is one window per heartbeat, and the newest few are advertised. When
+ * the byte limit is exceeded, the oldest messages are evicted.
  */
 final class MessageCache {
   private final int gossipWindows;

@@ -1,6 +1,6 @@
 package io.defradb.libp2p.protocol.gossipsub;
 
-/** Receives the validated messages of a topic. */
+/** A subscriber's callback that receives the validated messages of a libp2p pubsub topic. */
 @FunctionalInterface
 public interface MessageHandler {
   /** Handles a message. Called on the host's event loop; must not block. */

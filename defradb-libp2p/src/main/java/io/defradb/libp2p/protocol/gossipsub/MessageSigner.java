@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Creates signed messages from this host (policy "StrictSign"), each with the author, a sequence
- * number and a signature. Thread-safe.
+ * Signs the gossipsub messages that this host publishes, adding the author and a sequence number to
+ * each (policy "StrictSign"). Thread-safe.
  */
 final class MessageSigner {
   private final Signer signer;

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
-/** Does nothing; used when gossip is disabled. */
+/** A no-op implementation of libp2p publish/subscribe, used when gossipsub is disabled. */
 public final class NoopPubSub implements PubSub {
   @Override
   public Subscription join(String topic, Validator validator, MessageHandler handler) {

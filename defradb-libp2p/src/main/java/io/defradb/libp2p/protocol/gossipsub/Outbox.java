@@ -14,9 +14,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outgoing queue of one peer. Superseded entries are replaced, with one remaining per topic, so
- * only messages and IDs can exceed a limit; new ones are then dropped. The queue is sent in frames
- * of bounded size, ordered by urgency: subscriptions, mesh changes, IDs, messages.
+ * A bounded send queue of the gossipsub messages, subscription changes and control messages for one
+ * peer, which it batches into RPCs. Superseded entries are replaced, with one remaining per topic,
+ * so only messages and IDs can exceed a limit; new ones are then dropped. The queue is sent in
+ * frames of bounded size, ordered by urgency: subscriptions, mesh changes, IDs, messages.
  */
 final class Outbox {
   /** Size at which a frame is full. The entry that reaches it may exceed it. */

@@ -10,8 +10,9 @@ import io.defradb.libp2p.peer.PeerRecord;
 import java.util.List;
 
 /**
- * Dials the peers received in PRUNEs if they have a valid signed record. The number of concurrent
- * dials is limited; peers received beyond it are ignored. Used on the host's event loop only.
+ * Implements gossipsub's peer exchange: dials the alternative peers suggested in PRUNE messages if
+ * they have a valid signed peer record. The number of concurrent dials is limited; peers received
+ * beyond it are ignored. Used on the host's event loop only.
  */
 final class PeerExchange {
   private final Host host;

@@ -7,8 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A PRUNE message: the sender removed the receiver from its mesh of the topic. {@code {1: topic, 2:
- * repeated {1: peerID, 2: signedPeerRecord}, 3: backoff}}.
+ * A gossipsub PRUNE control message, which notifies the receiver that the sender has removed it
+ * from its mesh for a topic. Protobuf fields: {@code {1: topic, 2: repeated {1: peerID, 2:
+ * signedPeerRecord}, 3: backoff}}.
  *
  * @param peers other peers of the topic, as alternatives
  * @param backoffSeconds time during which the receiver must not send a GRAFT, 0 = unspecified

@@ -7,8 +7,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /**
- * Publishes messages to topics and subscribes to them. Delivery is best effort and unordered; a
- * message is delivered at most once while its ID is remembered. Thread-safe and non-blocking.
+ * The libp2p publish/subscribe API: publishes messages to topics and subscribes to the messages
+ * that other peers publish. Delivery is best effort and unordered; a message is delivered at most
+ * once while its ID is remembered. Thread-safe and non-blocking.
  */
 public interface PubSub {
   /** Maximum size of a message's data in bytes. */

@@ -8,7 +8,11 @@ import io.defradb.multiformats.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A frame of the protocol: {@code RPC {1: repeated SubOpts, 2: repeated Message, 3: control}}. */
+/**
+ * The protobuf frame that gossipsub peers exchange, containing subscription changes, published
+ * messages and control messages. Protobuf fields: {@code RPC {1: repeated SubOpts, 2: repeated
+ * Message, 3: control}}.
+ */
 record Rpc(List<SubscriptionChange> subscriptions, List<SignedMessage> messages, Control control) {
   /**
    * Maximum size of a frame in bytes, without its length prefix. go-libp2p refuses larger frames.

@@ -7,9 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The IDs of recent messages, used to handle each message only once. Each ID expires a fixed time
- * after it was added, and the oldest are evicted above a maximum number. Thread-safe, because
- * connections check it on their own event loops before they verify signatures.
+ * A bounded, expiring set of the IDs of recent gossipsub messages, used to drop duplicates. Each ID
+ * expires a fixed time after it was added, and the oldest are evicted above a maximum number.
+ * Thread-safe, because connections check it on their own event loops before they verify signatures.
  */
 final class SeenMessages {
   private final Map<Bytes, Long> seenAt = new LinkedHashMap<>();

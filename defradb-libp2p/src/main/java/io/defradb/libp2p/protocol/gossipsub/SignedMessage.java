@@ -9,8 +9,9 @@ import io.defradb.multiformats.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An encoded pubsub message: {@code Message {1: from, 2: data, 3: seqno, 4: topic, 5: signature, 6:
- * key}}. It is forwarded byte for byte.
+ * A published gossipsub message in its wire format, with author, sequence number, topic, payload
+ * and signature. Protobuf fields: {@code Message {1: from, 2: data, 3: seqno, 4: topic, 5:
+ * signature, 6: key}}. It is forwarded byte for byte.
  *
  * @param data {@code null} if the field is missing; the signature distinguishes that from an empty
  *     field

@@ -4,7 +4,10 @@ import io.defradb.error.DefraException;
 import io.defradb.libp2p.host.StreamReader;
 import io.defradb.multiformats.Bytes;
 
-/** Detects the end of the stream on which this host writes. The peer sends nothing on it. */
+/**
+ * Watches this host's write-only gossipsub stream to a peer, and reports it as lost when it ends,
+ * fails or unexpectedly receives data. The peer sends nothing on it.
+ */
 record SilentReader(Runnable lost) implements StreamReader {
   @Override
   public void data(Bytes bytes) {

@@ -3,7 +3,10 @@ package io.defradb.libp2p.protocol.gossipsub;
 import io.defradb.libp2p.protobuf.ProtobufReader;
 import io.defradb.libp2p.protobuf.ProtobufWriter;
 
-/** A peer subscribes to a topic or unsubscribes: {@code SubOpts {1: subscribe, 2: topicid}}. */
+/**
+ * A gossipsub announcement that the sending peer has subscribed to a topic or unsubscribed from it.
+ * Protobuf fields: {@code SubOpts {1: subscribe, 2: topicid}}.
+ */
 record SubscriptionChange(String topic, boolean isJoined) {
 
   ProtobufWriter write() {

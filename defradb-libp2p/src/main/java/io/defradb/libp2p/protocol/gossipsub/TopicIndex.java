@@ -7,8 +7,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Maps peers to their topics and back, within a memory limit. Subscriptions above a peer's limit or
- * the total limit are ignored, but every peer has a guaranteed share.
+ * Indexes which connected peers subscribe to which gossipsub topics, in both directions and within
+ * a memory limit. Subscriptions above a peer's limit or the total limit are ignored, but every peer
+ * has a guaranteed share.
  */
 final class TopicIndex {
   /** Memory of an entry besides the topic name, partly needed once per peer. */

@@ -4,7 +4,8 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 
 /**
- * A message of a topic whose signature was verified.
+ * A libp2p pubsub message as delivered to validators and subscribers after its signature was
+ * verified: topic, payload, author and forwarding peer.
  *
  * @param author the peer that created and signed it
  * @param sender the connected peer that sent it, which may have forwarded it

@@ -3,7 +3,10 @@ package io.defradb.libp2p.protocol.gossipsub;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Checks the messages of a topic before they are forwarded and delivered. */
+/**
+ * An application's callback that accepts or rejects each message of a gossipsub topic before it is
+ * forwarded to peers and delivered to subscribers.
+ */
 @FunctionalInterface
 public interface Validator {
   /** Accepts every message. */

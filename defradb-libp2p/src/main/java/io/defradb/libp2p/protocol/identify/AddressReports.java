@@ -15,7 +15,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Counts how many independent peers see this host at an address.
+ * Counts how many independent peers report each external address of this host in libp2p's identify
+ * protocol, to decide which addresses to announce.
  *
  * @param exact observers by address, for connections that use the host's listen port; others can
  *     dial these addresses if the router lets them in

@@ -28,8 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exchanges identify messages with every connected peer. The received addresses go to the host's
- * peer store, the protocols to its connection listeners. Changes of the host's own protocols and
+ * Implements libp2p's identify and identify/push protocols, by which connected peers exchange their
+ * public keys, addresses and supported protocols. The received addresses go to the host's peer
+ * store, the protocols to its connection listeners. Changes of the host's own protocols and
  * addresses are pushed to all peers that support it, several changes within a short time as one.
  */
 public final class Identify {

@@ -10,10 +10,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protocols, addresses and keys that a peer reports about itself: {@code {1: publicKey, 2:
- * repeated listenAddrs, 3: repeated protocols, 4: observedAddr, 5: protocolVersion, 6:
- * agentVersion, 8: signedPeerRecord}}. A push may contain only the changed fields; a missing field
- * is {@code null} or empty.
+ * The protobuf message of libp2p's identify protocol, in which a peer reports its public key,
+ * addresses and supported protocols. Protobuf fields: {@code {1: publicKey, 2: repeated
+ * listenAddrs, 3: repeated protocols, 4: observedAddr, 5: protocolVersion, 6: agentVersion, 8:
+ * signedPeerRecord}}. A push may contain only the changed fields; a missing field is {@code null}
+ * or empty.
  *
  * @param listenAddresses encoded multiaddrs, which may use protocols unknown to this node
  * @param signedPeerRecord an encoded envelope

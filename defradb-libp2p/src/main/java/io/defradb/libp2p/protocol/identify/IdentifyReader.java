@@ -7,7 +7,10 @@ import io.defradb.libp2p.host.Stream;
 import io.defradb.multiformats.Bytes;
 import java.util.function.Consumer;
 
-/** Reads an identify message, which may arrive in several parts, until the end of the stream. */
+/**
+ * Reads a peer's message of the libp2p identify protocol from a stream, merging its parts until the
+ * stream ends.
+ */
 final class IdentifyReader extends MessageReader {
   static final int PART_BYTES_MAX = 8192;
   static final int PARTS_MAX = 10;

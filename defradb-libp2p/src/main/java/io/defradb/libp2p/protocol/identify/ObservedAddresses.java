@@ -18,9 +18,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Collects the addresses at which connected peers see this host. An address that several of them
- * report is announced, and stays so while one of them reports it, unless peers cannot dial it. The
- * state is used on the host's event loop only.
+ * Discovers this host's external addresses by collecting the addresses at which connected peers
+ * observe it, as reported in libp2p's identify protocol. An address that several of them report is
+ * announced, and stays so while one of them reports it, unless peers cannot dial it. The state is
+ * used on the host's event loop only.
  */
 public final class ObservedAddresses {
   private final NetworkHost host;

@@ -10,9 +10,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Remembers the IPs of this host, so that one with several does not seem to move between them.
- * Peers report some of them. A single report of a new IP is believed, because after a move there
- * may be only one peer that can report it, but each peer is believed a few times an hour only.
+ * Remembers the recent IP addresses of this libp2p host, to detect when it has moved to a new
+ * network. A host with several addresses thus does not seem to move between them. Peers report some
+ * of the addresses. A single report of a new IP is accepted, because after a move there may be only
+ * one peer that can report it, but only a few such reports per peer and hour are accepted.
  */
 final class RecentIps {
   /** IPs that are remembered. A host that has more at a time remembers all of those. */

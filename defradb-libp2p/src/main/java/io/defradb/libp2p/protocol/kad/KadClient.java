@@ -13,7 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Sends messages to peers of one Kademlia network, each on its own stream. */
+/**
+ * Sends Kademlia DHT requests to other peers and reads their responses, each on its own libp2p
+ * stream.
+ */
 @SuppressWarnings("FutureReturnValueIgnored") // failures complete the answer
 final class KadClient {
   private final Host host;

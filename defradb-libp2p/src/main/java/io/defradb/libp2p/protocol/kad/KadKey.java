@@ -4,7 +4,10 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 
-/** A position in the Kademlia key space: the SHA2-256 hash of a peer ID or of another key. */
+/**
+ * A key in the XOR distance space of the Kademlia DHT: the SHA2-256 hash of a peer ID or of a
+ * content key.
+ */
 record KadKey(Bytes hash) {
   static final int BITS = 256;
 

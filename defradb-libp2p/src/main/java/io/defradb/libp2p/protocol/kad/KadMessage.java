@@ -10,7 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request or response: {@code {1: type, 2: key, 3: record, 8: repeated closerPeers, 9: repeated
+ * A protobuf request or response of libp2p's Kademlia DHT, such as FIND_NODE or GET_PROVIDERS.
+ * Protobuf fields: {@code {1: type, 2: key, 3: record, 8: repeated closerPeers, 9: repeated
  * providerPeers, 10: clusterLevelRaw}}.
  */
 record KadMessage(

@@ -24,9 +24,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This host's part in one Kademlia network: its routing table, lookups and served requests. Peers
- * that support the protocol are added to the table once identified. Used on the host's event loop
- * only.
+ * Runs this host's node in one Kademlia DHT, local or public: maintains its routing table, performs
+ * lookups and serves peers' requests. Peers that support the protocol are added to the table once
+ * identified. Used on the host's event loop only.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures are handled by the stages' dependents
 final class KadNetwork implements AutoCloseable {

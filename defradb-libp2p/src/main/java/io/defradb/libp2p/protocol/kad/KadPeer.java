@@ -9,7 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A peer in a message: {@code {1: id, 2: repeated addrs, 3: connection}}.
+ * A peer's ID and addresses as listed in a Kademlia DHT message, either as a closer peer or as a
+ * provider. Protobuf fields: {@code {1: id, 2: repeated addrs, 3: connection}}.
  *
  * @param id arbitrary bytes, which may not be a valid peer ID
  * @param connection 1 if the sender is connected to the peer

@@ -5,7 +5,8 @@ import io.defradb.libp2p.protobuf.ProtobufWriter;
 import io.defradb.multiformats.Bytes;
 
 /**
- * A value stored for other peers: {@code {1: key, 2: value, 5: timeReceived}}. The time is ignored.
+ * A key-value record of libp2p's Kademlia DHT, as sent in PUT_VALUE and GET_VALUE messages.
+ * Protobuf fields: {@code {1: key, 2: value, 5: timeReceived}}. The time is ignored.
  */
 record KadRecord(Bytes key, Bytes value) {
 

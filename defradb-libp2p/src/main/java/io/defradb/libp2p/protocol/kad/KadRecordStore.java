@@ -12,8 +12,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores records for other peers in memory: public keys under {@code /pk/<peer id>}, which are
- * self-certifying, and providers. Bounded; the oldest records are evicted.
+ * An in-memory store of the Kademlia DHT records that this host keeps for other peers: public keys
+ * and provider records. Public keys are stored under {@code /pk/<peer id>} and are self-certifying.
+ * Bounded; the oldest records are evicted.
  */
 final class KadRecordStore {
   /** Maximum number of keys with providers. */

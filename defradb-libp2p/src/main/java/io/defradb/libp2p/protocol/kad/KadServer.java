@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Responds to the requests of other peers. Used on the host's event loop only. */
+/**
+ * The server side of libp2p's Kademlia DHT: responds to other peers' requests for closer peers,
+ * records and providers. Used on the host's event loop only.
+ */
 final class KadServer {
   private static final int KEY_BYTES_MAX = 80;
 

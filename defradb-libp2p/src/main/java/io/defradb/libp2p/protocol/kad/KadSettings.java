@@ -6,7 +6,8 @@ import java.time.Duration;
 import java.util.function.Predicate;
 
 /**
- * The parameters of one Kademlia network.
+ * The configuration of one libp2p Kademlia DHT: protocol ID, client or server mode, address
+ * filters, bucket size, concurrency and timeouts.
  *
  * @param protocol its protocol ID
  * @param isServer whether this host serves requests; a client must not announce the protocol

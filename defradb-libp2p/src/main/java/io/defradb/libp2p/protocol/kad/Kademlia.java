@@ -18,8 +18,10 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Finds peers by their IDs, concurrently in all configured networks, usually the local and the
- * public one, and providers of blocks in the first network. Thread-safe and non-blocking.
+ * The entry point of libp2p's Kademlia DHT: finds the addresses of peers by ID, and announces and
+ * finds the providers of blocks. Peers are searched concurrently in all configured networks,
+ * usually the local and the public one; providers only in the first network. Thread-safe and
+ * non-blocking.
  */
 public final class Kademlia implements PeerRouting, AutoCloseable {
   /** Time after which servers forget a provider. */

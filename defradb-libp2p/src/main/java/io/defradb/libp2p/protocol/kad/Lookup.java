@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * An iterative lookup of a key: asks the nearest known peers for nearer ones, several at a time,
- * until the nearest of all have responded. A state machine without I/O: {@link #next} returns the
- * peers to ask, and the caller reports the results. The numbers of stored and asked peers are
- * bounded.
+ * An iterative Kademlia DHT lookup: queries the known peers closest to a key for closer ones,
+ * several at a time, until the closest of all have responded. A state machine without I/O: {@link
+ * #next} returns the peers to ask, and the caller reports the results. The numbers of stored and
+ * asked peers are bounded.
  */
 final class Lookup {
   private static final int QUERIES_MAX = 256;

@@ -10,9 +10,9 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The responsive peers, in a k-bucket for each number of leading bits shared with this host. A full
- * bucket rejects new peers, because those present longest are most likely to stay. Of the 256
- * possible buckets only a few are ever used.
+ * The Kademlia DHT routing table: holds responsive peers in k-buckets, one for each number of
+ * leading key bits shared with this host. A full bucket rejects new peers, because those present
+ * longest are most likely to stay. Of the 256 possible buckets only a few are ever used.
  */
 final class RoutingTable {
   private final KadKey self;

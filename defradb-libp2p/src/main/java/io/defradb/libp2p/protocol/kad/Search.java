@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The target of a lookup: a peer, the providers of a key, or the peers nearest to a key. Used on
- * the host's event loop only.
+ * Holds the goal and the results of one Kademlia DHT query: for a peer, for the providers of a key,
+ * or for the peers closest to a key. Used on the host's event loop only.
  */
 final class Search {
   private final KadMessage request;

@@ -3,7 +3,7 @@ package io.defradb.libp2p.protocol.mdns;
 import java.util.List;
 
 /**
- * A message of multicast DNS.
+ * A multicast DNS (mDNS) query or response, used to discover libp2p peers in the local network.
  *
  * @param questions names whose {@code PTR} records are requested
  * @param answers in a response, the records that were requested; in a query, those that the sender

@@ -7,9 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decodes messages of multicast DNS. Records of other types and expired ones are skipped, and in a
- * query also answers that the sender will soon need again (RFC 6762, section 7.1). Every pointer in
- * a compressed name must lead backwards, so that decoding ends.
+ * Decodes multicast DNS (mDNS) packets for the discovery of libp2p peers in the local network.
+ * Records of other types and expired ones are skipped, and in a query also answers that the sender
+ * will soon need again (RFC 6762, section 7.1). Every pointer in a compressed name must lead
+ * backwards, so that decoding ends.
  */
 final class DnsReader {
   private static final int RECORDS_MAX = 512;

@@ -3,7 +3,10 @@ package io.defradb.libp2p.protocol.mdns;
 import io.defradb.multiformats.Bytes;
 import java.util.List;
 
-/** The resource records that peer discovery uses (RFC 1035 and 2782), without class and TTL. */
+/**
+ * A DNS resource record (PTR, TXT, SRV or address) in an mDNS message for libp2p peer discovery. It
+ * omits class and TTL (RFC 1035 and 2782).
+ */
 sealed interface DnsRecord {
   int PTR = 12;
   int TXT = 16;

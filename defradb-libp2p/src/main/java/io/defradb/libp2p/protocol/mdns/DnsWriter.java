@@ -5,7 +5,10 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Encodes messages of multicast DNS (RFC 1035, section 4, and RFC 6762, section 18). */
+/**
+ * Encodes multicast DNS (mDNS) packets for the discovery of libp2p peers in the local network. See
+ * RFC 1035, section 4, and RFC 6762, section 18.
+ */
 final class DnsWriter {
   static final int RESPONSE_FLAG = 0x8000;
   private static final int AUTHORITATIVE_FLAG = 0x0400;

@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Announces a host in the local networks and connects it to the peers found there. It asks for
- * peers at the start and then less and less often; a new peer announces itself without being asked.
- * The state is used on the host's event loop only.
+ * Announces a libp2p host in the local networks by multicast DNS (mDNS) and connects it to the
+ * peers discovered there. It asks for peers at the start and then less and less often; a new peer
+ * announces itself without being asked. The state is used on the host's event loop only.
  */
 public final class MdnsDiscovery implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("net");

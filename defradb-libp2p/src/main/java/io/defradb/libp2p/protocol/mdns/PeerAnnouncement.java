@@ -16,8 +16,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The records that announce a peer: a pointer to a random name, whose {@code TXT} record has the
- * peer's addresses as {@code dnsaddr=/ip4/…/p2p/ID}.
+ * Builds and parses the mDNS records that announce a libp2p peer and its addresses in the local
+ * network. They consist of a pointer to a random name, whose {@code TXT} record has the peer's
+ * addresses as {@code dnsaddr=/ip4/…/p2p/ID}.
  */
 final class PeerAnnouncement {
   static final String SERVICE = "_p2p._udp.local";

@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The peers that were dialled because of mDNS announcements, which are not authenticated. It limits
- * how often and how many of them are dialled.
+ * Rate-limits dials to libp2p peers discovered by mDNS, by remembering the recently dialled ones.
+ * Announcements are not authenticated, so both the frequency of dials and the number of dialled
+ * peers are limited.
  */
 final class RecentPeers {
   private static final Duration PAUSE = Duration.ofMinutes(1);

@@ -18,8 +18,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * Sends and answers pings. Each peer has at most one ping stream at a time, as the ping
- * specification requires. Thread-safe.
+ * Implements the libp2p ping protocol: measures the round-trip time to a peer and echoes the pings
+ * of other peers. Each peer has at most one ping stream at a time, as the ping specification
+ * requires. Thread-safe.
  */
 public final class Ping {
   public static final String PROTOCOL = "/ipfs/ping/1.0.0";

@@ -9,8 +9,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A relayed connection: copies the data of two streams to each other, no faster than each peer
- * reads, until both have ended or a limit is reached. Thread-safe.
+ * Forwards one connection on a libp2p circuit relay server: copies data between the streams of two
+ * peers until both have ended or a limit is reached. It copies no faster than each peer reads.
+ * Thread-safe.
  */
 final class Circuit {
   private final Stream one;

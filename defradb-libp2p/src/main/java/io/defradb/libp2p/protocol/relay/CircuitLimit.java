@@ -5,7 +5,8 @@ import io.defradb.libp2p.protobuf.ProtobufWriter;
 import java.time.Duration;
 
 /**
- * The limits of a relayed connection: {@code {1: duration in seconds, 2: data}}.
+ * The maximum duration and data volume that a libp2p circuit relay allows for one relayed
+ * connection. Protobuf fields: {@code {1: duration in seconds, 2: data}}.
  *
  * @param duration how long it may last, 0 = unlimited
  * @param bytes how much may be sent in each direction, 0 = unlimited

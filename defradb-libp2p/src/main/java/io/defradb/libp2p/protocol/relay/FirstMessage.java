@@ -13,8 +13,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one length-prefixed message of a stream. Everything after it waits for {@link #pass}. Used
- * on the connection's event loop only.
+ * Reads the length-prefixed circuit relay handshake message at the start of a libp2p stream, and
+ * holds back the data after it for the next reader. That data waits for {@link #pass}. Used on the
+ * connection's event loop only.
  */
 final class FirstMessage implements StreamReader {
   private static final int BYTES_MAX = 4096;

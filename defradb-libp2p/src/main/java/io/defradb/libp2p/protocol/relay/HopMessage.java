@@ -9,8 +9,9 @@ import io.defradb.multiformats.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message between a relay and a peer that uses it: {@code {1: type, 2: peer, 3: reservation, 4:
- * limit, 5: status}}.
+ * A message of the hop protocol of libp2p circuit relay v2: a client's request to a relay for a
+ * reservation or a connection, or the relay's response. Protobuf fields: {@code {1: type, 2: peer,
+ * 3: reservation, 4: limit, 5: status}}.
  *
  * @param peer the peer to connect to, in a {@link Type#CONNECT}
  * @param status {@link RelayStatus#UNKNOWN} except in a {@link Type#STATUS}

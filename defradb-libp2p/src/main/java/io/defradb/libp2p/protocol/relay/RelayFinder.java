@@ -14,9 +14,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reserves slots at connected peers that are relays, while other peers cannot dial this host.
- * Relays that the operator configured count, too, unless they fail. The state is used on the host's
- * event loop only.
+ * Finds circuit relays among the connected libp2p peers and makes reservations at them while this
+ * host is not publicly reachable (AutoRelay). Relays that the operator configured count, too,
+ * unless they fail. The state is used on the host's event loop only.
  */
 public final class RelayFinder implements AutoCloseable {
   private static final int RELAYS_WANTED = 2;

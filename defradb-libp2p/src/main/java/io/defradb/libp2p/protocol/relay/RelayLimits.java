@@ -3,7 +3,8 @@ package io.defradb.libp2p.protocol.relay;
 import java.time.Duration;
 
 /**
- * The limits of a {@link RelayService}.
+ * The limits that a libp2p circuit relay server puts on reservations and relayed connections. They
+ * configure a {@link RelayService}.
  *
  * @param reservationsMax peers that are reachable through this host at a time
  * @param reservationsPerNetworkMax the same for one IPv4 address or IPv6 /64 network

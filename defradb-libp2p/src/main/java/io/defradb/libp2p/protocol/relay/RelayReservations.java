@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps reservations at relays, so that peers can reach this host through them, and announces the
- * relayed addresses. A reservation is renewed before it expires and made again after a lost
- * connection. The state is used on the host's event loop only.
+ * Makes and renews this host's reservations at libp2p circuit relays, so that peers can reach it
+ * through them, and announces the relayed addresses. A reservation is renewed before it expires and
+ * made again after a lost connection. The state is used on the host's event loop only.
  */
 public final class RelayReservations implements AutoCloseable {
   /** Maximum number of relays. */

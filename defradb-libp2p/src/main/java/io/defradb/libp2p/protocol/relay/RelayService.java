@@ -19,9 +19,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Relays connections between other peers, within limits: a peer that cannot be dialled reserves a
- * slot, and others connect to it through this host. The state is used on the host's event loop
- * only.
+ * The server of libp2p circuit relay v2: grants reservations to peers that cannot be dialled
+ * directly and forwards other peers' connections to them, within limits. The state is used on the
+ * host's event loop only.
  */
 public final class RelayService implements AutoCloseable {
   public static final String PROTOCOL = "/libp2p/circuit/relay/0.2.0/hop";

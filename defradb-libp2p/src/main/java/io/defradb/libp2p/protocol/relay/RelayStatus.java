@@ -2,7 +2,10 @@ package io.defradb.libp2p.protocol.relay;
 
 import java.util.Arrays;
 
-/** The result of a request to a relay, or of a relay's request to a peer. */
+/**
+ * The status codes in responses of libp2p circuit relay v2, for requests to a relay and for a
+ * relay's requests to a peer.
+ */
 enum RelayStatus {
   /** Missing, or unknown to this host. */
   UNKNOWN(0),

@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Dials peers through relays, at {@code <relay>/p2p-circuit/p2p/<peer>}, and accepts connections
- * that relays forward to this host.
+ * The libp2p transport that dials peers through circuit relays, at {@code
+ * <relay>/p2p-circuit/p2p/<peer>}, and accepts connections that relays forward to this host.
  */
 public final class RelayTransport implements Transport {
   static final String STOP_PROTOCOL = "/libp2p/circuit/relay/0.2.0/stop";

@@ -11,7 +11,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An address through a relay: {@code <relay>/p2p-circuit}, optionally followed by {@code
+ * A parsed {@code /p2p-circuit} multiaddr: the libp2p circuit relay to dial and, optionally, the
+ * target peer behind it. Its form is {@code <relay>/p2p-circuit}, optionally followed by {@code
  * /p2p/<peer>}. The relay needs a peer ID and can have an address of its own.
  *
  * @param peer the peer behind the relay, {@code null} = not named

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A connection to another peer through a stream to a relay. */
+/**
+ * Adapts a stream through a libp2p circuit relay to a raw connection to the remote peer, which can
+ * be secured and multiplexed like a TCP connection.
+ */
 final class RelayedPipe implements Pipe, StreamReader {
   private static final Logger LOG = LoggerFactory.getLogger("net");
   private static final int UNSENT_BYTES_HIGH = 256 * 1024;

@@ -8,8 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A relay's promise to forward connections to a peer: {@code {1: expire, 2: repeated addrs, 3:
- * voucher}}.
+ * A reservation that a libp2p circuit relay grants to a peer: the relay forwards inbound
+ * connections to that peer until the reservation expires. Protobuf fields: {@code {1: expire, 2:
+ * repeated addrs, 3: voucher}}.
  *
  * @param expiry end of the reservation, in seconds since 1970
  * @param addresses the relay's own addresses, including its peer ID

@@ -5,7 +5,10 @@ import io.defradb.multiformats.Bytes;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The peers that have a reservation at this relay, within its limits. Not thread-safe. */
+/**
+ * Tracks which peers hold a reservation at this libp2p circuit relay server, and enforces the
+ * limits on their number. Not thread-safe.
+ */
 final class ReservationTable {
   private record Entry(Bytes network, long untilNanos) {}
 

@@ -9,7 +9,8 @@ import io.defradb.multiformats.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message between a relay and the peer to which it forwards a connection: {@code {1: type, 2:
+ * A message of the stop protocol of libp2p circuit relay v2: a relay's offer of an inbound
+ * connection to the target peer, or that peer's response. Protobuf fields: {@code {1: type, 2:
  * peer, 3: limit, 4: status}}.
  *
  * @param peer the peer that wants to connect, in a {@link Type#CONNECT}

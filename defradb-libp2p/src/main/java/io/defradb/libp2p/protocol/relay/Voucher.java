@@ -7,8 +7,9 @@ import io.defradb.libp2p.protobuf.ProtobufWriter;
 import io.defradb.multiformats.Bytes;
 
 /**
- * A relay's signed statement that it serves a peer: {@code {1: relay, 2: peer, 3: expiration}}.
- * This host issues vouchers, which go-libp2p checks, and ignores those that it receives.
+ * A libp2p circuit relay's signed proof that it has granted a reservation to a peer until a given
+ * time. Protobuf fields: {@code {1: relay, 2: peer, 3: expiration}}. This host issues vouchers,
+ * which go-libp2p checks, and ignores those that it receives.
  *
  * @param expiry end of the reservation, in seconds since 1970
  */

@@ -7,8 +7,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * An encryption key with its nonce: 4 zero bytes followed by an 8-byte little-endian message
- * counter.
+ * Encrypts or decrypts the messages of one direction of a Noise session with ChaCha20-Poly1305,
+ * holding the key and the nonce counter. The nonce is 4 zero bytes followed by an 8-byte
+ * little-endian message counter.
  */
 final class CipherState {
   static final byte[] NO_DATA = {};

@@ -4,8 +4,9 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * A pool of message buffers, so that idle connections hold none. Each buffer fits the longest
- * message including its length prefix. Thread-safe.
+ * A pool of byte buffers for encrypting and decrypting Noise protocol messages, so that idle libp2p
+ * connections hold none. Each buffer fits the longest message including its length prefix.
+ * Thread-safe.
  */
 final class NoiseBuffers {
   private static final int BUFFER_BYTES = NoisePipe.LENGTH_BYTES + NoisePipe.MESSAGE_BYTES_MAX;

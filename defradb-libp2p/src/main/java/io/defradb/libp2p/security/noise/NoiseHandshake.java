@@ -7,8 +7,9 @@ import io.defradb.error.ErrorCode;
 import java.util.Arrays;
 
 /**
- * One side of a {@code Noise_XX_25519_ChaChaPoly_SHA256} handshake with an empty prologue, free of
- * I/O:
+ * The state machine for one side of the Noise XX handshake, which derives the encryption keys of a
+ * libp2p connection. It implements {@code Noise_XX_25519_ChaChaPoly_SHA256} with an empty prologue,
+ * free of I/O:
  *
  * <pre>
  * -> e

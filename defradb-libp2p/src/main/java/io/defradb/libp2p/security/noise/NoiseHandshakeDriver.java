@@ -13,7 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a Noise handshake over a pipe, with each message prefixed by its length. */
+/**
+ * Runs the Noise handshake on a raw libp2p connection: sends and receives its length-prefixed
+ * messages and authenticates the remote peer.
+ */
 final class NoiseHandshakeDriver implements PipeReader {
   private static final byte[] NO_PAYLOAD = {};
 

@@ -13,9 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The identity of a peer as sent in the handshake: {@code {1: identity_key, 2: identity_sig, 4:
- * extensions {2: repeated stream_muxers}}}. The signature binds the static key of the session to
- * the peer's identity key.
+ * The payload of libp2p's Noise handshake, which proves a peer's identity with its public key and a
+ * signature, and lists its stream multiplexers. Protobuf fields: {@code {1: identity_key, 2:
+ * identity_sig, 4: extensions {2: repeated stream_muxers}}}. The signature binds the static key of
+ * the session to the peer's identity key.
  */
 record NoisePayload(Bytes identityKey, Bytes signature, List<String> muxers) {
   private static final String SIGNED_PREFIX = "noise-libp2p-static-key:";

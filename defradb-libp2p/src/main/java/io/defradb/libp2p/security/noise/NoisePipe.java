@@ -6,8 +6,9 @@ import io.defradb.libp2p.transport.Pipe;
 import java.nio.ByteBuffer;
 
 /**
- * Encrypts data into messages of at most 65535 bytes including the tag, each prefixed with its
- * length in 2 big-endian bytes. Small writes are buffered until the next flush.
+ * Encrypts and decrypts the data of a libp2p connection after its Noise handshake. Messages have at
+ * most 65535 bytes including the tag, each prefixed with its length in 2 big-endian bytes. Small
+ * writes are buffered until the next flush.
  */
 final class NoisePipe extends LayeredPipe {
   static final int LENGTH_BYTES = 2;

@@ -10,7 +10,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The {@code /noise} protocol: performs the handshake, then encrypts all data. Thread-safe. */
+/**
+ * Secures libp2p connections with the {@code /noise} protocol: performs the handshake that
+ * authenticates the peer, then encrypts all data. Thread-safe.
+ */
 public final class NoiseSecurity implements Security {
   private final Signer identity;
   private final RandomGenerator random;

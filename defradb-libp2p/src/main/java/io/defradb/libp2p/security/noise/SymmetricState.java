@@ -8,7 +8,10 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The transcript hash and derived keys of a handshake (Noise specification, 5.2), with SHA-256. */
+/**
+ * Holds the SHA-256 transcript hash and the derived keys during a Noise handshake, and encrypts and
+ * decrypts its fields (Noise specification, section 5.2).
+ */
 final class SymmetricState {
   private static final int HASH_BYTES = 32;
 

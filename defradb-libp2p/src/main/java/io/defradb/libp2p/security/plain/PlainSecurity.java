@@ -14,8 +14,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exchanges peer IDs, each prefixed with its length in one byte, without verifying them. For tests
- * only.
+ * A libp2p security protocol for tests only, which exchanges peer IDs without authentication or
+ * encryption. Each ID is prefixed with its length in one byte.
  */
 public record PlainSecurity(PeerId self) implements Security {
   @Override

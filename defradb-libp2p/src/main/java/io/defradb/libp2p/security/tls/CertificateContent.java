@@ -20,9 +20,9 @@ import org.bouncycastle.asn1.x509.Extensions;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 
 /**
- * The parts of a version 3 certificate (RFC 5280, section 4.1) that identify a peer. The parsers of
- * Java and Bouncy Castle refuse the certificates of rust-libp2p and js-libp2p, because their names
- * are empty.
+ * Parses the fields of an X.509 version 3 certificate that are needed to authenticate a peer in
+ * libp2p's TLS handshake (RFC 5280, section 4.1). The parsers of Java and Bouncy Castle refuse the
+ * certificates of rust-libp2p and js-libp2p, because their names are empty.
  *
  * @param signed the bytes that the signature covers
  */

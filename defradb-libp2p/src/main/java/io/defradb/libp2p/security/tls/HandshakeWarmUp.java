@@ -8,8 +8,8 @@ import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 
 /**
- * Runs one in-memory handshake so that the JDK's one-time initialization does not delay the first
- * real one.
+ * Runs one in-memory TLS handshake so that the JDK's one-time initialization does not delay the
+ * first real libp2p connection.
  */
 final class HandshakeWarmUp {
   private static final int STEPS_MAX = 100;

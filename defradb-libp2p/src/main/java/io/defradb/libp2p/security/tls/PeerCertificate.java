@@ -50,9 +50,10 @@ import org.bouncycastle.asn1.x509.V3TBSCertificateGenerator;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 
 /**
- * A self-signed libp2p certificate with its own ECDSA key on P-256. An extension names the peer:
- * {@code SEQUENCE {OCTET STRING public key message, OCTET STRING signature}}, where the peer's
- * identity key signs {@code libp2p-tls-handshake:} followed by the certificate's public key.
+ * Creates and verifies the self-signed X.509 certificates that bind a TLS key to a libp2p peer ID.
+ * A certificate created here has its own ECDSA key on P-256. An extension names the peer: {@code
+ * SEQUENCE {OCTET STRING public key message, OCTET STRING signature}}, where the peer's identity
+ * key signs {@code libp2p-tls-handshake:} followed by the certificate's public key.
  */
 record PeerCertificate(PrivateKey key, X509Certificate certificate) {
   private static final ASN1ObjectIdentifier LIBP2P_EXTENSION =

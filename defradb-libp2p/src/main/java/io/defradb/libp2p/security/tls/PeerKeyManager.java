@@ -8,7 +8,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
-/** Presents this host's certificate to every peer. */
+/** A TLS key manager that presents this host's self-signed libp2p certificate to every peer. */
 final class PeerKeyManager extends X509ExtendedKeyManager {
   private static final String ALIAS = "peer";
 

@@ -9,8 +9,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Accepts every valid libp2p certificate, without a certificate authority or host name. The peer ID
- * is checked after the handshake.
+ * A TLS trust manager that accepts every valid self-signed libp2p certificate, without a
+ * certificate authority or host name check. The peer ID is checked after the handshake.
  */
 final class PeerTrustManager extends X509ExtendedTrustManager {
   private final InstantSource clock;

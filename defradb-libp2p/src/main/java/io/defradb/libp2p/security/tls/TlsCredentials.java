@@ -11,8 +11,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificate of a host and the check of those of its peers, for protocols with a TLS engine of
- * their own. Thread-safe.
+ * The TLS key manager and trust manager of a libp2p host, for transports that run their own TLS
+ * handshake, such as QUIC. Thread-safe.
  *
  * @param trust accepts the certificate of every peer; {@link #peer} identifies its owner
  */

@@ -18,9 +18,10 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encrypts data with the JDK's TLS engine, after performing the handshake. Small writes are
- * buffered until the next flush. The engine's computations run on the event loop, as they take only
- * one or two milliseconds per connection. Used on the pipe's event loop only.
+ * Performs the TLS handshake on a libp2p connection, then encrypts and decrypts its data with the
+ * JDK's {@code SSLEngine}. Small writes are buffered until the next flush. The engine's
+ * computations run on the event loop, as they take only one or two milliseconds per connection.
+ * Used on the pipe's event loop only.
  */
 final class TlsPipe extends LayeredPipe {
   private static final int GATHERED_BYTES_MAX = 16 * 1024;

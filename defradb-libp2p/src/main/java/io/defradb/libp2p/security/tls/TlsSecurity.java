@@ -20,7 +20,8 @@ import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code /tls/1.0.0} protocol: TLS 1.3 only, with certificates on both sides. Thread-safe.
+ * Secures libp2p connections with the {@code /tls/1.0.0} protocol: TLS 1.3 only, with certificates
+ * on both sides. Thread-safe.
  *
  * <p>The certificate and context are created at the first handshake. In a new process that takes
  * half a second, because the JDK's elliptic curve code is slow until it is compiled. Therefore a

@@ -21,9 +21,9 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * A simulated network of hosts in one process, which listen on {@code /memory/<name>}. Every write
- * arrives in order, after a random delay. Connections can be cut and hosts partitioned. Used on the
- * network's {@link #schedule} only.
+ * An in-process simulated network for testing libp2p hosts, which listen on {@code /memory/<name>}.
+ * Every write arrives in order, after a random delay. Connections can be cut and hosts partitioned.
+ * Used on the network's {@link #schedule} only.
  */
 public final class MemoryNetwork {
   private final Schedule schedule = new Schedule();

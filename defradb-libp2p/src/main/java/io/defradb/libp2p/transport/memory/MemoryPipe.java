@@ -11,7 +11,10 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 
-/** One end of a connection in a {@link MemoryNetwork}. */
+/**
+ * One end of a simulated in-process connection between two libp2p hosts, for tests. It belongs to a
+ * {@link MemoryNetwork}.
+ */
 final class MemoryPipe implements Pipe {
   private static final int UNDERWAY_BYTES_MAX = 256 * 1024;
 

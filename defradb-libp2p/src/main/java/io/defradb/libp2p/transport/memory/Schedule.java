@@ -6,10 +6,11 @@ import java.util.PriorityQueue;
 import java.util.function.BooleanSupplier;
 
 /**
- * The event loop of a simulation, with a simulated clock. Tasks run in the order of their time, and
- * those with equal times in the order of submission. The clock jumps to the time of the next task.
- * All tasks run on the thread that calls {@link #runFor} or {@link #runUntil}; no other thread may
- * use the simulation meanwhile.
+ * A deterministic event loop with a simulated clock, which runs the tasks and timers of libp2p
+ * hosts in in-memory network tests. Tasks run in the order of their time, and those with equal
+ * times in the order of submission. The clock jumps to the time of the next task. All tasks run on
+ * the thread that calls {@link #runFor} or {@link #runUntil}; no other thread may use the
+ * simulation meanwhile.
  */
 public final class Schedule implements EventLoop {
   private static final int TASKS_MAX = 10_000_000;

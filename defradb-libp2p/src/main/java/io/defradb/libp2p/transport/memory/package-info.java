@@ -1,6 +1,7 @@
 /**
- * An in-memory transport for tests. {@link io.defradb.libp2p.transport.memory.MemoryNetwork}
- * transfers the bytes and runs all event loops on one seeded schedule, so a seed reproduces a run.
+ * An in-memory libp2p transport that simulates a network deterministically, for tests. {@link
+ * io.defradb.libp2p.transport.memory.MemoryNetwork} transfers the bytes and runs all event loops on
+ * one seeded schedule, so a seed reproduces a run.
  */
 @NullMarked
 package io.defradb.libp2p.transport.memory;

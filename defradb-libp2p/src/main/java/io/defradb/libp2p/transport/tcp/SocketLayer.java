@@ -3,7 +3,10 @@ package io.defradb.libp2p.transport.tcp;
 import io.defradb.libp2p.address.Multiaddr;
 import io.netty.channel.ChannelPipeline;
 
-/** The handlers between a TCP socket and its pipe, for transports that use a protocol over TCP. */
+/**
+ * Adds the Netty handlers of a protocol that runs over TCP, such as WebSocket, to the channel of a
+ * libp2p connection.
+ */
 public interface SocketLayer {
   /** The layer of plain TCP, which adds nothing. */
   SocketLayer NONE =

@@ -9,7 +9,10 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Adapts a Netty event loop. Tasks submitted after its shutdown are dropped and logged. */
+/**
+ * Adapts a Netty event loop to the {@code EventLoop} interface on which the libp2p stack runs its
+ * tasks and timers. Tasks submitted after its shutdown are dropped and logged.
+ */
 record TcpLoop(EventExecutor executor) implements EventLoop {
   private static final Logger LOG = LoggerFactory.getLogger("net");
 

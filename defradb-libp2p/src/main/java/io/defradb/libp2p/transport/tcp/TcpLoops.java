@@ -8,7 +8,10 @@ import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
-/** The event loops of sockets. Each is a thread that starts on first use. */
+/**
+ * Owns the Netty event loop group whose threads run the socket I/O of a libp2p host. Each thread
+ * starts on first use.
+ */
 public final class TcpLoops implements AutoCloseable {
   private static final long END_SECONDS = 5;
 

@@ -20,7 +20,10 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A TCP connection with the handlers of its layer, based on a Netty channel. */
+/**
+ * Adapts a Netty TCP channel, plain or with WebSocket handlers, to the raw byte stream of a libp2p
+ * connection.
+ */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel
 final class TcpPipe extends ChannelInboundHandlerAdapter implements Pipe {
   private static final Logger LOG = LoggerFactory.getLogger("net");

@@ -34,8 +34,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens and accepts the TCP connections of several transports, each with its own {@link
- * SocketLayer}. Several nodes may listen on one port. Thread-safe.
+ * Dials and accepts TCP connections with Netty for libp2p's TCP and WebSocket transports. Each
+ * transport has its own {@link SocketLayer}. Several nodes may listen on one port. Thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // the result of closing a channel is irrelevant
 public final class TcpSockets {

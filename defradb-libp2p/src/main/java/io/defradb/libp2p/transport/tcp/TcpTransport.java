@@ -9,8 +9,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Dials and listens on {@code /ip4/…/tcp/…} and {@code /ip6/…/tcp/…}, and dials host names ({@code
- * /dns}, {@code /dns4}, {@code /dns6}).
+ * The libp2p TCP transport: dials and listens on {@code /ip4/…/tcp/…} and {@code /ip6/…/tcp/…}, and
+ * dials host names ({@code /dns}, {@code /dns4}, {@code /dns6}).
  */
 public final class TcpTransport implements Transport {
   private final TcpSockets sockets;

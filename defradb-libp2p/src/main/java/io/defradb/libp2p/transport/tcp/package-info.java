@@ -1,6 +1,6 @@
 /**
- * The TCP transport, based on Netty, and the sockets of other transports over TCP. The entry point
- * is {@link io.defradb.libp2p.transport.tcp.TcpTransport}.
+ * The libp2p TCP transport, based on Netty, and the socket code that it shares with the WebSocket
+ * transport. The entry point is {@link io.defradb.libp2p.transport.tcp.TcpTransport}.
  */
 @NullMarked
 package io.defradb.libp2p.transport.tcp;

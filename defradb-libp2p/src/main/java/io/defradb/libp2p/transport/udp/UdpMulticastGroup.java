@@ -35,8 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A multicast group over IPv4. Other programs on this machine may use the same port. Network
- * interfaces that appear later are used from the next datagram on.
+ * Joins an IPv4 multicast group with a Netty UDP socket and sends and receives its datagrams, for
+ * mDNS peer discovery. Other programs on this machine may use the same port. Network interfaces
+ * that appear later are used from the next datagram on.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // datagrams may be lost
 public final class UdpMulticastGroup implements MulticastGroup {

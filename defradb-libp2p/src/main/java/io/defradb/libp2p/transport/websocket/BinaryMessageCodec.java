@@ -17,8 +17,9 @@ import java.nio.channels.ClosedChannelException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries a byte stream in binary WebSocket messages, whose boundaries have no meaning. What is
- * written before the WebSocket is open waits; that is at most the start of a negotiation.
+ * A Netty handler that carries the byte stream of a libp2p connection in binary WebSocket messages,
+ * whose boundaries have no meaning. What is written before the WebSocket is open waits; that is at
+ * most the start of a negotiation.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // the pipe observes the channel's end
 final class BinaryMessageCodec extends ChannelDuplexHandler {

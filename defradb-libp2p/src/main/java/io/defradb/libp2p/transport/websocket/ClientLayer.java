@@ -17,7 +17,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 
 /**
- * The handlers of a dialled WebSocket.
+ * Sets up the Netty pipeline of an outbound libp2p WebSocket connection: optional TLS, the HTTP
+ * upgrade and WebSocket framing.
  *
  * @param tls verifies the server's certificate; empty = without TLS
  */

@@ -13,8 +13,9 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 
 /**
- * The handlers of an accepted WebSocket. The pipe exists before the WebSocket is open, so that the
- * host's limits of connections and handshakes include its HTTP request.
+ * Sets up the Netty pipeline of an inbound libp2p WebSocket connection: optional TLS, the HTTP
+ * upgrade and WebSocket framing. The pipe exists before the WebSocket is open, so that the host's
+ * limits of connections and handshakes include its HTTP request.
  *
  * @param tls creates the engine of a connection; empty = without TLS
  */

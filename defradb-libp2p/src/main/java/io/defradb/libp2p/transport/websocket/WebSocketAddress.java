@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * A multiaddr of a WebSocket: a TCP address followed by {@code /ws}, {@code /tls/ws}, {@code
- * /tls/sni/NAME/ws} or {@code /wss}.
+ * A parsed libp2p WebSocket multiaddr: a TCP address followed by {@code /ws}, {@code /tls/ws},
+ * {@code /tls/sni/NAME/ws} or {@code /wss}.
  *
  * @param tcp the address of the socket
  * @param suffix the parts after it

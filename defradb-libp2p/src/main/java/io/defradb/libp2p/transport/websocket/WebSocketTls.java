@@ -7,8 +7,9 @@ import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificates of {@code wss}. They let browsers and proxies connect; the peers authenticate
- * each other by their peer IDs in addition.
+ * The client and server TLS configuration of libp2p's secure WebSocket ({@code wss}) transport. Its
+ * certificates let browsers and proxies connect; the peers authenticate each other by their peer
+ * IDs in addition.
  *
  * @param client returns the context whose authorities verify the servers that are dialled; may
  *     block, for example to read a file

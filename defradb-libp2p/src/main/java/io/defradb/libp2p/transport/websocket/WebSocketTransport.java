@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 
 /**
- * Dials and listens on {@code /tcp/…/ws}, {@code /tcp/…/tls/ws} and {@code /tcp/…/wss}, for peers
- * in browsers and behind HTTP proxies. Listeners accept every path.
+ * The libp2p WebSocket transport: dials and listens on {@code /tcp/…/ws}, {@code /tcp/…/tls/ws} and
+ * {@code /tcp/…/wss}, for peers in browsers and behind HTTP proxies. Listeners accept every path.
  */
 public final class WebSocketTransport implements Transport {
   private final TcpSockets sockets;
