@@ -6,8 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry of the change feed, or a document of a snapshot. The latter has only the newest commit
- * and one image: {@code after}, or {@code before} if it was deleted.
+ * One entry of a node's change feed as the HTTP client returns it, typically a commit with the
+ * document's state before and after it (its images). It can also be a document of a snapshot. The
+ * latter has only the newest commit and one image: {@code after}, or {@code before} if it was
+ * deleted.
  *
  * @param <I> type of a document's image
  * @param kind what the entry describes

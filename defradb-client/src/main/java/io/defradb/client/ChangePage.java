@@ -3,8 +3,8 @@ package io.defradb.client;
 import java.util.List;
 
 /**
- * A page of feed entries in order. It contains complete transactions, and the reader's new
- * position.
+ * One response from a node's change feed: a batch of entries in order, and the position from which
+ * the reader continues. It contains complete transactions.
  *
  * @param lastTime time of {@code lastSeq}, which distinguishes it from the same number in another
  *     copy of the node; may be empty

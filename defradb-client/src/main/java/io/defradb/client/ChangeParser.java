@@ -17,8 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses pages and entries token by token, without building a tree. Unknown members are ignored, so
- * that newer nodes may add some. For one thread.
+ * Parses the JSON responses of a node's change feed into pages and entries, token by token, without
+ * building a tree. Unknown members are ignored, so that newer nodes may add some. For one thread.
  */
 public final class ChangeParser<I> {
   private final ImageReader<I> images;

@@ -6,7 +6,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A request for entries of the change feed.
+ * The parameters of an HTTP request for entries of a node's change feed: start position, limit,
+ * filters and what to include.
  *
  * @param feedId expected feed; empty = any
  * @param since returns entries after this {@code seq}

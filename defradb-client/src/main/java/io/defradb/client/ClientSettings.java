@@ -7,7 +7,8 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The address of a node and the limits of requests.
+ * The connection settings of the HTTP client for a DefraDB node: URL, bearer token, timeouts and
+ * trusted TLS certificates.
  *
  * @param url scheme, host and port, and a path if the node is behind one
  * @param bearerToken called for every request; an empty text makes it anonymous

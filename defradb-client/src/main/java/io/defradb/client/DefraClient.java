@@ -27,8 +27,9 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client for one node. If the node is unreachable or too slow, it throws {@code UNAVAILABLE}; an
- * error response becomes a {@link NodeRefusal}. Safe for use by many threads; interruptible.
+ * A typed Java client for the HTTP API of one DefraDB node, including GraphQL requests, schemas and
+ * the change feed. If the node is unreachable or too slow, it throws {@code UNAVAILABLE}; an error
+ * response becomes a {@link NodeRefusal}. Safe for use by many threads; interruptible.
  */
 public final class DefraClient {
   static final String API = "/api/v0";
@@ -386,7 +387,10 @@ public final class DefraClient {
     return new NodeRefusal(code, text, status, body, RetryAfter.of(head.headers()));
   }
 
-  /** Returns the node's own code if this version knows it; otherwise a code for the status. */
+  /**
+   * Returns the node's own code if this client version recognizes it; otherwise a code for the
+   * status.
+   */
   private static ErrorCode code(String name, int status) {
     for (ErrorCode code : ErrorCode.values()) {
       if (code.name().equals(name)) {

@@ -4,7 +4,10 @@ import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Parses a document's image in the node's response into a type that the caller chooses. */
+/**
+ * A callback that deserializes a document's before or after state (its image) from the change
+ * feed's JSON into a type that the caller chooses.
+ */
 @FunctionalInterface
 public interface ImageReader<I> {
   /**

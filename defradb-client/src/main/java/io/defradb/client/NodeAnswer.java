@@ -2,7 +2,7 @@ package io.defradb.client;
 
 import java.nio.charset.StandardCharsets;
 
-/** A node's response: status and uninterpreted body. */
+/** An HTTP response of a DefraDB node: the status code and the unparsed body. */
 public record NodeAnswer(int status, byte[] body) {
   public boolean isSuccess() {
     return status / 100 == 2;

@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * Thrown when the node responds with an error. {@link #answer} contains further members, such as
- * the limits of a feed.
+ * Thrown by the HTTP client when a DefraDB node returns an error response. {@link #answer} contains
+ * further members, such as the limits of a feed.
  */
 public final class NodeRefusal extends DefraException {
   private static final long serialVersionUID = 1L;

@@ -9,8 +9,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A body that is closed when a read takes too long, because a node that hangs neither sends more
- * nor ends the response. For one reader.
+ * Adds a read timeout to an HTTP response body by closing the stream when one read blocks too long.
+ * A node that hangs neither sends more nor ends the response. For one reader.
  */
 final class ReadTimeoutBody extends FilterInputStream {
   private static final long NOBODY_WAITS = 0;

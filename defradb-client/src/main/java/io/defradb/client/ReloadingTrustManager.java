@@ -8,9 +8,9 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * A trust manager that reloads its certificates when a node is not trusted. A node may renew its
- * certificate and replace the file while this process runs for months. Reloaded certificates are
- * kept only if they make the node trusted.
+ * A TLS trust manager that reloads its trusted certificates from their file when a server's
+ * certificate fails validation. A node may renew its certificate and replace the file while this
+ * process runs for months. Reloaded certificates are kept only if they make the node trusted.
  */
 final class ReloadingTrustManager extends X509ExtendedTrustManager {
   private final Supplier<X509ExtendedTrustManager> file;

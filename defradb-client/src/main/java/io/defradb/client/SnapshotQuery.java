@@ -3,7 +3,8 @@ package io.defradb.client;
 import java.util.List;
 
 /**
- * A request for a stream of documents.
+ * The parameters of an HTTP request that streams a snapshot of a node's current documents:
+ * collections, shard, resume position, limit and filter.
  *
  * @param afterCollectionId with {@code afterDocId}: continue after that document; both empty = from
  *     the first

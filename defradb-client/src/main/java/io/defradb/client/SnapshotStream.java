@@ -10,8 +10,9 @@ import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream of documents as of the moment {@link #seq}. It reads ahead by one buffer at most. For
- * one thread; closing it ends the request.
+ * Iterates over the documents in a node's streamed HTTP snapshot response, all as of one position
+ * in the change feed ({@link #seq}). It reads ahead by one buffer at most. For one thread; closing
+ * it ends the request.
  */
 public final class SnapshotStream<I> implements AutoCloseable {
   private final InputStream body;

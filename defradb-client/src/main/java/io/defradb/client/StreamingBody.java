@@ -16,9 +16,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A response body that can be read while the rest arrives, until a deadline. Received parts are
- * buffered in memory. For one reader. An interrupt ends its wait, which the JDK's own body stream
- * does not support. Read it to its end, or the connection cannot be reused.
+ * Exposes a response body of the JDK's HTTP client as an {@code InputStream} with a deadline,
+ * readable while the rest still arrives. Received parts are buffered in memory. For one reader. An
+ * interrupt ends its wait, which the JDK's own body stream does not support. Read it to its end, or
+ * the connection cannot be reused.
  */
 final class StreamingBody extends InputStream implements BodySubscriber<InputStream> {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);

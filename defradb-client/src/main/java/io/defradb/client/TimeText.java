@@ -3,8 +3,9 @@ package io.defradb.client;
 import java.time.Instant;
 
 /**
- * Parses times of the node. Consecutive entries usually share their second, so that only the
- * fraction is parsed. For one thread.
+ * Parses the RFC 3339 timestamps of change feed entries quickly, by caching the last parsed second.
+ * Consecutive entries usually share their second, so that only the fraction is parsed. For one
+ * thread.
  */
 final class TimeText {
   private static final int SECOND_CHARS = "2026-01-02T03:04:05".length();

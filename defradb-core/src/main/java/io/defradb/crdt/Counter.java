@@ -7,9 +7,9 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 
 /**
- * The merge rule of counters: the sum of the increments of all distinct blocks. Int wraps around at
- * 64 bits; Float32 adds in single precision. A null increment counts as 0 and turns an unset
- * counter into 0.
+ * Merges increments into a counter CRDT field, whose value is the sum of the increments of all
+ * distinct commit blocks. Int wraps around at 64 bits; Float32 adds in single precision. A null
+ * increment counts as 0 and turns an unset counter into 0.
  */
 public final class Counter {
   private Counter() {}

@@ -2,7 +2,10 @@ package io.defradb.crdt;
 
 import java.util.Optional;
 
-/** The merge rules of fields, with their numbers in schema texts and their SDL names. */
+/**
+ * The CRDT types that decide how concurrent writes to a field merge, such as last-writer-wins
+ * register and counter. Each has a number in schema texts and a name in SDL.
+ */
 public enum CrdtType {
   NONE(0, "none"),
   LWW(1, "lww"),

@@ -3,7 +3,10 @@ package io.defradb.crdt;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Bytes;
 
-/** A change to one CRDT: the payload of a block, encoded as the keyed IPLD union {@code CRDT}. */
+/**
+ * A change to one CRDT (a field, document or collection), carried as the payload of a commit block
+ * in the Merkle DAG. It is encoded as the keyed IPLD union {@code CRDT}.
+ */
 public sealed interface Delta permits Delta.Lww, Delta.Counter, Delta.Composite, Delta.Collection {
 
   /**

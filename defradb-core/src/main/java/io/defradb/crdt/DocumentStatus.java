@@ -1,6 +1,6 @@
 package io.defradb.crdt;
 
-/** The status of a document. A deleted document never becomes active again. */
+/** Marks a document as active or deleted. A deleted document never becomes active again. */
 public enum DocumentStatus {
   ACTIVE,
   DELETED;

@@ -3,8 +3,8 @@ package io.defradb.crdt;
 import io.defradb.multiformats.Bytes;
 
 /**
- * The merge rule of registers: the higher priority wins; on a tie, the greater value in unsigned
- * byte order.
+ * Decides which of two writes to a last-writer-wins CRDT field wins: the one with the higher
+ * priority (commit height), then the greater value in unsigned byte order.
  */
 public final class LwwRegister {
   private LwwRegister() {}

@@ -1,4 +1,7 @@
-/** Changes to CRDTs, as blocks contain them, and the merge rule of each CRDT type. */
+/**
+ * The CRDT types of documents and fields, their merge rules, and the deltas that commit blocks
+ * carry.
+ */
 @NullMarked
 package io.defradb.crdt;
 

@@ -9,8 +9,9 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * AES in Galois/Counter Mode with keys of 16, 24 or 32 bytes. The cipher text ends with a tag of 16
- * bytes. A nonce (12 bytes) must never be reused with the same key.
+ * Encrypts and decrypts with AES in Galois/Counter Mode, with keys of 16, 24 or 32 bytes. The
+ * cipher text ends with a tag of 16 bytes. A nonce (12 bytes) must never be reused with the same
+ * key.
  */
 public final class AesGcm {
   public static final int NONCE_BYTES = 12;

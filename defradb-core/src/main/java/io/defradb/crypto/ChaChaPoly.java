@@ -10,8 +10,9 @@ import javax.crypto.spec.ChaCha20ParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * ChaCha20-Poly1305 (RFC 8439) with one key, for one direction of a connection. The cipher text
- * ends with a tag of {@value #TAG_BYTES} bytes. Each message needs a new nonce. Not thread-safe.
+ * Encrypts and decrypts the messages of one direction of a connection with ChaCha20-Poly1305 (RFC
+ * 8439) and one key. The cipher text ends with a tag of {@value #TAG_BYTES} bytes. Each message
+ * needs a new nonce. Not thread-safe.
  */
 public final class ChaChaPoly {
   public static final int KEY_BYTES = 32;

@@ -4,7 +4,9 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.util.HexFormat;
 
-/** Parses keys that users enter in hexadecimal. Clients know the error texts. */
+/**
+ * Decodes cryptographic keys that users enter in hexadecimal. Clients depend on the error texts.
+ */
 public final class HexText {
   private HexText() {}
 

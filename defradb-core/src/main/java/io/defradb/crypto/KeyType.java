@@ -3,7 +3,10 @@ package io.defradb.crypto;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 
-/** The types of keys that an identity can have. */
+/**
+ * The algorithms of the key pairs that identify users and sign commits, such as secp256k1 and
+ * Ed25519.
+ */
 public enum KeyType {
   SECP256K1("secp256k1", "ES256K"),
   ED25519("ed25519", "EdDSA"),

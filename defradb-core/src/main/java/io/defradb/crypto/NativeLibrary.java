@@ -11,10 +11,11 @@ import java.nio.file.StandardCopyOption;
 import java.util.Locale;
 
 /**
- * Loads libsecp256k1 from its jar, or from {@code java.library.path} if the jar has none for this
- * platform, as in packages with a Java runtime. The system property {@value #DIRECTORY} names a
- * folder where the library is unpacked once and then reused. Without the property, or if the folder
- * is not writable, the library is unpacked to a temporary file and deleted after loading.
+ * Loads the native signature library libsecp256k1 from its jar or from {@code java.library.path}.
+ * The path is used if the jar has no library for this platform, as in packages with a Java runtime.
+ * The system property {@value #DIRECTORY} names a folder where the library is unpacked once and
+ * then reused. Without the property, or if the folder is not writable, the library is unpacked to a
+ * temporary file and deleted after loading.
  */
 final class NativeLibrary {
   static final String DIRECTORY = "defradb.native.directory";

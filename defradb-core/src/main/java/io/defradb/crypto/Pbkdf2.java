@@ -3,8 +3,8 @@ package io.defradb.crypto;
 import java.nio.ByteBuffer;
 
 /**
- * Derives keys with PBKDF2-HMAC-SHA512 (RFC 8018, section 5.2; FIPS 180-4), of at most one hash in
- * length.
+ * Derives keys from passwords with PBKDF2-HMAC-SHA512 (RFC 8018, section 5.2; FIPS 180-4). A key is
+ * at most as long as one hash.
  *
  * <p>A node opens three keys at each start, before any code is compiled. {@code
  * docs/decisions/0022-key-derivation-at-the-start.md} explains this implementation.

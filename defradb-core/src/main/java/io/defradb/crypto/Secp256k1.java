@@ -5,9 +5,9 @@ import io.defradb.multiformats.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signs and verifies on secp256k1, the curve of the default identity. It uses libsecp256k1 if there
- * is a native library for the platform, otherwise Bouncy Castle, which is about ten times slower.
- * Both return the same signatures: nonces as in RFC 6979, low S.
+ * Creates and verifies ECDSA signatures on the curve secp256k1, the default for identities. It uses
+ * libsecp256k1 if there is a native library for the platform, otherwise Bouncy Castle, which is
+ * about ten times slower. Both return the same signatures: nonces as in RFC 6979, low S.
  *
  * <p>This class calls the native functions directly, without their Kotlin wrapper. All threads
  * share one context, which is read-only after its creation.

@@ -13,7 +13,10 @@ import org.bouncycastle.crypto.signers.HMacDSAKCalculator;
 import org.bouncycastle.math.ec.FixedPointCombMultiplier;
 import org.bouncycastle.util.BigIntegers;
 
-/** Implements secp256k1 in Java, for platforms without a native library. */
+/**
+ * Creates and verifies secp256k1 ECDSA signatures in pure Java, for platforms without the native
+ * library libsecp256k1.
+ */
 final class Secp256k1Fallback {
   private static final X9ECParameters CURVE = CustomNamedCurves.getByName("secp256k1");
   private static final ECDomainParameters DOMAIN = new ECDomainParameters(CURVE);

@@ -5,7 +5,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Sha256;
 
-/** A secp256k1 private key. */
+/** A private key that creates ECDSA signatures on the curve secp256k1. */
 final class Secp256k1PrivateKey implements PrivateKey {
   private final byte[] secret;
   private final PublicKey publicKey;

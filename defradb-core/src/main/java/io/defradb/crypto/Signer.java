@@ -1,6 +1,9 @@
 package io.defradb.crypto;
 
-/** Signs messages with one key. Safe for use by many threads. */
+/**
+ * Creates digital signatures with one private key, and provides the matching public key. Safe for
+ * use by many threads.
+ */
 public interface Signer {
   /** Returns the public key that verifies the signatures. Its type determines the algorithm. */
   PublicKey publicKey();

@@ -7,7 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A commit block: a delta and its links in the Merkle DAG.
+ * A content-addressed commit block in the Merkle DAG of a document or collection: one CRDT delta,
+ * with links to earlier and related blocks.
  *
  * @param heads previous blocks of the same chain, sorted by CID text
  * @param links blocks that a composite or collection block covers, sorted by CID text

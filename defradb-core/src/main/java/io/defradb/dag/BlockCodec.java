@@ -15,10 +15,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts blocks to and from canonical DAG-CBOR. Map keys are sorted by length, then bytewise:
- * {@code delta heads links signature encryption}, and in a delta {@code data docID nonce priority
- * fieldName schemaVersionID}. Any other encoding is rejected, because its CID would be that of
- * another block.
+ * Encodes and decodes the commit blocks of the Merkle DAG as canonical DAG-CBOR. Map keys are
+ * sorted by length, then bytewise: {@code delta heads links signature encryption}, and in a delta
+ * {@code data docID nonce priority fieldName schemaVersionID}. Any other encoding is rejected,
+ * because its CID would be that of another block.
  */
 public final class BlockCodec {
   private static final int BLOCK_BYTES = 320;

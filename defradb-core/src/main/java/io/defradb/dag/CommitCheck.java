@@ -10,10 +10,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies a {@link CommitClaim} with the blocks that it contains. Blocks must match their CIDs,
- * the composite block must link exactly the given field blocks, and document, heads, height and
- * signer must be those in the blocks. An omitted earlier commit is not detected; compare the heads
- * for that. Safe for use by many threads.
+ * Verifies that a document commit reported by an untrusted party ({@link CommitClaim}) matches the
+ * hashes and signatures of the raw blocks that come with it. Blocks must match their CIDs, the
+ * composite block must link exactly the given field blocks, and document, heads, height and signer
+ * must be those in the blocks. An omitted earlier commit is not detected; compare the heads for
+ * that. Safe for use by many threads.
  */
 public final class CommitCheck {
   private final SignatureCheck signatures = new SignatureCheck();

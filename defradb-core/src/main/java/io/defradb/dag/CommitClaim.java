@@ -5,7 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A document's commit as another party describes it, with the blocks that prove it.
+ * An unverified description of a document commit (CID, parents, height and signer), together with
+ * the raw Merkle DAG blocks against which it can be verified.
  *
  * @param height height in the Merkle clock, unsigned
  * @param signer DID of the claimed signer; null if none is named

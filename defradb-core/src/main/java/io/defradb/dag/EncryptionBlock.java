@@ -10,8 +10,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key of encrypted deltas: {@code {key, docID, fieldName?}}. These blocks are stored separately
- * and never sent with a DAG.
+ * An IPLD block that holds the symmetric key with which the changes of a document or field are
+ * encrypted. Its form is {@code {key, docID, fieldName?}}. These blocks are stored separately and
+ * never sent with a DAG.
  *
  * @param docId the document; empty for the blocks of a collection
  * @param fieldName the field; null for the key of the whole document

@@ -8,7 +8,8 @@ import io.defradb.multiformats.Bytes;
 import java.util.Arrays;
 
 /**
- * The signature of a block, stored as a separate block: {@code {value, header: {type, identity}}}.
+ * An IPLD block that holds the digital signature of a commit block and the signer's public key. Its
+ * form is {@code {value, header: {type, identity}}}.
  *
  * @param type {@code ES256K} or {@code EdDSA}
  * @param identity hexadecimal text of the public key, as bytes

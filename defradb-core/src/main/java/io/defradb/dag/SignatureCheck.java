@@ -10,8 +10,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Verifies block signatures. It caches up to {@value #SIGNERS_MAX} signers, so that their keys are
- * not parsed for each block. Safe for use by many threads.
+ * Verifies the digital signature of a commit block and returns the signer's DID. It caches up to
+ * {@value #SIGNERS_MAX} signers, so that their keys are not parsed for each block. Safe for use by
+ * many threads.
  */
 public final class SignatureCheck {
   private static final int SIGNERS_MAX = 1024;

@@ -12,9 +12,9 @@ import java.time.temporal.ChronoField;
 import java.util.HexFormat;
 
 /**
- * Parses and formats DateTime texts: RFC 3339, also with a comma before the fraction. The offset is
- * preserved, and an offset of zero is {@code Z}. Fractions are truncated to nanoseconds and have no
- * trailing zeros.
+ * Parses, normalizes and compares the values of DateTime fields, which are RFC 3339 timestamps. A
+ * comma before the fraction is accepted, too. The offset is preserved, and an offset of zero is
+ * {@code Z}. Fractions are truncated to nanoseconds and have no trailing zeros.
  */
 public final class DateTimes {
   /** The expected form, as an example for error messages. */

@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
-/** Derives and validates DocIDs. */
+/**
+ * Derives a document's ID (DocID) from its initial content, and parses and validates the text of
+ * such IDs.
+ */
 public final class DocIds {
   private static final long VERSION = 1;
   private static final int VARINT_BYTES_MAX = 10;

@@ -16,8 +16,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Parses documents in the JSON of the HTTP API and the CLI. Integers have 64 bits and consist only
- * of digits; no value is converted to another type.
+ * Parses documents from the JSON of the HTTP API and the CLI into typed field values. Integers have
+ * 64 bits and consist only of digits; no value is converted to another type.
  *
  * <p>The last bit of a float that is written with an exponent can be wrong, as on all DefraDB
  * nodes, because DocIDs depend on it. The methods for exact values round every float correctly.

@@ -5,8 +5,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kinds of values in scalar and array fields, with their numbers in descriptions and hashed
- * schema texts. Relations have {@code schema.SchemaFieldKind}.
+ * The data types of scalar and array fields of documents, such as Int, String and lists of them.
+ * Each has a number in descriptions and hashed schema texts. Relations have {@code
+ * schema.SchemaFieldKind}.
  */
 public enum FieldKind {
   ID(1, "ID", null, false),

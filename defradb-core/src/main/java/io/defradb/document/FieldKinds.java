@@ -3,7 +3,7 @@ package io.defradb.document;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up the kinds of a collection's fields.
+ * Looks up the data type of a collection's field by the field's name.
  *
  * <p>Implementations may throw a {@link io.defradb.error.DefraException} for a field that exists
  * but cannot be written; users see its text.

@@ -5,7 +5,8 @@ import io.defradb.error.ErrorCode;
 import io.defradb.text.Quotation;
 
 /**
- * Parses the numbers of a JSON text.
+ * Parses JSON number literals into longs and doubles, with the same rounding on all DefraDB nodes
+ * so that content-derived document IDs agree.
  *
  * <p>Numbers with an exponent are not rounded correctly: the rounded mantissa is multiplied by a
  * power of ten, so the last bit is wrong for about every third such number. DocIDs depend on the

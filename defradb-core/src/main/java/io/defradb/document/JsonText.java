@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A JSON parser that preserves what documents need and other parsers lose: numbers as written, the
+ * A JSON parser for documents that preserves what other parsers lose: numbers as written, the
  * escapes of unpaired surrogates, and {@code nan} and {@code inf} in any case. The last one of
  * repeated keys wins. Nesting is limited.
  */

@@ -8,9 +8,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits a JSON text in UTF-8 into its values and holds one at a time. These are the elements of an
- * array, or consecutive values as in newline-delimited JSON. It finds only where values end and
- * does not validate them. Not thread-safe.
+ * Splits a UTF-8 input stream with a JSON array or newline-delimited JSON into its values, holding
+ * only one in memory at a time. Any consecutive values are accepted, with or without newlines. It
+ * finds only where values end and does not validate them. Not thread-safe.
  */
 public final class JsonValueReader {
   private static final int VALUE_BYTES_MAX = 128 << 20;

@@ -10,10 +10,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Writes JSON in the format of the HTTP API, including commas. Strings are safe inside HTML and
- * JavaScript ({@code <}, {@code >}, {@code &}, U+2028 and U+2029 are escaped), and numbers have
- * their shortest form. Numbers that JSON cannot represent become null. Long output is stored in
- * several arrays, so that it grows without being copied. Not thread-safe.
+ * A streaming JSON generator that writes the HTTP API's output format to memory. It inserts the
+ * commas itself. Strings are safe inside HTML and JavaScript ({@code <}, {@code >}, {@code &},
+ * U+2028 and U+2029 are escaped), and numbers have their shortest form. Numbers that JSON cannot
+ * represent become null. Long output is stored in several arrays, so that it grows without being
+ * copied. Not thread-safe.
  */
 public final class JsonWriter {
   private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);

@@ -3,7 +3,10 @@ package io.defradb.document;
 import io.defradb.error.DefraException;
 import io.defradb.multiformats.Bytes;
 
-/** Validates value CBOR from other nodes, whose blocks can contain any bytes. */
+/**
+ * Checks that a CBOR field value received from a peer fits the field's data type, and replaces it
+ * with null otherwise. A peer's blocks can contain any bytes.
+ */
 public final class ReceivedValueValidator {
   private ReceivedValueValidator() {}
 

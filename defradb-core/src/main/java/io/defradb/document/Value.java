@@ -5,7 +5,8 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A field value, as in documents, filters and responses.
+ * The typed value of a document's field (null, boolean, number, text, list or map), as used in
+ * documents, query filters and responses.
  *
  * <p>DateTime, Blob and ID values are {@link Text} and keep their written form. All numbers inside
  * a JSON value are {@link Float64}. A missing value is {@link Null}, never a Java null.

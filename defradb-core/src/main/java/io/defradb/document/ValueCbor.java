@@ -13,9 +13,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Converts values to and from canonical CBOR, the form in stored documents and in the {@code data}
- * of field deltas. Floats have their shortest form, and the first instant of year 1 is null. Map
- * keys are sorted by the length of their UTF-8 bytes, then bytewise.
+ * Encodes and decodes the field values of documents as canonical CBOR, the form in stored documents
+ * and in the {@code data} of CRDT field deltas. Floats have their shortest form, and the first
+ * instant of year 1 is null. Map keys are sorted by the length of their UTF-8 bytes, then bytewise.
  */
 public final class ValueCbor {
   public static final Bytes NULL = Bytes.hex("f6");

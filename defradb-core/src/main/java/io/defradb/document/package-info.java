@@ -1,6 +1,7 @@
 /**
- * Documents as data: field kinds, values with their CBOR and JSON forms, and DocIDs. This package
- * does no I/O, except that {@link io.defradb.document.JsonValueReader} reads a stream.
+ * The data model of documents: field types, values with their CBOR and JSON forms, and document
+ * IDs. This package does no I/O, except that {@link io.defradb.document.JsonValueReader} reads a
+ * stream.
  */
 @NullMarked
 package io.defradb.document;

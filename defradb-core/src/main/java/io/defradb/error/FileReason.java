@@ -9,8 +9,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 
 /**
- * Describes why a file operation failed, with the operating system's texts. The messages of Java's
- * exceptions often have only the file name.
+ * Turns the exception of a failed file operation into a short reason for error messages, worded
+ * like the operating system's. The messages of Java's exceptions often have only the file name.
  */
 public final class FileReason {
   private FileReason() {}

@@ -5,7 +5,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Makes written files survive a power failure. */
+/** Calls fsync on a file or directory, so that what was written survives a power failure. */
 public final class FileSync {
   private FileSync() {}
 

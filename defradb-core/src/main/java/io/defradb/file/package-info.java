@@ -1,4 +1,6 @@
-/** Private files and folders, and files that survive a power failure. */
+/**
+ * File utilities: creates files and folders that only their owner can read, and syncs them to disk.
+ */
 @NullMarked
 package io.defradb.file;
 

@@ -6,9 +6,9 @@ import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
 /**
- * A keyring's secret, with a cache of the last key derived from it. Files with the same salt thus
- * need one derivation. All files can share a salt: they also share the secret, so separate salts
- * would not protect them. Safe for use by many threads.
+ * Derives the key that protects a keyring's files from the keyring's password, and caches the last
+ * result. Files with the same salt thus need one derivation. All files can share a salt: they also
+ * share the secret, so separate salts would not protect them. Safe for use by many threads.
  */
 final class DerivedKeyCache {
   private static final int SALT_BYTES = 32;

@@ -9,10 +9,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A small JSON parser for tokens and key files. It returns {@link Map}, {@link List}, {@link
- * String}, {@link Double}, {@link Boolean} and null, and accepts at most {@value #DEPTH_MAX}
- * levels. Jackson would take 8 ms instead of 1 to read the first key file of a command, and become
- * a dependency of all users of this module.
+ * A minimal, dependency-free JSON parser for JWT bearer tokens and keyring files. It returns {@link
+ * Map}, {@link List}, {@link String}, {@link Double}, {@link Boolean} and null, and accepts at most
+ * {@value #DEPTH_MAX} levels. Jackson would take 8 ms instead of 1 to read the first key file of a
+ * command, and become a dependency of all users of this module.
  */
 final class FlatJson {
   private static final int DEPTH_MAX = 16;

@@ -7,7 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
-/** An identity that can sign: a private key and its DID. */
+/**
+ * The credentials with which a user or node signs commits and bearer tokens: a private key and its
+ * decentralized identifier (DID).
+ */
 public record Identity(PrivateKey privateKey, String did) {
 
   public static Identity of(PrivateKey privateKey) {

@@ -16,8 +16,8 @@ import org.bouncycastle.crypto.params.KeyParameter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encrypts keys with a password, in the format of keyring files: a compact JWE, {@code
- * header.wrappedKey.iv.cipherText.tag} in base64url.
+ * Encrypts and decrypts the content of a keyring file: one secret key, protected by a password, as
+ * a compact JWE. Its form is {@code header.wrappedKey.iv.cipherText.tag} in base64url.
  */
 final class KeyFile {
   private static final String ALGORITHM = "PBES2-HS512+A256KW";

@@ -3,7 +3,9 @@ package io.defradb.identity;
 import java.util.List;
 import java.util.Optional;
 
-/** A store of named secret keys. */
+/**
+ * Stores a node's secret keys by name, such as its libp2p peer key and its storage encryption key.
+ */
 public interface Keyring {
   /** The node's peer key: 64 bytes, an Ed25519 seed and its public key. */
   String PEER_KEY = "peer-key";

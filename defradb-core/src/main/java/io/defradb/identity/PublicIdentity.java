@@ -2,7 +2,10 @@ package io.defradb.identity;
 
 import io.defradb.crypto.PublicKey;
 
-/** The public part of an identity: a public key and its DID. */
+/**
+ * Identifies a user or node by a public key and its decentralized identifier (DID), without the
+ * private key.
+ */
 public record PublicIdentity(PublicKey publicKey, String did) {
 
   public static PublicIdentity of(PublicKey publicKey) {

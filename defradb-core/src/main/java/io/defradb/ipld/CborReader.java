@@ -7,8 +7,9 @@ import io.defradb.multiformats.Cid;
 import java.util.Arrays;
 
 /**
- * Parses CBOR with definite lengths from a part of an array. Every length is checked against the
- * remaining input before memory is allocated. Throws {@code INVALID_CBOR}. Not thread-safe.
+ * A pull parser for CBOR with definite lengths, which reads from a range of a byte array. Every
+ * length is checked against the remaining input before memory is allocated. Throws {@code
+ * INVALID_CBOR}. Not thread-safe.
  */
 public final class CborReader {
   /** The types of items. */

@@ -1,6 +1,9 @@
 package io.defradb.ipld;
 
-/** Converts 16-bit floats (IEEE 754 binary16), for which this Java version has no type. */
+/**
+ * Converts between Java floats and half-precision floats (IEEE 754 binary16), as CBOR uses them.
+ * This Java version has no type for them.
+ */
 final class Half {
   private static final int CANONICAL_NAN = 0x7e00;
   private static final int MANTISSA_BITS_CUT = 13;

@@ -9,9 +9,9 @@ import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Converts text that is not valid UTF-8 without loss. Existing blocks have such field names and
- * must be encoded again byte by byte. Each undecodable byte becomes an unpaired surrogate U+DC80 …
- * U+DCFF in the string.
+ * Converts bytes that are not valid UTF-8 to a Java string and back without loss. Existing blocks
+ * have such field names and must be encoded again byte by byte. Each undecodable byte becomes an
+ * unpaired surrogate U+DC80 … U+DCFF in the string.
  */
 final class InvalidUtf8 {
   private static final int FIRST = 0xdc00;

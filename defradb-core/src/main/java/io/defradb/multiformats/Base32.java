@@ -2,7 +2,7 @@ package io.defradb.multiformats;
 
 import java.nio.charset.StandardCharsets;
 
-/** Base32 (RFC 4648) in lower case, without padding. */
+/** Encodes and decodes base32 (RFC 4648) in lower case, without padding. */
 final class Base32 {
   private static final String DIGITS = "abcdefghijklmnopqrstuvwxyz234567";
   private static final byte[] ENCODED = DIGITS.getBytes(StandardCharsets.US_ASCII);

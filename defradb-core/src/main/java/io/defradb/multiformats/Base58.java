@@ -1,8 +1,8 @@
 package io.defradb.multiformats;
 
 /**
- * The encoding base58btc, without the multibase letter. Each leading zero byte becomes a digit
- * {@code 1}.
+ * Encodes and decodes base58 with the Bitcoin alphabet (base58btc), without the multibase prefix.
+ * Each leading zero byte becomes a digit {@code 1}.
  */
 final class Base58 {
   static final String DIGITS = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz";

@@ -5,9 +5,9 @@ import io.defradb.error.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A content identifier of version 1 with a SHA2-256 hash: {@code 01 <codec> 12 20 <32 bytes>}. Its
- * text is {@code b} and lower-case base32 without padding. Ordered by text, where {@code 2} to
- * {@code 7} come before {@code a}.
+ * An IPFS content identifier (CID), which names a block by its SHA2-256 hash. Version 1 has the
+ * bytes {@code 01 <codec> 12 20 <32 bytes>}. Its text is {@code b} and lower-case base32 without
+ * padding. Ordered by text, where {@code 2} to {@code 7} come before {@code a}.
  */
 public record Cid(int codec, Bytes digest) implements Comparable<Cid> {
   /** The codec of blocks. */

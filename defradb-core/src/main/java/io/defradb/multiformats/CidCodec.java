@@ -4,7 +4,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.util.Arrays;
 
-/** Converts a {@link Cid} to and from its binary and text forms. */
+/** Converts an IPFS content identifier ({@link Cid}) to and from its binary and text forms. */
 final class CidCodec {
   private static final int BINARY_BYTES = 4 + Cid.DIGEST_BYTES;
 

@@ -41,7 +41,7 @@ public final class Varint {
     return Math.max(1, (70 - Long.numberOfLeadingZeros(value)) / 7);
   }
 
-  /** Decodes the varint at {@code at}. Its {@link #length} tells where it ends. */
+  /** Decodes the varint at {@code at}. Its {@link #length} gives the number of bytes read. */
   public static long decode(byte[] bytes, int at) {
     long value = 0;
     for (int i = 0; i < BYTES_MAX && at + i < bytes.length; i++) {

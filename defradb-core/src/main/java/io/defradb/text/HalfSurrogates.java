@@ -4,7 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 /**
- * Escapes unpaired surrogates. JSON and GraphQL escapes can produce them, but they are not
+ * Replaces unpaired UTF-16 surrogates in strings and JSON with escape sequences, so that the text
+ * can be encoded as UTF-8. JSON and GraphQL escapes can produce such surrogates, but they are not
  * characters and UTF-8 cannot encode them. Each one is replaced by the six characters of its
  * escape, so that no information is lost and different texts stay different.
  */

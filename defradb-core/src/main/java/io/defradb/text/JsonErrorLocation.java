@@ -1,6 +1,9 @@
 package io.defradb.text;
 
-/** Describes the position of an error in a JSON text, and the usual mistake that causes it. */
+/**
+ * Formats the line and column of a JSON syntax error for an error message, with a hint at the
+ * likely mistake, such as a trailing comma.
+ */
 public final class JsonErrorLocation {
   private static final String TYPOGRAPHIC_QUOTES = "\u201c\u201d\u201e\u2018\u2019\u00ab\u00bb";
 

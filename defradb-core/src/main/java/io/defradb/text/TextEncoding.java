@@ -10,9 +10,9 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * Decodes text as editors, spreadsheets and shells save it: UTF-8 with or without a byte-order
- * mark, and UTF-16, the default of PowerShell. Other encodings are rejected, because they cannot be
- * identified reliably.
+ * Detects the character encoding of input text and decodes it: UTF-8 with or without a byte-order
+ * mark, or UTF-16. Editors, spreadsheets and shells save text in these forms; UTF-16 is the default
+ * of PowerShell. Other encodings are rejected, because they cannot be identified reliably.
  */
 public final class TextEncoding {
   /** The mark that editors put before a text; it is not part of the text. */

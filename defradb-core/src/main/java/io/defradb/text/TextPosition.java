@@ -1,6 +1,6 @@
 package io.defradb.text;
 
-/** Formats the position of an error in a text, as a part of an error message. */
+/** Formats the line and column of a syntax error for an error message. */
 public final class TextPosition {
   /** Shorter lines need no position, because the error is easy to see. */
   private static final int SHORT_MAX = 80;

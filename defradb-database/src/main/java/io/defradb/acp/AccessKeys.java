@@ -6,8 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
- * Keys of the access control records. Texts within a key are preceded by their length (u32), so
- * that no two keys are the same.
+ * Builds the keys under which access control policies, owners and relationships are stored in the
+ * key-value store. Texts within a key are preceded by their length (u32), so that no two keys are
+ * the same.
  *
  * <pre>
  * documents, node        domain u8 (1, 2) | ...

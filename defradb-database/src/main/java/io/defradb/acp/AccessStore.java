@@ -3,7 +3,8 @@ package io.defradb.acp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Storage for access control within one transaction: changes are committed together with the
+ * The key-value interface through which access control reads and writes its policies and
+ * relationships within one database transaction. Changes are committed together with the
  * transaction's documents, or not at all. For one thread.
  */
 public interface AccessStore {

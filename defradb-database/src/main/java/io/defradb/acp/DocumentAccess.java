@@ -8,8 +8,9 @@ import io.defradb.schema.rule.PolicyCheck;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks and changes document permissions within one transaction. Collections without a policy are
- * open to everyone, and so are documents that an anonymous principal created. For one thread.
+ * Checks whether a caller may read, update or delete a document, and manages access policies and
+ * relationships, within one database transaction. Collections without a policy are open to
+ * everyone, and so are documents that an anonymous principal created. For one thread.
  */
 public interface DocumentAccess extends PolicyCheck {
   /** The operations on a document. {@code UPDATE} and {@code DELETE} include {@code READ}. */

@@ -4,8 +4,8 @@ import io.defradb.acp.policy.PolicyParser;
 import java.time.InstantSource;
 
 /**
- * Access control whose policies and relationships are in the node's own store. Documents stay
- * protected however the node is started: only what is stored counts.
+ * Implements document access control with policies and relationships that are stored in the node's
+ * own database. Documents stay protected however the node is started: only what is stored counts.
  */
 public final class LocalAccessControl implements AccessControl {
   private final boolean isOffered;

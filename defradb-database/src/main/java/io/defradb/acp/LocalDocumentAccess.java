@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Decides by the stored policies and relationships. In doubt, access is denied. */
+/**
+ * Checks and changes a caller's permissions on documents within one transaction, using the access
+ * policies and relationships stored on this node. In doubt, access is denied.
+ */
 final class LocalDocumentAccess implements DocumentAccess {
   private static final AccessKeys KEYS = AccessKeys.DOCUMENTS;
   private static final List<String> REQUIRED = List.of("read", "update", "delete");

@@ -6,9 +6,10 @@ import java.time.InstantSource;
 import java.util.Locale;
 
 /**
- * Decides who may administer the node, within one transaction. Once configured, it stays configured
- * across restarts; only its own operations change its state. Errors are FORBIDDEN, or
- * INVALID_ARGUMENT for an operation that is impossible in the current state. For one thread.
+ * Checks and manages the permissions of callers to administer a node, within one database
+ * transaction. Once configured, it stays configured across restarts; only its own operations change
+ * its state. Errors are FORBIDDEN, or INVALID_ARGUMENT for an operation that is impossible in the
+ * current state. For one thread.
  */
 public final class NodeAccess {
   private static final StoredPolicy POLICY = NodePolicy.make();

@@ -8,7 +8,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The fixed policy of node access control. The owner and administrators have all permissions;
+ * The built-in access control policy that defines which roles (owner, admin, connector) may perform
+ * which administrative operations on a node. The owner and administrators have all permissions;
  * connectors may read the change feed as registered consumers and ingest records.
  */
 final class NodePolicy {

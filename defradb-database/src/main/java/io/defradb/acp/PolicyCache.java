@@ -6,8 +6,9 @@ import io.defradb.multiformats.Bytes;
 import java.util.Map;
 
 /**
- * A cache of decoded policies. Its keys are complete stored records, so that a policy which another
- * transaction never committed has no effect. Safe for use by many threads.
+ * Caches parsed access control policies, so that permission checks do not parse the stored policy
+ * text again. Its keys are complete stored records, so that a policy which another transaction
+ * never committed has no effect. Safe for use by many threads.
  */
 final class PolicyCache {
   private static final int POLICIES_MAX = 128;

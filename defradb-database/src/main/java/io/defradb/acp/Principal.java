@@ -1,7 +1,8 @@
 package io.defradb.acp;
 
 /**
- * The identity on whose behalf a request runs.
+ * The caller on whose behalf a request runs, for access control: a user identified by a DID, an
+ * anonymous user, or the node itself.
  *
  * @param did a DID; empty = anonymous, with only the relations that {@code *} has
  * @param isTrusted true for the node itself, which may do everything

@@ -10,7 +10,10 @@ import java.time.InstantSource;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The relations of actors to the objects of one policy. For one thread. */
+/**
+ * Stores the access control relationships of one policy, such as "Alice is a reader of this
+ * document", and evaluates permissions against them. For one thread.
+ */
 final class Relationships {
   private static final String EVERYBODY = "*";
   private static final int FORMAT = 1;

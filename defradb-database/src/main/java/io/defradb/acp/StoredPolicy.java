@@ -9,7 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 
 /**
- * A policy and its number in the store.
+ * An access control policy with the number that the node assigned to it, and the codec of its
+ * record in the key-value store.
  *
  * <pre>
  * format u8 | number u32 | milliseconds since 1970 i64 | length u16 | creator's DID | text as given

@@ -1,6 +1,6 @@
 /**
- * Access control: who may read, update and delete documents ({@link
- * io.defradb.acp.DocumentAccess}), and who may administer the node ({@link
+ * Relationship-based access control for reading, updating and deleting documents ({@link
+ * io.defradb.acp.DocumentAccess}) and for administering the node ({@link
  * io.defradb.acp.NodeAccess}). Every read path checks its permissions here. All state is stored in
  * the transaction that changes it, through {@link io.defradb.acp.AccessStore}; {@code
  * docs/formats/access.md} describes the layout. The package must not depend on its callers: HTTP,

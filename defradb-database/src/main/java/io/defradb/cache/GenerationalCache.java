@@ -7,9 +7,10 @@ import java.util.function.ToIntBiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bounded cache with two generations. When the young generation is full, it replaces the old one,
- * whose entries are dropped unless they were read again. It holds at most about twice {@code
- * sizeMax}. Reads take no lock. Thread-safe.
+ * A size-bounded in-memory cache that approximates LRU eviction with a young and an old generation
+ * of entries. When the young generation is full, it replaces the old one, whose entries are dropped
+ * unless they were read again. It holds at most about twice {@code sizeMax}. Reads take no lock.
+ * Thread-safe.
  *
  * <p>In a measurement, a cache library added 70 ms to the first query of a process.
  */

@@ -12,7 +12,10 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the entries of one read of the feed, and converts them to changes. */
+/**
+ * Collects one batch of change feed entries for a subscriber of the embedded database, and converts
+ * them to {@code DocumentChange} events.
+ */
 final class ChangePage implements FeedSink {
   private static final int ENTRIES_MAX = 100;
   private static final int BYTES_MAX = 1 << 20;

@@ -1,7 +1,8 @@
 package io.defradb.embedded;
 
 /**
- * A position in the changes of a database. Store its text to continue there after a restart.
+ * A resume token for the change feed of an embedded database, which marks where a subscription
+ * starts. Store its text to continue there after a restart.
  *
  * @param text {@code oldest}, {@code newest}, or the position of a change. Its form is that of the
  *     event IDs of a node

@@ -12,8 +12,9 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reads the changes of documents in the order of their commits. Holds at most a few of them in
- * memory. For one thread at a time, but another one may close it.
+ * A subscription to the change feed of an embedded database, from which a program polls document
+ * changes in commit order. Holds at most a few of them in memory. For one thread at a time, but
+ * another one may close it.
  */
 public final class ChangeSubscription implements OpenResources.Resource {
   private final EmbeddedDatabase database;

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
 
-/** Exports all documents to a file, and imports them from one. */
+/** Exports all documents of an embedded database to a backup file, and restores them from one. */
 final class DatabaseBackup {
   private DatabaseBackup() {}
 

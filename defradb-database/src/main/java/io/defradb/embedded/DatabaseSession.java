@@ -13,8 +13,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests that run either in a transaction of their own ({@link EmbeddedDatabase}) or together
- * in one ({@link EmbeddedTransaction}).
+ * The common API of an embedded database and its transactions: adds schemas, opens collections and
+ * executes GraphQL requests. Requests run either in a transaction of their own ({@link
+ * EmbeddedDatabase}) or together in one ({@link EmbeddedTransaction}).
  */
 public abstract sealed class DatabaseSession permits EmbeddedDatabase, EmbeddedTransaction {
   private final RequestServices services;

@@ -5,7 +5,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A committed change of one document.
+ * An event that reports a committed creation, update or deletion of one document to a subscriber of
+ * an embedded database.
  *
  * @param position where to continue after this change
  * @param type what happened to the document

@@ -13,9 +13,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A document database in a folder or in memory, for one process at a time. It is compatible with
- * the store of a DefraDB node: the folder {@code data} of a stopped node can be opened here, and
- * the other way round.
+ * A DefraDB document database that runs inside a Java program, without a server, and stores its
+ * data in a folder or in memory. Only one process can open it at a time. It is compatible with the
+ * store of a DefraDB node: the folder {@code data} of a stopped node can be opened here, and the
+ * other way round.
  *
  * <p>Every request runs in a transaction of its own, which is stored when the method returns. Use
  * {@link #begin} or {@link #transact} to run several requests together. An acknowledged change

@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /**
- * Several requests that are stored together or not at all. They see the database as it was when the
- * transaction began, and their own changes.
+ * A transaction of the embedded database, whose requests are committed together or not at all. They
+ * see the database as it was when the transaction began, and their own changes.
  *
  * <p>A request that fails changes nothing, and the transaction remains usable. Only one that is too
  * large for the memory must be closed then. Its methods may be called by several threads, which

@@ -22,7 +22,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Converts between the values of Java programs and JSON. */
+/**
+ * Converts documents and GraphQL variables between plain Java objects (maps, lists, strings,
+ * numbers) and JSON, for the embedded database's API.
+ */
 final class JavaValues {
   private static final ObjectMapper MAPPER =
       new ObjectMapper(

@@ -8,8 +8,8 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
 
 /**
- * The running requests of a database, and what its users must close. It keeps the database open
- * until the requests have ended. Thread-safe.
+ * Tracks the running requests, open transactions and subscriptions of an embedded database, so that
+ * closing the database waits for the requests and closes the rest. Thread-safe.
  */
 final class OpenResources implements AutoCloseable {
   private final ReadWriteLock lock = new ReentrantReadWriteLock();

@@ -14,7 +14,10 @@ import java.time.Instant;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Converts between positions of the change feed and their texts. */
+/**
+ * Formats the resume tokens of an embedded database's change feed, and parses one to open a feed
+ * reader at that position.
+ */
 final class Positions {
   private Positions() {}
 

@@ -5,7 +5,8 @@ import io.defradb.graphql.collection.CollectionEditor;
 import io.defradb.graphql.execution.GraphqlExecutor;
 
 /**
- * The services that run requests in a transaction.
+ * Bundles the GraphQL executor, the schema editor and the caller's identity with which an embedded
+ * database and its transactions run requests.
  *
  * @param principal on whose behalf they run
  */

@@ -10,7 +10,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
-/** Collects a response body up to a maximum size, above which the request is cancelled. */
+/**
+ * Collects an HTTP response body from an embedding provider in memory, and cancels the request if
+ * the body exceeds a size limit.
+ */
 final class BoundedBody implements HttpResponse.BodySubscriber<byte[]> {
   private final int bytesMax;
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();

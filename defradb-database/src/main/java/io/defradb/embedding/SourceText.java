@@ -4,8 +4,8 @@ import io.defradb.document.Value;
 import java.math.BigDecimal;
 
 /**
- * Builds the text from which a vector is computed: one value per line, formatted as on other nodes,
- * so that the same model returns the same vector.
+ * Builds the input text for an embedding model from a document's field values. It has one value per
+ * line, formatted as on other nodes, so that the same model returns the same vector.
  */
 public final class SourceText {
   private static final double PLAIN_FROM = 1e-4;

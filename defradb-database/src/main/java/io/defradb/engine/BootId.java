@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Identifies the current boot of the machine. */
+/**
+ * Reads the Linux kernel's boot ID, with which the database detects that the machine has rebooted
+ * since its last run.
+ */
 public final class BootId {
   private static final Path LINUX = Path.of("/proc/sys/kernel/random/boot_id");
 

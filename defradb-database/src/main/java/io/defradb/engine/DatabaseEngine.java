@@ -17,7 +17,10 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Owns a store, the database on it, its change feed, and their threads. Thread-safe. */
+/**
+ * Opens, owns and closes the core of a node or embedded database: the key-value store, the document
+ * database on it, its change feed and their background threads. Thread-safe.
+ */
 public final class DatabaseEngine implements AutoCloseable {
   private final KeyValueStore store;
   private final FeedState feedState;

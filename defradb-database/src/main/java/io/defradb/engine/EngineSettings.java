@@ -7,7 +7,8 @@ import io.defradb.storage.KeyValueStore.Durability;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings with which a database reads and writes its store.
+ * The configuration of the database engine, including storage location, durability, encryption at
+ * rest, commit signing and access control.
  *
  * @param durability of each commit
  * @param encryptionKey AES key of 16, 24 or 32 bytes; {@code null} = the store is not encrypted

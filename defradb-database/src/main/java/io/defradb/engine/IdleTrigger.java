@@ -3,8 +3,8 @@ package io.defradb.engine;
 import java.util.function.LongSupplier;
 
 /**
- * Runs a cleanup once after many commits were followed by a quiet period. One thread must call it
- * at regular intervals.
+ * Runs a storage cleanup task once when the database becomes idle after a burst of commits. One
+ * thread must call it at regular intervals.
  */
 final class IdleTrigger implements Runnable {
   /** The number of commits below which no table file is worth writing. */

@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The place of a store: a folder, or the memory of this process. A store in memory is never
- * encrypted.
+ * Specifies where the database's key-value store is, in a folder on disk or in memory, and opens
+ * it. A store in memory is never encrypted.
  *
  * @param directory {@code null} = in memory
  * @param nativeDirectory where the native library is unpacked once; {@code null} = at every start

@@ -14,7 +14,10 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs periodic store maintenance on its own thread. */
+/**
+ * Runs the database's periodic background tasks on one thread, such as deleting expired change feed
+ * data and flushing the store after a burst of writes.
+ */
 final class StoreMaintenance implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("db");
   private static final Duration SWEEP = Duration.ofMinutes(5);

@@ -24,7 +24,10 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Configures how documents are written: signing, indexes, access control and embeddings. */
+/**
+ * Builds the components that document writes use from the database engine's settings: commit
+ * signing, index maintenance, access control and vector embeddings.
+ */
 final class WriteSetup {
   private static final Duration EMBEDDING_CONNECT_MAX = Duration.ofSeconds(10);
   private static final byte[] INDEX_KEY_INFO = "index".getBytes(StandardCharsets.US_ASCII);

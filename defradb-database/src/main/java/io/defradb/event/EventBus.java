@@ -4,9 +4,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * Notifies listeners that the log has advanced or the collections have changed. Listeners run on
- * the committing thread and must return at once: they may only wake other threads, and never read
- * or write. Thread-safe.
+ * Notifies in-process listeners that the node's change log has new entries or that its collection
+ * definitions have changed. Listeners run on the committing thread and must return at once: they
+ * may only wake other threads, and never read or write. Thread-safe.
  */
 public final class EventBus {
   private final CopyOnWriteArrayList<Consumer<LogAdvanced>> listeners =

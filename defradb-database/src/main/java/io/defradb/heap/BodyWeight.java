@@ -1,8 +1,9 @@
 package io.defradb.heap;
 
 /**
- * Estimates the memory that is needed to process a JSON body, while its bytes arrive. The figures
- * were measured with bodies that consist of one kind of value. Not thread-safe.
+ * Estimates, while the bytes of a JSON request body arrive, how much heap memory is needed to
+ * process it. The figures were measured with bodies that consist of one kind of value. Not
+ * thread-safe.
  */
 public final class BodyWeight {
   /**

@@ -1,9 +1,9 @@
 package io.defradb.heap;
 
 /**
- * Finds the largest amount of text in one document of a JSON body, to estimate the memory for
- * processing it. An object in an array is a separate document; any other object is part of the one
- * around it. Not thread-safe.
+ * Tracks the largest total size of strings in any one document of a JSON request body, to estimate
+ * the heap memory needed to process the request. An object in an array is a separate document; any
+ * other object is part of the one around it. Not thread-safe.
  */
 final class DocumentTexts {
   /** Maximum depth; deeper levels count for the object or array at this depth. */

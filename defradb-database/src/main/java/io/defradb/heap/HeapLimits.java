@@ -1,7 +1,8 @@
 package io.defradb.heap;
 
 /**
- * The limits of a node that depend on its heap size.
+ * The size limits for a node's request bodies, queries, responses and transactions, derived from
+ * the JVM's maximum heap size.
  *
  * @param heapBytes maximum size of the heap
  * @param requestBytes memory of all requests together

@@ -4,8 +4,9 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 
 /**
- * The memory that one request uses of its node's {@link HeapBudget}: its body, its working memory
- * and its response. It is taken in portions; a small request takes none. For one thread at a time.
+ * Accounts for the heap memory that one request reserves from the node-wide {@link HeapBudget} for
+ * its body, its working memory and its response. It is taken in portions; a small request takes
+ * none. For one thread at a time.
  */
 public final class HeapShare {
   /** Bytes that each request may use without counting. */

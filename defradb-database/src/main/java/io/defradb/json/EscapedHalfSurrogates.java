@@ -7,8 +7,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A JSON parser that escapes unpaired surrogates in names and strings, as documents store them; see
- * {@link HalfSurrogates}.
+ * Wraps a Jackson parser to replace unpaired UTF-16 surrogates in JSON names and strings with
+ * escape sequences, as documents store them. See {@link HalfSurrogates}.
  */
 public final class EscapedHalfSurrogates extends JsonParserDelegate {
   public EscapedHalfSurrogates(JsonParser parser) {

@@ -11,9 +11,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of a JSON object. Names match in any case, and the last one of repeated names wins.
- * Absent and null members have default values. Values of another type are converted, not refused;
- * {@link JsonDecoder} refuses them.
+ * Provides typed getters (text, boolean, integer, list, map) for the members of a parsed JSON
+ * object. Names match in any case, and the last one of repeated names wins. Absent and null members
+ * have default values. Values of another type are converted, not refused; {@link JsonDecoder}
+ * refuses them.
  */
 public record JsonMembers(JsonNode object) {
 

@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The expected members of a JSON object. Their names are case-insensitive; unknown members are
- * ignored. Immutable.
+ * A simple schema for validating a JSON object: the names and types of its expected members. The
+ * names are case-insensitive; unknown members are ignored. Immutable.
  */
 public final class JsonShape {
   private final String name;

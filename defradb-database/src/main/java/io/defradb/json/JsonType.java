@@ -4,7 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The expected type of a JSON value. Null fits every type. */
+/**
+ * The type that a JSON value must have to pass validation, such as text, integer, list, map or
+ * object. Null fits every type.
+ */
 public sealed interface JsonType {
   /** Returns whether a value has this type, regardless of its elements and members. */
   default boolean fits(JsonNode value) {

@@ -14,9 +14,10 @@ import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The elements of a JSON array. While all are numbers of at most 18 digits, they are stored in
- * arrays of primitives, and a node is created for each access. Any other element, and any change
- * other than appending, turns them into an ordinary list. Not thread-safe while it is changed.
+ * A memory-saving list behind a Jackson array node, which stores the elements of a numeric JSON
+ * array as primitives. While all are numbers of at most 18 digits, they are stored in arrays of
+ * primitives, and a node is created for each access. Any other element, and any change other than
+ * appending, turns them into an ordinary list. Not thread-safe while it is changed.
  */
 final class PackedElements extends AbstractList<JsonNode> implements RandomAccess {
   private static final int DIGITS_MAX = 18;

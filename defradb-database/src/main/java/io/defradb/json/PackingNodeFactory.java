@@ -4,9 +4,10 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 
 /**
- * Creates JSON trees whose arrays of numbers, such as vectors and series of readings, need no
- * object for each element. A garbage collection stops all threads for a time that grows with the
- * number of live objects, and a body of 16 MB can have millions of numbers.
+ * A Jackson node factory that stores numeric JSON arrays, such as vectors and series of readings,
+ * as primitives instead of one object per element. A garbage collection stops all threads for a
+ * time that grows with the number of live objects, and a body of 16 MB can have millions of
+ * numbers.
  */
 public final class PackingNodeFactory extends JsonNodeFactory {
   private static final long serialVersionUID = 1;

@@ -7,9 +7,9 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A JSON parser that keeps the negative zero of {@code -0}, which affects DocIDs. Jackson's integer
- * and decimal nodes cannot represent it, so the parser reports a float whose value becomes a
- * double.
+ * Wraps a Jackson parser to preserve the sign of the JSON number {@code -0}, which affects
+ * content-derived document IDs. Jackson's integer and decimal nodes cannot represent it, so the
+ * parser reports a float whose value becomes a double.
  */
 public final class SignedZeros extends JsonParserDelegate {
   public SignedZeros(JsonParser parser) {

@@ -6,8 +6,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Interrupts a thread that executes a module for too long; the WASM runtime checks for interrupts
- * at every call and loop iteration. An interrupt that comes too late is cleared. Not thread-safe.
+ * Enforces a time limit on a call into a WebAssembly module by interrupting the calling thread. The
+ * WASM runtime checks for interrupts at every call and loop iteration. An interrupt that comes too
+ * late is cleared. Not thread-safe.
  */
 final class CallTimer {
   private final ScheduledExecutorService scheduler;

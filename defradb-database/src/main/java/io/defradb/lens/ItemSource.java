@@ -2,7 +2,10 @@ package io.defradb.lens;
 
 import org.jspecify.annotations.Nullable;
 
-/** Returns the JSON objects that a lens reads or creates, one at a time. Not thread-safe. */
+/**
+ * An iterator over the JSON objects that enter or leave a lens, a WebAssembly transform for schema
+ * migrations and views. Not thread-safe.
+ */
 @FunctionalInterface
 public interface ItemSource {
   /**

@@ -14,7 +14,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The configuration of a lens: the WASM modules that transform JSON objects, in this order.
+ * The configuration of a lens, a transform for schema migrations and views: the WebAssembly modules
+ * that process JSON objects, in order, and their arguments.
  *
  * @param isWritten whether the configuration contains a list, even an empty one; otherwise
  *     descriptions show null

@@ -10,7 +10,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs lenses in a WASM runtime written in Java, whose classes are loaded with the first module.
+ * Runs lenses, the WebAssembly transforms for schema migrations and views, in a WASM runtime
+ * written in Java. The runtime's classes are loaded with the first module.
  */
 public final class LensEngine implements Lenses {
   private static final int GIVEN_MAX = 10_000;

@@ -19,9 +19,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A running WASM module. It exports {@code memory}, {@code alloc(bytes) -> address}, {@code
- * transform() -> address} and optionally {@code inverse} and {@code set_param(address) -> address}.
- * It imports {@code lens.next() -> address}, which returns the next input item. Not thread-safe.
+ * A running WebAssembly module that transforms a stream of JSON objects, as one stage of a schema
+ * migration or view transform (a lens). It exports {@code memory}, {@code alloc(bytes) -> address},
+ * {@code transform() -> address} and optionally {@code inverse} and {@code set_param(address) ->
+ * address}. It imports {@code lens.next() -> address}, which returns the next input item. Not
+ * thread-safe.
  *
  * <p>The format of an item in its memory:
  *

@@ -1,7 +1,8 @@
 package io.defradb.lens;
 
 /**
- * The resources that a lens may use.
+ * The limits on size, memory, time and output of the untrusted WebAssembly modules (lenses) that
+ * transform documents for schema migrations and views.
  *
  * @param moduleBytesMax size of a WASM binary
  * @param memoryPagesMax memory of all modules of a lens together, in pages of 64 KiB

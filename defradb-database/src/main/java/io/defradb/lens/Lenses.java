@@ -5,8 +5,8 @@ import io.defradb.error.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs lenses, which transform JSON objects with WASM modules, and stores which lens is registered
- * for a collection version. Thread-safe.
+ * Runs lenses, the WebAssembly transforms of JSON documents for schema migrations and views, and
+ * records which lens is registered for each collection version. Thread-safe.
  */
 public interface Lenses {
   /** Rejects all lenses; for nodes without support for them. */

@@ -33,8 +33,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * Loads modules, compiles them to bytecode and caches the most recently used ones. Thread-safe.
- * Only one module is compiled at a time, but downloads do not block other threads.
+ * Loads the WebAssembly modules of schema migrations and views, compiles them to JVM bytecode and
+ * keeps them in an LRU cache. Thread-safe. Only one module is compiled at a time, but downloads do
+ * not block other threads.
  */
 final class ModuleLoader {
   private final LensLimits limits;

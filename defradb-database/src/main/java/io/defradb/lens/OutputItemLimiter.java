@@ -4,8 +4,8 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 
 /**
- * Limits the number of items that the modules of a lens produce, relative to the number of input
- * items. This stops modules that produce items endlessly. Not thread-safe.
+ * Limits how many JSON objects a WebAssembly document transform (a lens) may emit, relative to the
+ * number of its input objects. This stops modules that produce items endlessly. Not thread-safe.
  */
 final class OutputItemLimiter {
   private final int madeMax;

@@ -7,8 +7,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The description of a collection version, which users see and collection patches modify. It has
- * less than the version itself, and a patched one may be invalid.
+ * The user-visible metadata of one version of a document collection, as the API returns it and
+ * collection patches modify it. It has less than the version itself, and a patched one may be
+ * invalid.
  */
 public record CollectionDescription(
     String name,

@@ -5,7 +5,8 @@ import io.defradb.document.Value;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A field of a collection on this node: its schema and the node's own additions.
+ * The definition of one field of a document collection on this node: name, data type, CRDT type,
+ * relation and default value. It combines the shared schema with the node's own additions.
  *
  * @param name name in requests; {@code <relation>_id} for the key of a relation
  * @param kind resolved kind: {@code Scalar}, {@code CollectionRef} or {@code SelfRef}

@@ -5,7 +5,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One version of a collection, as described on this node.
+ * The complete definition of one schema version of a document collection on this node, including
+ * its fields, indexes and access policy.
  *
  * @param fields {@code _docID} first, then in the order of the description
  * @param sources the version that was patched, or the query of a view

@@ -3,7 +3,8 @@ package io.defradb.schema;
 import java.util.List;
 
 /**
- * A secondary index.
+ * The definition of a secondary index on a collection: its name, ID, indexed fields with their sort
+ * order, and uniqueness.
  *
  * @param id number of the index in its collection, from 1
  */

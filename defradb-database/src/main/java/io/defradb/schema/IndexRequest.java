@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * A requested index, from SDL or the HTTP API.
+ * A request to create a secondary index on a collection, from a GraphQL schema (SDL) or the HTTP
+ * API.
  *
  * @param name name of the index; empty to generate one
  */

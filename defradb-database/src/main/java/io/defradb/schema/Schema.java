@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The part of a collection version that is the same on every node: its name and fields. Its version
- * ID is a hash of it.
+ * The name and fields of one version of a document collection, the part of its definition that is
+ * identical on every node. Its version ID is a hash of it.
  */
 public record Schema(String root, String versionId, String name, List<SchemaField> fields) {
   public Schema {

@@ -2,5 +2,8 @@ package io.defradb.schema;
 
 import io.defradb.crdt.CrdtType;
 
-/** A field of a schema, as hashed into the version ID. */
+/**
+ * The name, data type and CRDT type of one field in a collection's schema, which are hashed into
+ * the schema's version ID.
+ */
 public record SchemaField(String name, SchemaFieldKind kind, CrdtType crdt) {}

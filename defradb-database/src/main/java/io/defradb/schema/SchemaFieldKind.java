@@ -3,7 +3,10 @@ package io.defradb.schema;
 import io.defradb.document.FieldKind;
 import java.util.Optional;
 
-/** The kind of a field: a scalar, an array, or a relation in one of its forms. */
+/**
+ * The data type of a field in a collection's schema: a scalar, an array, or a relation to a
+ * collection.
+ */
 public sealed interface SchemaFieldKind {
 
   /** A value or an array of values. */

@@ -8,7 +8,10 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Computes the version IDs of schemas and resolves their relations. */
+/**
+ * Computes the content-addressed version IDs of collection schemas by hashing them, and resolves
+ * the relations between the schemas.
+ */
 public final class SchemaIds {
   private SchemaIds() {}
 

@@ -2,7 +2,10 @@ package io.defradb.schema;
 
 import java.util.List;
 
-/** The JSON text whose hash is the version ID. Keys have a fixed order; there are no spaces. */
+/**
+ * Serializes a collection's schema to the canonical JSON text whose hash is the schema's version
+ * ID. Keys have a fixed order; there are no spaces.
+ */
 public final class SchemaText {
   private SchemaText() {}
 

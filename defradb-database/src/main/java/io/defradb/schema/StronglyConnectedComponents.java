@@ -11,8 +11,9 @@ import java.util.Set;
 import java.util.SortedMap;
 
 /**
- * Finds strongly connected components of the relations among types, with Kosaraju's algorithm. Two
- * types have the same number if each can be reached from the other. It uses no recursion.
+ * Finds the strongly connected components in the graph of relations between schema types, with
+ * Kosaraju's algorithm. Two types have the same number if each can be reached from the other. It
+ * uses no recursion.
  */
 final class StronglyConnectedComponents {
   private StronglyConnectedComponents() {}

@@ -1,6 +1,6 @@
 /**
- * Descriptions and hashes of collections: versions, fields, relations and indexes. Subpackages
- * patch and validate them. This package does no I/O.
+ * The definitions of document collections: versions, fields, relations, indexes, and the hashes
+ * that identify schemas. Subpackages patch and validate them. This package does no I/O.
  */
 @NullMarked
 package io.defradb.schema;

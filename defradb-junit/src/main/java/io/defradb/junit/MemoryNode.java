@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A node without peers and keys whose documents are in memory.
+ * An in-process DefraDB node for tests, which stores its documents in memory and has no peers and
+ * no keys.
  *
  * @param folder temporary, deleted when the node is closed
  */

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Runs a node in the JVM of the tests. It stores its documents in memory, listens on a free port of
- * this machine, and has no peers.
+ * A JUnit extension that starts and stops a DefraDB node inside the JVM of the tests. It stores its
+ * documents in memory, listens on a free port of this machine, and has no peers.
  *
  * <p>Register it as a field with {@code @RegisterExtension}. With a static field, the tests of the
  * class and of its nested classes share one node and its documents. With an instance field, each

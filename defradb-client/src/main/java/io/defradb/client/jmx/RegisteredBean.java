@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registers an MBean with the platform's server until it is closed. It replaces one of the same
- * name, left by an earlier task that was not stopped in time. When that task ends later, the newer
- * bean stays.
+ * Keeps a JMX MBean registered with the platform MBean server until it is closed. It replaces one
+ * of the same name, left by an earlier task that was not stopped in time. When that task ends
+ * later, the newer bean stays.
  *
  * <p>Safe for use by many threads, and together with copies of this class in other class loaders:
  * the server itself is the lock.

@@ -1,6 +1,6 @@
 /**
- * Registers MBeans, and unregisters them when their subject ends. Depends on no other package of
- * the product.
+ * Registers JMX MBeans, and unregisters them when the component that they monitor stops. Depends on
+ * no other package of the product.
  */
 @NullMarked
 package io.defradb.client.jmx;

@@ -5,9 +5,8 @@ import java.io.InputStream;
 import java.net.Socket;
 
 /**
- * The body of a response, in parts of known length: a single one for {@code Content-Length}, one
- * per chunk, or an unlimited one if the body ends with the connection. Closing it closes the
- * socket.
+ * An input stream that reads an HTTP/1.1 response body from a socket, delimited by {@code
+ * Content-Length}, chunked encoding or the end of the connection. Closing it closes the socket.
  */
 final class BodyFraming extends InputStream {
   private final InputStream in;

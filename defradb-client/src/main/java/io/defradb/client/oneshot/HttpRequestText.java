@@ -4,7 +4,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request to send.
+ * An HTTP request that the command line's socket-based client sends to a node: method, URL, headers
+ * and body.
  *
  * @param path relative to the node's own path, with the query
  * @param body {@code null} = none

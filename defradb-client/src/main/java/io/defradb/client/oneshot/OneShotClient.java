@@ -12,8 +12,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests to one node, each on its own connection. Connection failures are {@code
- * UNAVAILABLE}. Every response is returned, errors too.
+ * A fast-starting HTTP client for short-lived CLI commands, which sends each request to a DefraDB
+ * node on a new connection. Connection failures are {@code UNAVAILABLE}. Every response is
+ * returned, errors too.
  */
 public final class OneShotClient {
   private static final String API = "/api/v0";

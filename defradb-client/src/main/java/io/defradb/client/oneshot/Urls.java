@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 
-/** Builds paths and queries of requests. */
+/** Percent-encodes the path segments and query strings of HTTP request URLs. */
 final class Urls {
   private Urls() {}
 

@@ -5,7 +5,10 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** An expression of relations that grants a permission, such as {@code owner + reader}. */
+/**
+ * The syntax tree of a permission expression in an access control policy, such as {@code owner +
+ * reader}, which says which relations grant the permission.
+ */
 sealed interface Expression {
 
   /**

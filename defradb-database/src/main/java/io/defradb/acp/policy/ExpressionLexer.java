@@ -3,7 +3,10 @@ package io.defradb.acp.policy;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Splits an expression into tokens, which may be separated by whitespace. */
+/**
+ * Splits a permission expression of an access control policy, such as {@code owner + reader}, into
+ * tokens. Whitespace may separate them.
+ */
 final class ExpressionLexer {
   /** Token types; error messages show their ordinals. */
   enum Type {

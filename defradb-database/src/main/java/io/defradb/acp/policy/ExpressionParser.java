@@ -9,7 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses permission expressions. All operators have the same precedence and are left-associative.
+ * Parses a permission expression of an access control policy, such as {@code owner + reader}, into
+ * a syntax tree. All operators have the same precedence and are left-associative.
  *
  * <pre>
  * expression = term { ( "+" | "&amp;" | "-" ) term }

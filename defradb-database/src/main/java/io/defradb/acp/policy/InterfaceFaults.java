@@ -6,8 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Creates the errors for policy resources whose permissions are not sufficient to protect
- * documents.
+ * Creates the errors for an access control policy that cannot protect a collection, because a
+ * required permission is missing or is not granted to the document's owner.
  */
 final class InterfaceFaults {
   private InterfaceFaults() {}

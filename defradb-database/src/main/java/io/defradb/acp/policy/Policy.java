@@ -9,7 +9,10 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** A valid access control policy. Immutable. */
+/**
+ * A validated access control policy, which defines resource types, the relations that users can
+ * have to them, and the permissions that those relations grant. Immutable.
+ */
 public final class Policy {
   /** The relation of the principal that registered the object; no other can have it. */
   public static final String OWNER = Resource.OWNER;

@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A parsed policy that is not validated yet.
+ * An access control policy that has been parsed but not yet validated.
  *
  * @param actor the name of actors among the types of relations
  */

@@ -3,7 +3,10 @@ package io.defradb.acp.policy;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 
-/** Access control errors; their messages have a text, a number, a type and context. */
+/**
+ * The kinds of access control errors, such as unauthorized or bad input, each of which creates
+ * exceptions in a fixed message format. A message has a text, a number, a type and context.
+ */
 public enum PolicyFault {
   UNAUTHORIZED(3, ErrorCode.FORBIDDEN),
   BAD_INPUT(4, ErrorCode.INVALID_ARGUMENT),

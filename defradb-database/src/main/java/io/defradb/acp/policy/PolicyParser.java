@@ -1,6 +1,9 @@
 package io.defradb.acp.policy;
 
-/** Parses the texts in which users write policies. Safe for use by many threads. */
+/**
+ * Parses the text of an access control policy, as a user wrote it, into a draft that is not yet
+ * validated. Safe for use by many threads.
+ */
 @FunctionalInterface
 public interface PolicyParser {
   /**

@@ -5,7 +5,10 @@ import io.defradb.error.ErrorCode;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Validates policies. The first violation is thrown as INVALID_ARGUMENT. */
+/**
+ * Validates a parsed access control policy: its resources, relations and permission expressions.
+ * The first violation is thrown as INVALID_ARGUMENT.
+ */
 final class PolicyRules {
   private static final String ARROW = "->";
 

@@ -6,7 +6,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A type of protected object.
+ * A type of protected object in an access control policy, with the relations that users can have to
+ * it and the permissions that they grant.
  *
  * @param permissions expressions as written, by name
  * @param relations by name

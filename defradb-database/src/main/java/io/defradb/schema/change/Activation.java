@@ -5,7 +5,9 @@ import io.defradb.schema.rule.Definition;
 import io.defradb.schema.rule.SchemaValidator;
 import java.util.List;
 
-/** Makes a version the active one of its collection. */
+/**
+ * Switches a document collection to another of its schema versions, which becomes the active one.
+ */
 public final class Activation {
   private Activation() {}
 

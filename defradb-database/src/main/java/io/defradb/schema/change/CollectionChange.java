@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Changes the descriptions of versions: whether a version is active or materialized, the transform
- * of a source, and the embeddings if there is no policy. Safe for use by many threads.
+ * Validates and applies a patch to the settings of collection versions, such as whether a version
+ * is active or materialized. A patch can also change the transform of a source, and the embeddings
+ * if there is no policy. Safe for use by many threads.
  */
 public final class CollectionChange {
   private final SchemaValidator rules;

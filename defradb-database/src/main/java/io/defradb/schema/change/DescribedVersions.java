@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Adds collection versions that another node describes, with their IDs. Safe for use by many
- * threads.
+ * Imports the collection schema versions that another node describes into this node's catalog,
+ * keeping their version IDs. Safe for use by many threads.
  */
 public final class DescribedVersions {
   private final SchemaValidator rules;

@@ -7,7 +7,10 @@ import io.defradb.schema.Schema;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Sets lenses between collection versions. */
+/**
+ * Registers a schema migration: the WebAssembly transform (lens) that converts documents from one
+ * version of a collection to another.
+ */
 public final class Migration {
   private static final String ORPHAN_COLLECTION_ID = "OrphanCollectionID";
 

@@ -21,7 +21,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes new versions of changed schemas. Safe for use by many threads.
+ * Creates and validates the new collection versions that result from a schema patch, such as adding
+ * a field. Safe for use by many threads.
  *
  * <p>All active schemas are hashed again. A schema becomes a new version if its fields differ, and
  * whenever it has a relation. The version ID is part of every block, so this must not change.

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** A mutable set of all versions that records changes. Use one object per change. */
+/**
+ * A mutable working copy of all collection versions during one schema change, which records the
+ * versions that must be stored. Use one object per change.
+ */
 final class VersionSet {
   private final Map<String, CollectionVersion> byId = new LinkedHashMap<>();
   private final Set<String> changed = new LinkedHashSet<>();

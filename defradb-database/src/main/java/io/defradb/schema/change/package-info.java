@@ -1,5 +1,6 @@
 /**
- * Changes of existing collection versions: {@link io.defradb.schema.change.SchemaChange}, {@link
+ * Applies schema patches, settings patches, activations, migrations and imports to existing
+ * collection versions. The classes are {@link io.defradb.schema.change.SchemaChange}, {@link
  * io.defradb.schema.change.CollectionChange}, {@link io.defradb.schema.change.Activation}, {@link
  * io.defradb.schema.change.Migration} and {@link io.defradb.schema.change.DescribedVersions}. They
  * take the existing versions and return those to store, without I/O.

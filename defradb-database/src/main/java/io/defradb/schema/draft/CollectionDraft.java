@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A type as written by a user, before it is completed, hashed and validated; or the additions to an
- * existing type.
+ * A collection definition as a user wrote it in a GraphQL schema, before it is completed, hashed
+ * and validated. It can also hold the additions to an existing type.
  *
  * @param fields fields in the order written, without {@code _docID} and relation keys
  * @param policy policy that controls access to the documents; null if there is none

@@ -18,9 +18,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Completes the drafts of one SDL text. It adds {@code _docID} and relation keys, sorts the fields,
- * and decides which relation fields are primary and thus part of the schema. Use one object per
- * text.
+ * Completes the collection definitions parsed from one GraphQL schema text with their implicit
+ * fields, such as the document ID and foreign keys. It adds {@code _docID} and relation keys, sorts
+ * the fields, and decides which relation fields are primary and thus part of the schema. Use one
+ * object per text.
  */
 final class DraftCompletion {
   static final String DOC_ID = "_docID";

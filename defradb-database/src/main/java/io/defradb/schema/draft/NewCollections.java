@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Creates collections from drafts: completes, hashes and validates them. Safe for use by many
- * threads.
+ * Turns the type definitions that a user wrote into new document collections: adds implicit fields,
+ * computes version IDs and validates the result. Safe for use by many threads.
  */
 public final class NewCollections {
   private final SchemaValidator rules;

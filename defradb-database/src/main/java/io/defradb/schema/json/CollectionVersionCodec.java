@@ -20,8 +20,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serializes collection versions for the catalog. Unlike a description, this form is complete, and
- * it starts with a format number.
+ * Encodes and decodes collection definitions as the JSON that the database's catalog stores. Unlike
+ * a description, this form is complete, and it starts with a format number.
  *
  * <pre>
  * {"v":1,"name","version","collection","sources","fields","indexes","policy",

@@ -6,9 +6,9 @@ import io.defradb.document.FieldKind;
 import io.defradb.schema.SchemaFieldKind;
 
 /**
- * Converts the kind of a field to and from JSON. Descriptions, hashed texts and the catalog share
- * this form: a number, {@code {"Name","Array"}}, {@code {"Array","Root"}} or {@code {"RelativeID",
- * "Array"}}.
+ * Converts the data type of a schema field (scalar, array or relation) to and from JSON.
+ * Descriptions, hashed texts and the catalog share this form: a number, {@code {"Name","Array"}},
+ * {@code {"Array","Root"}} or {@code {"RelativeID", "Array"}}.
  */
 public final class KindJson {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;

@@ -9,8 +9,9 @@ import java.util.ArrayList;
 import java.util.TreeMap;
 
 /**
- * Converts default values to and from the catalog's form {@code [type, value]}, which preserves
- * their types. Floats are stored as bits, so that infinities and negative zero survive.
+ * Converts the default values of schema fields to and from the JSON pair {@code [type, value]} in
+ * the database's catalog, which preserves their types. Floats are stored as bits, so that
+ * infinities and negative zero survive.
  */
 final class StoredValue {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;

@@ -13,7 +13,10 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Rules that restrict what a patch can change. */
+/**
+ * Validation rules that reject schema and collection patches which change immutable properties,
+ * such as existing fields, indexes or the access policy.
+ */
 final class ChangeRules {
   private static final Schema NO_SCHEMA = new Schema("", "", "", List.of());
 

@@ -8,7 +8,10 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Rules for whole descriptions, new or changed. */
+/**
+ * Validation rules for a new or changed collection definition as a whole, such as a unique name and
+ * an existing access policy.
+ */
 final class CollectionRules {
   private CollectionRules() {}
 

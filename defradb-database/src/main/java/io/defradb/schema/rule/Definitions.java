@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** All current or proposed definitions, with lookups. Among equal names the last one counts. */
+/**
+ * The set of all current or all proposed collection definitions that schema validation rules
+ * inspect, with lookups by name and ID. Among equal names the last one counts.
+ */
 final class Definitions {
   private final Map<String, Definition> firstByName = new HashMap<>();
   private final List<Definition> collections = new ArrayList<>();

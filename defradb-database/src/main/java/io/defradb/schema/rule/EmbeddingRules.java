@@ -5,7 +5,10 @@ import io.defradb.schema.CollectionVersion.VectorEmbedding;
 import io.defradb.schema.SchemaFieldKind;
 import java.util.Set;
 
-/** Rules for vector embeddings: their target field, source fields and provider. */
+/**
+ * Validation rules for the vector embeddings that a collection's schema declares: their target
+ * field, source fields and provider.
+ */
 final class EmbeddingRules {
   private static final Set<FieldKind> SOURCE_KINDS =
       Set.of(FieldKind.INT, FieldKind.FLOAT64, FieldKind.FLOAT32, FieldKind.STRING);

@@ -8,7 +8,9 @@ import io.defradb.schema.SchemaFieldKind;
 import java.util.HashSet;
 import java.util.regex.Pattern;
 
-/** Rules for the fields of schemas: names, kinds and merge rules. */
+/**
+ * Validation rules for the fields of a collection's schema: their names, data types and CRDT types.
+ */
 public final class FieldRules {
   private static final Pattern NAME = Pattern.compile("[_a-zA-Z][_a-zA-Z0-9]*");
 

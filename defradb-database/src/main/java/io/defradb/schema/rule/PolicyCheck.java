@@ -4,8 +4,9 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 
 /**
- * Checks with the access control system whether a collection can have a policy. This keeps the
- * schema packages independent of access control.
+ * A callback through which schema validation checks that the access control policy named by a
+ * collection exists and can protect its documents. This keeps the schema packages independent of
+ * access control.
  */
 @FunctionalInterface
 public interface PolicyCheck {

@@ -11,7 +11,10 @@ import java.util.HashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Rules for relations: known targets, matching sides, and a key on one side. */
+/**
+ * Validation rules for relations between collections in a schema: the target exists, both sides
+ * match, and one side holds the foreign key.
+ */
 final class RelationRules {
   private RelationRules() {}
 

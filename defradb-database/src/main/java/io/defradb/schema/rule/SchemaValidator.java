@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Validates definitions with the rules of each operation. All rules run in a fixed order, and all
- * errors are reported together, one per line. Safe for use by many threads if its {@link
- * PolicyCheck} is.
+ * Validates collection definitions when a schema is added, patched or activated, by running the
+ * validation rules for that operation. All rules run in a fixed order, and all errors are reported
+ * together, one per line. Safe for use by many threads if its {@link PolicyCheck} is.
  */
 public final class SchemaValidator {
   private static final List<Rule> CHANGES =

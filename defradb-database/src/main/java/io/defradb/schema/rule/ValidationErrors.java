@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 
-/** Collects validation errors in the order found, up to {@value #REPORTED_MAX}. */
+/**
+ * Collects the errors found while validating collection schemas, so that they are reported together
+ * in one exception. It keeps up to {@value #REPORTED_MAX}, in the order found.
+ */
 final class ValidationErrors {
   private static final int REPORTED_MAX = 100;
 
