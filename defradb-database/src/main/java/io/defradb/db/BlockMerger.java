@@ -10,8 +10,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies commits of other nodes inside a transaction. Each block is applied once, parents first,
- * regardless of the order in which blocks are handed in.
+ * Merges Merkle-CRDT commits received from other nodes into the local documents, inside a
+ * transaction. Each block is applied once, parents first, regardless of the order in which blocks
+ * are handed in.
  */
 public interface BlockMerger {
   /** Returns whether the block, and therefore everything below it, has been applied. */

@@ -9,7 +9,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 
-/** Checks the signature of a stored block. */
+/** Verifies that a stored commit block was signed with a given public key. */
 public final class BlockSignature {
   private BlockSignature() {}
 

@@ -10,7 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads and changes the collection versions that a transaction sees. Reads are served from memory.
+ * The schema catalog of a transaction: reads and changes the collections, their schema versions and
+ * their index definitions. Reads are served from memory.
  */
 public interface Catalog {
   /**

@@ -12,8 +12,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which commits a principal may see: those of documents that it may read, and those of
- * collections, which hold no values. Not thread-safe, like its transaction.
+ * Decides which commits a caller may see when it reads the commit history, based on document access
+ * control. A principal may see the commits of documents that it may read, and those of collections,
+ * which hold no values. Not thread-safe, like its transaction.
  */
 public final class CommitAccess {
   private final Transaction transaction;

@@ -5,7 +5,10 @@ import io.defradb.schema.CollectionVersion;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which commits of other nodes may be applied to protected documents. Not thread-safe. */
+/**
+ * Decides whether a commit received from another node may be applied to a document that is under
+ * access control. Not thread-safe.
+ */
 public interface CommitAuthorizer {
   /**
    * Returns whether the commit may be applied.

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads blocks and the heads of their chains. A read never writes. */
+/**
+ * Reads the commit history in a transaction: blocks by CID, and the heads (latest commits) of
+ * documents and collections. A read never writes.
+ */
 public interface CommitReader {
 
   /**

@@ -12,7 +12,10 @@ import java.util.RandomAccess;
 import java.util.TreeSet;
 import java.util.UUID;
 
-/** An immutable list of DocIDs that stores a canonical DocID in 16 bytes. Thread-safe. */
+/**
+ * A memory-efficient, immutable list of document IDs. It stores a canonical DocID in 16 bytes.
+ * Thread-safe.
+ */
 public final class DocIdList extends AbstractList<DocId> implements RandomAccess {
   /** Memory per element, in bytes. */
   public static final int ELEMENT_BYTES = 2 * Long.BYTES;

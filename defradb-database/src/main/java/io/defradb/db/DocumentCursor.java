@@ -2,7 +2,10 @@ package io.defradb.db;
 
 import org.jspecify.annotations.Nullable;
 
-/** Iterates over documents. Close it. Not thread-safe. */
+/**
+ * Iterates over the stored documents that a collection scan or an index look-up returns. Close it.
+ * Not thread-safe.
+ */
 public interface DocumentCursor extends AutoCloseable {
   /** Returns the next document, or {@code null} at the end and after it. */
   @Nullable StoredDocument next();

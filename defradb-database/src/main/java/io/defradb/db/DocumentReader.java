@@ -11,8 +11,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads documents of one transaction for one principal; documents that the principal may not read
- * appear absent. A read never writes.
+ * Reads documents in a transaction by ID, collection scan, index or past commit, on behalf of one
+ * caller. Documents that this principal may not read appear absent. A read never writes.
  */
 public interface DocumentReader {
   Optional<StoredDocument> get(CollectionVersion collection, DocId docId, boolean isDeletedShown);

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Changes documents. Blocks, document state, heads, index and log entries are all written inside
- * the transaction. A relation field can be named by the relation ({@code author}) or its key
- * ({@code author_id}).
+ * Creates, updates and deletes documents in a transaction. Blocks, document state, heads, index and
+ * log entries are all written inside the transaction. A relation field can be named by the relation
+ * ({@code author}) or its key ({@code author_id}).
  */
 public interface DocumentWriter {
 

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The result of a merge. */
+/**
+ * The result of merging a peer's commits into the local database: applied, refused by access
+ * control, or waiting for missing blocks or encryption keys.
+ */
 public sealed interface MergeOutcome {
 
   /**

@@ -4,7 +4,8 @@ import io.defradb.error.DefraException;
 import java.util.function.Function;
 
 /**
- * Runs work in transactions of its own, and repeats it after conflicts. Thread-safe.
+ * Runs a function in a new database transaction, commits it, and retries after a transaction
+ * conflict. Thread-safe.
  *
  * @param retriesMax how often work is repeated after a conflict
  */

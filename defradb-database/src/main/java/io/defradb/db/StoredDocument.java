@@ -9,8 +9,9 @@ import io.defradb.multiformats.Cid;
 import java.util.List;
 
 /**
- * A stored document, read through one collection version. Values are decoded on access. It stays
- * readable while its transaction is open, even after its cursor has moved on. Not thread-safe.
+ * A read-only view of a document in the database, with the fields of one schema version of its
+ * collection. Values are decoded on access. It stays readable while its transaction is open, even
+ * after its cursor has moved on. Not thread-safe.
  */
 public interface StoredDocument {
   DocId docId();

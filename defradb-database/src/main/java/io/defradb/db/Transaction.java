@@ -8,8 +8,9 @@ import io.defradb.lens.Lenses;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A serializable unit of work on a snapshot. It sees its own writes but no later writes of others,
- * and is applied completely or not at all.
+ * A serializable database transaction that reads from a snapshot and gives access to documents,
+ * commits and the schema catalog. It sees its own writes but no later writes of others, and is
+ * applied completely or not at all.
  *
  * <p>A transaction with writes fails at commit with TXN_CONFLICT ({@code transaction conflict.
  * Please retry}) if a later commit changed a document or description that it has read. A read-only

@@ -2,7 +2,10 @@ package io.defradb.storage;
 
 import io.defradb.storage.KeyValueStore.Durability;
 
-/** A bulk write as a single batch, for stores that hold everything in memory. */
+/**
+ * Implements an atomic bulk write by collecting all changes in one ordinary write batch, for
+ * in-memory key-value stores.
+ */
 final class BatchedBulk implements BulkWrite {
   private final KeyValueStore store;
   private final WriteBatch batch = new WriteBatch();

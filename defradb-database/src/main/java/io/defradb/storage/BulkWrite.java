@@ -1,8 +1,8 @@
 package io.defradb.storage;
 
 /**
- * A write of any size that is applied completely or not at all. Added changes are read immediately
- * and need not fit in memory. Not thread-safe.
+ * An atomic write of any size to the key-value store, which is applied completely or not at all.
+ * Added changes are read immediately and need not fit in memory. Not thread-safe.
  */
 public interface BulkWrite extends AutoCloseable {
   /** Adds changes of a column family, which override those added before. The caller closes them. */

@@ -3,7 +3,8 @@ package io.defradb.storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A column family: an ordered key space of the store.
+ * Describes a column family, a separate ordered key space of the key-value store: its name, ID,
+ * access pattern and whether its values are encrypted.
  *
  * @param name must never change, because it names the stored data
  * @param id must never change, because encrypted values are bound to it; 1 to 255

@@ -1,8 +1,8 @@
 package io.defradb.storage;
 
 /**
- * Iterates over entries. Call {@code key} and {@code value} only after {@code next} returned true.
- * Not thread-safe.
+ * Iterates over the entries in a key range of the key-value store, in ascending or descending key
+ * order. Call {@code key} and {@code value} only after {@code next} returned true. Not thread-safe.
  */
 public interface Cursor extends AutoCloseable {
   /** Moves to the next entry. Returns false at the end, and on every later call. */

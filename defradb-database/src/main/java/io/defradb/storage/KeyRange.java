@@ -4,7 +4,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A range of keys.
+ * A half-open range of byte keys for scans and range deletes in the ordered key-value store.
  *
  * @param from the first key, inclusive
  * @param to the end, exclusive; {@code null}: the end of the column family

@@ -1,8 +1,9 @@
 package io.defradb.storage;
 
 /**
- * An ordered key-value store. Keys are compared as unsigned bytes. Keys and values must not be
- * modified after they were passed to the store or returned by it. Thread-safe.
+ * The database's storage engine interface: an ordered key-value store with column families,
+ * snapshots and atomic write batches. Keys are compared as unsigned bytes. Keys and values must not
+ * be modified after they were passed to the store or returned by it. Thread-safe.
  */
 public interface KeyValueStore extends AutoCloseable {
 

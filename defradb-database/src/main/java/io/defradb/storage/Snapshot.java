@@ -2,7 +2,10 @@ package io.defradb.storage;
 
 import org.jspecify.annotations.Nullable;
 
-/** A consistent view of all column families at one moment. Thread-safe, but its cursors are not. */
+/**
+ * A consistent, read-only view of all column families of the key-value store at one moment.
+ * Thread-safe, but its cursors are not.
+ */
 public interface Snapshot extends AutoCloseable {
   /** Returns the value, or {@code null} if the key does not exist. */
   byte @Nullable [] get(ColumnFamily columnFamily, byte[] key);

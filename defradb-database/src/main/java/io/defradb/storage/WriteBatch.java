@@ -5,7 +5,10 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Changes that are applied together, in the given order. Not thread-safe. */
+/**
+ * A list of puts, deletes and range deletes that the key-value store applies atomically, in the
+ * given order. Not thread-safe.
+ */
 public final class WriteBatch {
   /**
    * The kind of operation. DELETE_RANGE deletes from {@code key} (inclusive) to {@code value}

@@ -15,7 +15,8 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of a transaction that are read and changed when a block is applied.
+ * Bundles the transaction state needed to apply a commit to a document: write buffer, schema
+ * catalog, indexes, clock and the list of new change log entries.
  *
  * @param versionNumbers returns the local number of a version ID, 0 for an unknown one
  * @param commits receives the log entries, in order

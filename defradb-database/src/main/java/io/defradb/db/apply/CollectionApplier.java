@@ -9,7 +9,11 @@ import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Applies commits to a branchable collection's own chain, which has no state except its heads. */
+/**
+ * Applies a collection-level commit by updating the heads of the collection's own commit history
+ * and adding a change log entry. Only branchable collections have such a history; it has no state
+ * except its heads.
+ */
 public final class CollectionApplier {
   private final ApplyContext target;
   private final byte[] key;

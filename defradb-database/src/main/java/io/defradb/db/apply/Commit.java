@@ -6,7 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One log entry of a transaction, before its sequence number is known.
+ * A Merkle-CRDT commit that an open transaction has applied: its blocks, its document image and its
+ * change log entry, which has no sequence number yet.
  *
  * @param entry with seq, index and size still zero
  * @param blocks the bytes of its blocks, with their CIDs

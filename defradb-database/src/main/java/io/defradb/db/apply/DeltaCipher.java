@@ -13,7 +13,10 @@ import io.defradb.multiformats.Cid;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Decrypts the data of encrypted deltas, which consist of nonce and cipher text. */
+/**
+ * Decrypts the value in the CRDT delta (the change of one field) of an encrypted document. The
+ * encrypted data consist of nonce and cipher text.
+ */
 public final class DeltaCipher {
   private DeltaCipher() {}
 

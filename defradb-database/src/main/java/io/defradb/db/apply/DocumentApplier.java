@@ -26,9 +26,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies commits to one stored document. For each commit, apply its field blocks and call {@link
- * #finish}; after the last one, call {@link #store}. The effect of each commit is written to the
- * log. Not thread-safe.
+ * Applies local or received Merkle-CRDT commits to one stored document, updating its values, heads
+ * and index entries. For each commit, apply its field blocks and call {@link #finish}; after the
+ * last one, call {@link #store}. The effect of each commit is written to the log. Not thread-safe.
  */
 public final class DocumentApplier {
   private final ApplyContext target;

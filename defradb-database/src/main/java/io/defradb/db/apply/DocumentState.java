@@ -22,8 +22,9 @@ import java.util.Map;
 import java.util.function.ToIntFunction;
 
 /**
- * A document's record while blocks are applied to it: parents before children, each block once.
- * Does not access the store. Not thread-safe.
+ * Computes a document's field values and heads in memory by applying Merkle-CRDT blocks to its
+ * record. Apply parents before children, and each block once. Does not access the store. Not
+ * thread-safe.
  */
 public final class DocumentState {
   private static final Field UNSET = new Field(ValueCbor.NULL, 0, List.of());

@@ -8,7 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes a list of heads: (digest 32, height u64be)*. */
+/**
+ * Encodes and decodes the heads (latest blocks) of a commit history for storage. The format is
+ * (digest 32, height u64be)*.
+ */
 public final class HeadList {
   private static final int BYTES = Cid.DIGEST_BYTES + Long.BYTES;
 

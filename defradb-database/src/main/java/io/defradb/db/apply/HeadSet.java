@@ -8,8 +8,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The heads of one chain: the applied blocks that are not a parent of another applied block. Blocks
- * are applied parents first, so a new one is always a head.
+ * Tracks the heads of one Merkle-DAG commit history: the applied blocks that are not a parent of
+ * another applied block. Blocks are applied parents first, so a new one is always a head.
  */
 public record HeadSet(List<Head> heads) {
   private static final Comparator<Head> BY_CID = Comparator.comparing(Head::cid);

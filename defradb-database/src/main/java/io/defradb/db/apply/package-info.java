@@ -1,7 +1,7 @@
 /**
- * Applies a block to a document: updates its record, the heads of its chains, index entries and the
- * log. Used for blocks written on this node and for those received from peers. This package must
- * not know where a block comes from.
+ * Applies Merkle-CRDT blocks to documents: updates their stored records, the heads of their commit
+ * histories, their index entries and the node's change log. Used for blocks written on this node
+ * and for those received from peers. This package must not know where a block comes from.
  */
 @NullMarked
 package io.defradb.db.apply;

@@ -7,7 +7,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A document in a backup file.
+ * One document read from a JSON backup file: its collection, its field values, and its document IDs
+ * before and after the import.
  *
  * @param formerId its DocID on the exporting node; {@code null}: unknown
  * @param newId the DocID derived from its values, which other documents of the file use to refer to

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Exports the active documents that a principal may read, as JSON. Values have the same form as in
- * the HTTP API.
+ * Writes a JSON backup of the documents that the caller may read, without deleted documents and
+ * commit history. Values have the same form as in the HTTP API.
  */
 public final class BackupExport {
   private static final String DOC_ID = "_docID";

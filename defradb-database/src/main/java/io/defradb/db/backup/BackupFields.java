@@ -18,7 +18,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The stored fields of a collection, including those that contain DocIDs of other documents. */
+/**
+ * Reads a collection's field values and foreign keys for JSON backup export and import, and derives
+ * document IDs from those values.
+ */
 final class BackupFields implements FieldKinds {
   private static final String KEY_SUFFIX = "_id";
 

@@ -23,7 +23,9 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A file that a backup is written to or read from. */
+/**
+ * A database backup file on the local disk, which an export writes atomically and an import reads.
+ */
 public record BackupFile(Path path) implements BackupSource {
   private static final Logger LOG = LoggerFactory.getLogger("db");
 

@@ -7,7 +7,7 @@ import io.defradb.json.JsonWording;
 import java.io.IOException;
 
 /**
- * Imports an export in one transaction, completely or not at all, and restores the references
+ * Imports a JSON backup in one transaction, completely or not at all, and restores the references
  * between documents. DocIDs are derived from the values. Use {@link BatchedImport} for larger
  * files.
  */

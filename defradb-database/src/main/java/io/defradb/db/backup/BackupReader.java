@@ -29,7 +29,10 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the documents of an export, one at a time. Throws INVALID_JSON for any other content. */
+/**
+ * A streaming parser that reads the documents of a JSON backup, one at a time. Throws INVALID_JSON
+ * for any other content.
+ */
 final class BackupReader implements AutoCloseable {
   /**
    * Reads texts of any length. Writes numbers without exponents, which {@code DocumentJson} rounds

@@ -14,8 +14,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Imports an export of any size, with one transaction for each batch. Existing documents stay
- * unchanged, so an interrupted import can be completed by repeating it. For one thread at a time.
+ * Imports a JSON backup of any size, with one transaction for each batch of documents. Existing
+ * documents stay unchanged, so an interrupted import can be completed by repeating it. For one
+ * thread at a time.
  */
 public final class BatchedImport implements AutoCloseable {
   private static final int BATCH_DOCUMENTS_MAX = 500;

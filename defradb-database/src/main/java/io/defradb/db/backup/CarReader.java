@@ -13,7 +13,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the CAR files that {@link CarWriter} writes, and checks every block against its CID. */
+/**
+ * Reads the blocks of a commit history backup in the IPLD CAR (content-addressable archive) format,
+ * and checks every block against its CID. {@link CarWriter} writes such files.
+ */
 final class CarReader {
   private static final int HEADER_BYTES_MAX = 1 << 20;
   private static final int SECTION_BYTES_MAX = 64 << 20;

@@ -8,9 +8,10 @@ import java.io.OutputStream;
 import java.util.List;
 
 /**
- * Writes blocks to a file in the format CAR v1. It has a header {@code {"roots": [link..],
- * "version": 1}} in DAG-CBOR, then sections of CID and bytes. Header and sections each follow their
- * length as a varint (CARv1 specification).
+ * Writes the blocks of a commit history backup to a file in the IPLD CAR v1 (content-addressable
+ * archive) format. It has a header {@code {"roots": [link..], "version": 1}} in DAG-CBOR, then
+ * sections of CID and bytes. Header and sections each follow their length as a varint (CARv1
+ * specification).
  */
 final class CarWriter {
   private final OutputStream out;

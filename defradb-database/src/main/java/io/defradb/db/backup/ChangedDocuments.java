@@ -6,8 +6,9 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps between the old and new DocIDs of documents that were changed after their creation, because
- * an import derives the DocID from the current values. Not thread-safe.
+ * Maps between the exported and the new IDs of documents that get another ID when a JSON backup is
+ * imported. These documents were changed after their creation, and an import derives the DocID from
+ * the current values. Not thread-safe.
  */
 final class ChangedDocuments implements AutoCloseable {
   private final DocIdMap byNewId = new DocIdMap();

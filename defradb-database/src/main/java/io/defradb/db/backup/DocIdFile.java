@@ -11,9 +11,9 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hash table of imported documents by DocID, with linear probing in a temporary file. Its keys
- * are UUIDs, which need no hashing. It uses hardly any memory, whatever its size, and is deleted
- * when it is closed or the process ends.
+ * An on-disk hash table that holds the document ID mappings of a large backup export or import in a
+ * temporary file. It uses linear probing, and its keys are UUIDs, which need no hashing. It uses
+ * hardly any memory, whatever its size, and is deleted when it is closed or the process ends.
  *
  * <pre>
  * slot: name | DocID here | former DocID, 16 bytes each; all zero where it is empty

@@ -8,8 +8,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds imported documents by one of their DocIDs. The first {@value #IN_MEMORY_MAX} entries are in
- * memory, the others in a temporary file. Not thread-safe.
+ * A map of document IDs, used to translate between old and new IDs during backup export and import,
+ * that spills to disk when it grows large. The first {@value #IN_MEMORY_MAX} entries are in memory,
+ * the others in a temporary file. Not thread-safe.
  */
 final class DocIdMap implements AutoCloseable {
   private static final int IN_MEMORY_MAX = 30_000;

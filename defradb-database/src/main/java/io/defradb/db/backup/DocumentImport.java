@@ -19,7 +19,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates documents of a backup in one transaction.
+ * Creates the documents read from a JSON backup in one transaction, and restores their references
+ * to each other.
  *
  * <p>A document gets the new DocID that its export contains. If its references form a cycle, that
  * DocID is derived from the values without some of them; an update sets those afterwards.

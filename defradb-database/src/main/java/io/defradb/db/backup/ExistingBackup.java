@@ -10,7 +10,10 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Recognizes backup files, which a new backup may overwrite. */
+/**
+ * Checks whether an existing file is a database backup, so that a new export may safely overwrite
+ * it.
+ */
 public final class ExistingBackup {
   private ExistingBackup() {}
 

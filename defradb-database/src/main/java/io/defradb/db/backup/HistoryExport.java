@@ -24,9 +24,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exports all commits of the documents that a principal may read, including deleted ones, as a CAR
- * file. It includes the keys of encrypted documents, just as a JSON export includes their values.
- * Holds the CIDs of one document in memory at a time.
+ * Writes a backup with the full commit history of all documents that the caller may read, including
+ * deleted ones, as an IPLD CAR file. It includes the keys of encrypted documents, just as a JSON
+ * export includes their values. Holds the CIDs of one document in memory at a time.
  */
 public final class HistoryExport {
   private final Transaction transaction;

@@ -10,7 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A marker block in a history file, in DAG-CBOR:
+ * A marker block that structures a commit history backup (a CAR file): it marks the file's start,
+ * the end of one document's blocks, or the file's end. Markers are encoded in DAG-CBOR:
  *
  * <pre>
  * {"defradb-history": {"version": 1}}                                first, and the file's root

@@ -24,10 +24,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores the commits of a history file. They are applied like those of a peer: all CIDs and
- * signatures are checked, and documents keep their DocIDs. Existing commits stay unchanged, so a
- * restore can be repeated, or continued after an interruption. Each transaction stores many
- * complete documents. Call {@link #check} on the whole file first.
+ * Restores documents with their full commit history from a backup in the IPLD CAR format, by
+ * merging its commits. The commits are applied like those of a peer: all CIDs and signatures are
+ * checked, and documents keep their DocIDs. Existing commits stay unchanged, so a restore can be
+ * repeated, or continued after an interruption. Each transaction stores many complete documents.
+ * Call {@link #check} on the whole file first.
  */
 public final class HistoryRestore {
   private static final int UNITS_MAX = 100;

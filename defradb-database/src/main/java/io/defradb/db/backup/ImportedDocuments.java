@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps the DocIDs that references in a backup file use to the DocIDs of the imported documents on
- * this node. Not thread-safe.
+ * Maps the document IDs that foreign keys in a backup file use to the IDs of the imported documents
+ * on this node. Not thread-safe.
  */
 final class ImportedDocuments implements AutoCloseable {
   private final Map<DocId, Imported> uncommitted = new HashMap<>();

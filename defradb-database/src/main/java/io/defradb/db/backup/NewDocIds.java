@@ -19,7 +19,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives the DocIDs that documents get when they are created again with their current values.
+ * Computes, during a JSON backup export, the content-derived ID that each document will get when it
+ * is imported with its current values.
  *
  * <p>A DocID depends on the new DocIDs of the documents that it refers to. With a cycle of
  * references this would never end, and with long paths it takes long. So a reference is excluded

@@ -1,6 +1,9 @@
 package io.defradb.db.backup;
 
-/** Formats compact JSON with two spaces per level. An empty list or object stays on its line. */
+/**
+ * Pretty-prints the compact JSON of a backup export, indenting by two spaces per level. An empty
+ * list or object stays on its line.
+ */
 final class PrettyJson {
   private PrettyJson() {}
 

@@ -12,8 +12,9 @@ import io.defradb.schema.CollectionVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks whether a principal may restore one unit of a history file. A forged file can contain
- * commits of any document under the name of another one, so each commit is checked.
+ * Checks whether the caller has permission to restore the commits of one document, or of a
+ * collection's own history, from a commit history backup. A forged file can contain commits of any
+ * document under the name of another one, so each commit is checked.
  */
 final class RestoreRights {
   private final Transaction transaction;

@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All collection versions at one moment, with the local numbers that stored keys and records use.
- * Immutable.
+ * An in-memory snapshot of the schema catalog: all schema versions of all collections, with the
+ * node-local numbers that identify them in stored keys and records. Immutable.
  *
  * @param versions by version ID
  * @param versionNumbers version ID to number, from 1

@@ -14,7 +14,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Loads the catalog and encodes its entries.
+ * Loads the schema catalog (the definitions of all collections) from the key-value store, and
+ * encodes its keys and values.
  *
  * <pre>
  * system: 'v' version ID     -> number u32be | description

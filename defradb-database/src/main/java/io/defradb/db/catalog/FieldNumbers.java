@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Assigns numbers to the fields of a collection's versions. A name has the same number in all
- * versions; a new name gets the next free one. If each version only adds fields to the previous
- * one, a field's number equals its position. Two versions patched from the same one use different
- * numbers for their own fields.
+ * Assigns the numbers that identify a collection's fields in stored documents, across all its
+ * schema versions. A name has the same number in all versions; a new name gets the next free one.
+ * If each version only adds fields to the previous one, a field's number equals its position. Two
+ * versions patched from the same one use different numbers for their own fields.
  */
 final class FieldNumbers {
   private FieldNumbers() {}

@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the data of removed collections, except log entries. Nothing refers to the data any more,
- * so it can be deleted later than the collection.
+ * Deletes the documents, index entries and node-local state of dropped collections from the
+ * key-value store. Their entries in the change log remain. Nothing refers to the data any more, so
+ * it can be deleted later than the collection.
  */
 public final class RemovedData {
   private static final Logger LOG = LoggerFactory.getLogger("db");

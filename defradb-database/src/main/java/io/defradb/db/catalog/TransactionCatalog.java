@@ -28,9 +28,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The catalog of one transaction: the state at its beginning and its own changes. The transaction
- * conflicts with changes to the collections whose documents it uses. It conflicts with every change
- * of the catalog if it did not find a collection, or changes a description itself. Not thread-safe.
+ * One transaction's view of the schema catalog: the collection definitions at its start, plus its
+ * own uncommitted schema changes. The transaction conflicts with changes to the collections whose
+ * documents it uses. It conflicts with every change of the catalog if it did not find a collection,
+ * or changes a description itself. Not thread-safe.
  */
 public final class TransactionCatalog implements Catalog {
   private final Overlay overlay;

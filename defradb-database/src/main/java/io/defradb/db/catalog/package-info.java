@@ -1,4 +1,7 @@
-/** Collection versions: how they are stored, and how a transaction sees and changes them. */
+/**
+ * The schema catalog: stores the schema versions of all collections, and lets a transaction read
+ * and change them.
+ */
 @NullMarked
 package io.defradb.db.catalog;
 

@@ -10,7 +10,10 @@ import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Selects the documents that a reader receives. */
+/**
+ * Selects the documents that a change feed reader receives, with a predicate on field values for
+ * each collection.
+ */
 @FunctionalInterface
 public interface DocumentFilter {
   DocumentFilter NONE = catalog -> Map.of();

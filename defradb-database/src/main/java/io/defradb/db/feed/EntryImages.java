@@ -8,9 +8,9 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads the images of a document before and after an entry, for filtering and printing. Each image
- * is read at most once, and only when needed. One instance serves all entries of a read. Not
- * thread-safe.
+ * Loads a document's values before and after a change (its images) for filtering and printing a
+ * change feed entry. Each image is read at most once, and only when needed. One instance serves all
+ * entries of a read. Not thread-safe.
  */
 final class EntryImages implements AutoCloseable {
   private final LogReader log;

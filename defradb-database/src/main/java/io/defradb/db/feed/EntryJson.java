@@ -20,7 +20,7 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Prints feed entries as JSON, directly from their stored form. Not thread-safe. */
+/** Serializes change feed entries as JSON, directly from their stored form. Not thread-safe. */
 final class EntryJson {
   private static final Base64.Encoder BASE64 = Base64.getEncoder();
   private static final byte[] SEQ = member("seq");

@@ -7,7 +7,8 @@ import io.defradb.schema.CollectionVersion;
 import java.util.Optional;
 
 /**
- * Finds the collection version by which the change feed and subscriptions interpret a log entry.
+ * Finds the schema version of a collection with which the change feed and subscriptions interpret
+ * an entry of the node's change log.
  */
 public final class EntryVersion {
   private EntryVersion() {}

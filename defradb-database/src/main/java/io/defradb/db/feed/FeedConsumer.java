@@ -3,6 +3,8 @@ package io.defradb.db.feed;
 import java.time.Instant;
 
 /**
- * A registered reader of the feed. Images from {@code seq} on are retained for it until it expires.
+ * A named, registered reader of the change feed, for which the node retains the before and after
+ * images of documents that it has not read yet. Images from {@code seq} on are retained until the
+ * registration expires.
  */
 public record FeedConsumer(String name, long seq, Instant expires) {}

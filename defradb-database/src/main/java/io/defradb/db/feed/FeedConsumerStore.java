@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Stores the registered consumers of the feed.
+ * Stores the name, position and expiry time of each registered consumer of the change feed.
  *
  * <pre>
  * name, UTF-8 -> seq(8), expiry in epoch milliseconds(8)

@@ -3,7 +3,10 @@ package io.defradb.db.feed;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 
-/** Thrown when a position belongs to another feed, lies beyond the end or has expired. */
+/**
+ * Thrown when a reader cannot resume the change feed because its position has expired, lies beyond
+ * the end, or belongs to a feed with another ID.
+ */
 public final class FeedGoneException extends DefraException {
   private static final long serialVersionUID = 1L;
 

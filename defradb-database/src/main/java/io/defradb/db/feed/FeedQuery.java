@@ -5,7 +5,8 @@ import io.defradb.db.log.Origin;
 import java.util.Set;
 
 /**
- * Selects the entries of the feed that a reader receives, and their content.
+ * The parameters of a change feed request: which entries the reader receives, and what each entry
+ * contains.
  *
  * @param collections names; empty: all
  * @param docIds empty: all

@@ -16,8 +16,9 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the log from a position on and selects the entries for one reader. Holds no resources
- * between two reads, so a slow reader does no harm. For one thread at a time.
+ * Reads the change feed for one client, starting at a given sequence number, and emits the entries
+ * that match the client's query as JSON. Holds no resources between two reads, so a slow reader
+ * does no harm. For one thread at a time.
  */
 public final class FeedReader {
   /**

@@ -19,7 +19,8 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored identity of the feed, and the position up to which images were removed. Thread-safe.
+ * Persists the ID of the node's change feed, and the sequence number up to which expired before and
+ * after images of documents were removed. Thread-safe.
  *
  * <p>Sequence numbers are meaningful only together with the {@code feedId}. It changes with a new
  * store, after {@link #renew}, and after a crash followed by a reboot if writes were not synced:

@@ -7,8 +7,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * All entries of one transaction for the same document, folded into one. It is described by the
- * last entry; its image before the change is that of the first.
+ * A change feed entry that combines all changes that one transaction made to the same document. It
+ * is described by the last entry; its image before the change is that of the first.
  *
  * @param op the combined effect
  * @param fields names of all changed fields, sorted

@@ -12,8 +12,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 
 /**
- * Removes expired images, in one range. Call it periodically, from one thread; costs a few look-ups
- * if there is nothing to remove.
+ * Enforces the change feed's retention period by deleting expired before and after images of
+ * documents. It deletes them as one key range. Call it periodically, from one thread; costs a few
+ * look-ups if there is nothing to remove.
  */
 public final class ImageRetention {
   /** The default retention of images. */

@@ -6,7 +6,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
-/** One of {@code count} equal parts of all documents, by the CRC-32 of the DocID's text. */
+/**
+ * Selects one of {@code count} hash partitions of all documents, so that several readers can
+ * consume the change feed in parallel. Documents are assigned by the CRC-32 of the DocID's text.
+ */
 public record Shard(int index, int count) {
   public static final Shard ALL = new Shard(0, 1);
 

@@ -4,7 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the documents of a snapshot stream.
+ * The parameters of a change feed snapshot, which streams all current documents: collections,
+ * shard, filter and the position to resume from.
  *
  * @param collections names
  * @param after the last document received by an interrupted stream; {@code null}: from the first

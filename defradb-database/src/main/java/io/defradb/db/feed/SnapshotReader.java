@@ -24,9 +24,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams the documents of one moment, sorted by (collectionID, docID). If requested, a
- * collection's deleted documents come before its active ones, because a reused business key can
- * occur in both. Holds a transaction open until it is closed. For one thread at a time.
+ * Streams a consistent snapshot of the selected documents as JSON, as the initial load of a change
+ * feed consumer. They are sorted by (collectionID, docID). If requested, a collection's deleted
+ * documents come before its active ones, because a reused business key can occur in both. Holds a
+ * transaction open until it is closed. For one thread at a time.
  */
 public final class SnapshotReader implements AutoCloseable {
   /**

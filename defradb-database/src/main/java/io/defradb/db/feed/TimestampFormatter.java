@@ -6,8 +6,9 @@ import java.time.Instant;
 import java.util.Arrays;
 
 /**
- * Prints times like {@link Instant#toString}. Caches the text of the last second, because
- * consecutive entries are close in time. Not thread-safe.
+ * Formats the timestamps of change feed entries as ISO-8601 text. The text equals that of {@link
+ * Instant#toString}. Caches the text of the last second, because consecutive entries are close in
+ * time. Not thread-safe.
  */
 final class TimestampFormatter {
   private static final int SECOND_CHARS = "2026-01-02T03:04:05".length();

@@ -15,9 +15,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads blocks by CID: those of the transaction itself, stored ones and pending ones. Blocks of one
- * log entry are usually read together, so the last {@value #BLOCKS_MAX} are cached here. Requested
- * blocks are also cached for other transactions. Not thread-safe.
+ * Loads blocks by CID for one transaction: from its uncommitted writes, from the store, or from
+ * received blocks that are not merged yet. Blocks of one log entry are usually read together, so
+ * the last {@value #BLOCKS_MAX} are cached here. Requested blocks are also cached for other
+ * transactions. Not thread-safe.
  */
 final class BlockSource {
   private static final int BLOCKS_MAX = 1024;

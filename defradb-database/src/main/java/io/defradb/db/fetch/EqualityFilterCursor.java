@@ -9,8 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the documents whose first indexed fields equal the given values. Used where migrations
- * change the values that readers see, because an index has only the stored ones.
+ * Emulates an index look-up by filtering a document scan for documents whose leading index fields
+ * equal the given values. Used where migrations change the values that readers see, because an
+ * index has only the stored ones.
  */
 final class EqualityFilterCursor implements DocumentCursor {
   private final DocumentCursor source;

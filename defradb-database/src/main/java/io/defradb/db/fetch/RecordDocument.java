@@ -13,7 +13,10 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.schema.CollectionVersion;
 import java.util.Objects;
 
-/** A stored record, read through a collection version that knows the numbers of its fields. */
+/**
+ * A read-only document backed by its encoded record from the key-value store, which decodes field
+ * values on access. The collection version maps fields to their numbers in the record.
+ */
 final class RecordDocument implements StoredDocument {
   private final CatalogState catalog;
   private final CollectionVersion collection;

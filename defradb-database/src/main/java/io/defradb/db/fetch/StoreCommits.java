@@ -28,7 +28,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads blocks and heads for one transaction. Not thread-safe. */
+/**
+ * Reads the commit history from the key-value store for one transaction: blocks by CID, and the
+ * heads (latest commits) of documents and collections. Not thread-safe.
+ */
 public final class StoreCommits implements CommitReader {
   private final Overlay overlay;
   private final TransactionCatalog catalog;

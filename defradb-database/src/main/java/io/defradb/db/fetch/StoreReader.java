@@ -26,7 +26,10 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads documents for one principal. Not thread-safe. */
+/**
+ * Reads documents from the key-value store by ID, collection scan, index or past commit, and hides
+ * those that the caller may not read. Not thread-safe.
+ */
 public final class StoreReader implements DocumentReader {
   private final Overlay overlay;
   private final TransactionCatalog catalog;

@@ -35,8 +35,8 @@ import java.util.TreeSet;
 import java.util.function.LongConsumer;
 
 /**
- * Rebuilds documents as they were at a commit, by applying the commits below it in memory. Writes
- * nothing. Not thread-safe.
+ * Rebuilds documents as they were at a given commit, by replaying that commit and its ancestors in
+ * memory. Writes nothing. Not thread-safe.
  */
 final class TimeTravelReader {
   /** Approximate heap size of a commit without its value. */

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A document rebuilt from its commits.
+ * A read-only past version of a document, rebuilt from its commits for a time-travel query and held
+ * as a map of field values.
  *
  * @param values value CBOR by field name
  */

@@ -27,8 +27,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Updates the index entries of a document inside its transaction when values change, and finds
- * documents by value. Thread-safe.
+ * Maintains a document's secondary index entries in the transaction that changes it, and finds
+ * documents by indexed value. Thread-safe.
  */
 public final class DocumentIndexes {
   static final byte[] EMPTY = new byte[0];

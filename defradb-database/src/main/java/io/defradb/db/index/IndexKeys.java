@@ -15,7 +15,7 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the keys of index entries.
+ * Encodes the keys under which secondary index entries are stored in the key-value store.
  *
  * <pre>
  * index: collection short ID u32be | index ID u32be | component* | UUID of the DocID 16  -> empty

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Extracts the indexed values of one field: a scalar itself; each distinct element of a list; each
- * leaf of a JSON value with its path. Lists inside JSON contribute their own scalars, but not those
- * of nested lists and objects. An unset JSON field has no entry.
+ * Extracts from a document field the values that get secondary index entries: a scalar itself, each
+ * distinct list element, or each JSON leaf with its path. Lists inside JSON contribute their own
+ * scalars, but not those of nested lists and objects. An unset JSON field has no entry.
  */
 final class IndexedValues {
   /** Path element for any position in a list. */

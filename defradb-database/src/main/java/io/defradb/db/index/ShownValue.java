@@ -14,7 +14,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
 
-/** Formats values for error messages: lists in brackets, objects as maps, times with their zone. */
+/**
+ * Formats field values for the error message of a unique index violation. Lists are shown in
+ * brackets, objects as maps, and times with their zone.
+ */
 final class ShownValue {
   private static final DateTimeFormatter TIME =
       new DateTimeFormatterBuilder()

@@ -15,11 +15,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds documents by a range of an indexed field. The keys of an encrypted store are not in value
- * order, so the sorted entries are kept in memory. A scan creates them on first use; later calls
- * add what has changed since, according to the log, up to the transaction's snapshot. Limited to
- * {@value #ENTRIES_MAX} documents in total, about 25 MB; the least recently used fields are removed
- * first. Thread-safe.
+ * Answers range queries on indexed numeric and date-time fields from an LRU cache of sorted
+ * in-memory indexes. The keys of an encrypted store are not in value order, so the sorted entries
+ * are kept in memory. A scan creates them on first use; later calls add what has changed since,
+ * according to the log, up to the transaction's snapshot. Limited to {@value #ENTRIES_MAX}
+ * documents in total, about 25 MB; the least recently used fields are removed first. Thread-safe.
  */
 final class SortedFieldIndexes {
   private static final int ENTRIES_MAX = 500_000;

@@ -16,9 +16,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Built-in indexes of every collection. One contains the deleted documents, so that they can be
- * counted without reading them. The others contain relation keys of active documents, to find the
- * document that already has a key. Their index IDs are above all others. Thread-safe.
+ * Maintains the built-in indexes that every collection has: one of its deleted documents, and
+ * others of its foreign keys. The first lets deleted documents be counted without reading them. The
+ * others contain relation keys of active documents, to find the document that already has a key.
+ * Their index IDs are above all others. Thread-safe.
  */
 public final class SystemIndexes {
   private static final byte[] EMPTY = new byte[0];

@@ -6,8 +6,9 @@ import io.defradb.document.Value;
 import java.time.Instant;
 
 /**
- * Maps values to numbers with the same order: a greater or equal value never has a lower rank.
- * Different values can share a rank, so ranks only find candidates.
+ * Maps numeric and date-time field values to order-preserving {@code long} sort keys (ranks) for
+ * range queries on an index. A greater or equal value never has a lower rank. Different values can
+ * share a rank, so ranks only find candidates.
  */
 final class ValueRank {
   private ValueRank() {}

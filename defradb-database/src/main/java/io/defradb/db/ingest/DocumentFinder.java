@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the document that an ingest operation refers to. */
+/**
+ * Finds the document that a record ingested from an external source, such as Kafka, refers to: by
+ * document ID, business key or unique index.
+ */
 final class DocumentFinder {
   /**
    * The result of a search.

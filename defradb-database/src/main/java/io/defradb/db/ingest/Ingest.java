@@ -17,8 +17,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies records of external sources, each exactly once. The position of a source partition is
- * stored in the same transaction as the changes, so repeated records have no effect. Thread-safe.
+ * Applies batches of records from external sources, such as Kafka topics, to documents, each record
+ * exactly once. The position of a source partition is stored in the same transaction as the
+ * changes, so repeated records have no effect. Thread-safe.
  */
 public final class Ingest {
   private static final long NOTHING_APPLIED = -1;

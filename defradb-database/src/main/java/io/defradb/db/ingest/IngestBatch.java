@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Operations of one source partition, applied together or not at all.
+ * A batch of document writes from one partition of an external source, such as a Kafka topic, that
+ * is applied atomically together with the partition's new offset.
  *
  * @param isAdopting replaces a stored position if cluster or topic have another identity; their old
  *     offsets are meaningless then

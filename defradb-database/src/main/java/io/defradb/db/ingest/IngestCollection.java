@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The properties of a collection that a batch needs, looked up once. Not thread-safe. */
+/**
+ * Caches a collection's field metadata while a batch of external records is ingested, and parses
+ * the records' JSON keys and values against it. Not thread-safe.
+ */
 final class IngestCollection {
   /** The field that distinguishes the generations of a key. */
   static final String GENERATION = "generation";

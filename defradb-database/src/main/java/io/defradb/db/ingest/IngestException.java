@@ -3,8 +3,8 @@ package io.defradb.db.ingest;
 import io.defradb.error.DefraException;
 
 /**
- * Thrown when an operation cannot be applied; nothing of its batch was applied. The error code is
- * that of the operation.
+ * Thrown when one operation in a batch of records ingested from an external source cannot be
+ * applied; nothing of the batch was applied. The error code is that of the operation.
  */
 public final class IngestException extends DefraException {
   private static final long serialVersionUID = 1L;

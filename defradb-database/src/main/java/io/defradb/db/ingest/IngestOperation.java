@@ -6,7 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The change of one document that a sink derives from one record.
+ * A write to one document that a sink connector derives from one record of an external source, such
+ * as a Kafka topic.
  *
  * @param offset of the record in its partition
  * @param document JSON object of field values; {@code null}: none

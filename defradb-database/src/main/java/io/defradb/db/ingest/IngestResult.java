@@ -5,9 +5,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of a batch.
+ * The result of ingesting a batch of records from an external source: the partition's stored offset
+ * and the effect of each record on its document.
  *
- * @param offset the stored position after it
+ * @param offset the stored position after the batch
  */
 public record IngestResult(String feedId, long offset, List<Outcome> outcomes) {
 

@@ -26,7 +26,11 @@ import java.util.Objects;
 import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Applies {@link IngestOperation}s in order inside one transaction. Not thread-safe. */
+/**
+ * Turns records ingested from an external source, such as Kafka, into document creates, updates and
+ * deletes. It applies the {@link IngestOperation}s in order inside one transaction. Not
+ * thread-safe.
+ */
 final class OperationApplier {
   private final Transaction transaction;
   private final DocumentFinder finder;

@@ -4,8 +4,8 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 
 /**
- * Thrown when the stored position belongs to another cluster or topic of the same name. Nothing was
- * applied.
+ * Thrown when a batch of ingested records comes from another cluster or topic than the offset
+ * stored for its partition, although the topic name is the same. Nothing was applied.
  */
 public final class PositionMismatchException extends DefraException {
   private static final long serialVersionUID = 1L;

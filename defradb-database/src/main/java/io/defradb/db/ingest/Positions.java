@@ -16,8 +16,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the positions of source partitions. Texts are Java's modified UTF-8 after a length of two
- * bytes, numbers are big-endian.
+ * Stores the last applied offset of each partition of an external source, such as a Kafka topic,
+ * for exactly-once ingestion. Texts are Java's modified UTF-8 after a length of two bytes, numbers
+ * are big-endian.
  *
  * <pre>
  * sink, topic, partition(4) -> 02 clusterId, topicId, offset(8), epoch second(8), nano(4), digest

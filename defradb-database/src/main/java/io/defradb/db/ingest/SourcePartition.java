@@ -1,9 +1,10 @@
 package io.defradb.db.ingest;
 
 /**
- * A partition of an external source, as identified by a sink. {@code sink}, {@code topic} and
- * {@code partition} identify the stored position. {@code clusterId} and {@code topicId} detect that
- * the source was replaced; they are empty if the sender does not know them.
+ * Identifies a topic partition whose records a sink connector writes to the database, so that the
+ * database can track the partition's offset. {@code sink}, {@code topic} and {@code partition}
+ * identify the stored position. {@code clusterId} and {@code topicId} detect that the source was
+ * replaced; they are empty if the sender does not know them.
  */
 public record SourcePartition(
     String sink, String clusterId, String topic, String topicId, int partition) {

@@ -1,7 +1,8 @@
 /**
- * Applies records from partitions of external sources, each exactly once: batches, positions,
- * documents identified by business keys, and their generations ({@code docs/formats/ingest.md}).
- * The entry point is {@link io.defradb.db.ingest.Ingest}. This package must not know HTTP or Kafka.
+ * Applies batches of records from partitioned external sources, such as Kafka topics, to documents,
+ * each record exactly once. It covers stored offsets, documents identified by business keys, and
+ * their generations ({@code docs/formats/ingest.md}). The entry point is {@link
+ * io.defradb.db.ingest.Ingest}. This package must not know HTTP or Kafka.
  */
 @NullMarked
 package io.defradb.db.ingest;

@@ -10,7 +10,9 @@ import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.SchemaFieldKind;
 import java.util.TreeMap;
 
-/** Prints a document as JSON: the fields that are set, by name. */
+/**
+ * Serializes a stored document as a JSON object of field names and values, omitting unset fields.
+ */
 final class DocumentPrinter {
   private static final String DOC_ID = "_docID";
 

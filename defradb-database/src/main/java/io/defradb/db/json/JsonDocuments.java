@@ -16,7 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reads and changes single documents of a collection on behalf of a principal, in one transaction.
+ * Creates, reads, updates and deletes single documents of a collection as JSON, in one transaction
+ * and with the caller's permissions.
  */
 public record JsonDocuments(
     Transaction transaction, Principal principal, CollectionVersion collection) {

@@ -11,7 +11,10 @@ import io.defradb.schema.SchemaFieldKind;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The fields that a JSON document may set: values, and relations by their key. */
+/**
+ * Looks up the types of a collection's fields for parsing a JSON document, and rejects fields that
+ * a client may not set. A document may set values, and relations by their key.
+ */
 public record JsonFields(CollectionVersion collection) implements FieldKinds {
   @Override
   public @Nullable FieldKind kindOf(String fieldName) {

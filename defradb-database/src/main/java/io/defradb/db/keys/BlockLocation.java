@@ -3,8 +3,9 @@ package io.defradb.db.keys;
 import io.defradb.multiformats.Cid;
 
 /**
- * The location of a block: the sequence number of its log entry, and its position among that
- * entry's blocks. Stored unencrypted, because it reveals only the order of the log.
+ * The storage location of a content-addressed block: the sequence number of the change log entry
+ * that holds it, and its position among that entry's blocks. Stored unencrypted, because it reveals
+ * only the order of the log.
  *
  * <pre>
  * cid    digest 32 -> seq varint | place varint

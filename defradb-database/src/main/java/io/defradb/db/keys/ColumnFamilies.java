@@ -5,14 +5,15 @@ import io.defradb.storage.ColumnFamily;
 import java.util.List;
 
 /**
- * The column families of the database, except that of the feed's state. Their names and numbers are
- * stored.
+ * Defines the column families in which the database stores documents, indexes, the change log and
+ * other data. Their names and numbers are stored. The one for the change feed's state is defined
+ * separately.
  */
 public final class ColumnFamilies {
   /** Document records by collection and DocID. */
   public static final ColumnFamily STATE = new ColumnFamily("state", 1, ColumnFamily.Access.SCAN);
 
-  /** Block locations by digest of the CID; {@code db.places} has the newest ones. */
+  /** Block locations by digest of the CID; {@code db.location} has the newest ones. */
   public static final ColumnFamily CID =
       new ColumnFamily("cid", 2, ColumnFamily.Access.KEPT).unencrypted();
 

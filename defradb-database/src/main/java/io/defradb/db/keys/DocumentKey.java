@@ -8,7 +8,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key of a document's record.
+ * Encodes and decodes the key under which a document is stored in the key-value store: its
+ * collection's number followed by its document ID.
  *
  * <pre>
  * collection short ID u32be | UUID of the DocID, 16 bytes

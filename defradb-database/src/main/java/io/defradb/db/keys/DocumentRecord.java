@@ -13,8 +13,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The stored state of one document, without its blocks. An update reads and writes only this
- * record.
+ * The current state of one document as stored in the key-value store: its field values, deletion
+ * status and latest commits (heads). It does not contain the document's blocks. An update reads and
+ * writes only this record.
  *
  * <pre>
  * 01 | status | lastSeq u64be | schema version varint | fields varint

@@ -10,7 +10,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Finds values and heads in an encoded {@link DocumentRecord} without decoding the rest. Not
+ * Reads single field values and the latest commits (heads) directly from the stored bytes of a
+ * document, without decoding the rest. The bytes are an encoded {@link DocumentRecord}. Not
  * thread-safe.
  */
 public final class RecordView {

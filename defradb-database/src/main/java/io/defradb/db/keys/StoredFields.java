@@ -11,8 +11,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Finds the fields of a collection version that documents store values for. Records identify them
- * by number, see {@link CollectionVersion#fieldNumber}.
+ * Maps between the fields of a collection's schema and the numbered values in a stored document
+ * record, and determines which fields are stored. Records identify them by number, see {@link
+ * CollectionVersion#fieldNumber}.
  */
 public final class StoredFields {
   private StoredFields() {}

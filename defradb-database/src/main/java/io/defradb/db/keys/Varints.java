@@ -4,7 +4,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.util.Arrays;
 
-/** Writes and reads unsigned LEB128 numbers. */
+/** Writes and reads unsigned LEB128 varints in stored document records and block locations. */
 final class Varints {
   private Varints() {}
 

@@ -15,11 +15,11 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps block CIDs to log positions; recent entries are in memory, older ones on disk. A new
- * document has seven blocks with random keys, the slowest case for a sorted store. So new locations
- * are collected in memory and written to their column family in sorted files of {@value
- * #TABLE_SIZE_MAX} entries. Locations that are missing after a crash are read from the log, which
- * contains the blocks.
+ * An index from the CID of a block to the change log entry that stores it, with recent locations in
+ * memory and older ones on disk. A new document has seven blocks with random keys, the slowest case
+ * for a sorted store. So new locations are collected in memory and written to their column family
+ * in sorted files of {@value #TABLE_SIZE_MAX} entries. Locations that are missing after a crash are
+ * read from the log, which contains the blocks.
  *
  * <p>At most two tables of 14 MB are in memory, and more only if transactions that are written
  * together have more blocks. One thread writes at a time; all others may read.

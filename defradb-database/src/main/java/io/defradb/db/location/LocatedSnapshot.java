@@ -10,8 +10,9 @@ import io.defradb.storage.Snapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot that finds the locations of all its blocks, in memory or in the column family {@code
- * cid}. That column family supports look-ups but no cursors.
+ * Wraps a store snapshot so that looking up a block's storage location by CID also finds recent
+ * locations that are still only in memory. Older ones are in the column family {@code cid}. That
+ * column family supports look-ups but no cursors.
  */
 final class LocatedSnapshot implements Snapshot {
   private final BlockLocationIndex locations;

@@ -9,9 +9,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hash table of block locations by digest, in arrays that use about 50 bytes per entry. Keeps the
- * first location of a digest. Thread-safe; but call {@code digest}, {@code location} and {@code
- * order} only after the last change.
+ * An in-memory hash table from a block's CID digest to its location in the node's change log, which
+ * buffers new locations until they are flushed to disk. Its arrays use about 50 bytes per entry.
+ * Keeps the first location of a digest. Thread-safe; but call {@code digest}, {@code location} and
+ * {@code order} only after the last change.
  */
 final class LocationMemtable {
   private static final int FIRST_CAPACITY = 1024;

@@ -4,7 +4,10 @@ import io.defradb.db.keys.BlockLocation;
 import io.defradb.storage.SortedChanges;
 import org.jspecify.annotations.Nullable;
 
-/** Prepends the end marker to block locations that are sorted by digest, as they are stored. */
+/**
+ * Prepares sorted entries of the block index (CID digest to change log position) for a bulk write
+ * by prepending a marker with the last indexed sequence number.
+ */
 final class SortedLocations implements SortedChanges {
   private final SortedChanges locations;
   private final long lastSeq;

@@ -5,7 +5,10 @@ import io.defradb.multiformats.Cid;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Encodes the fields of a stored record into a growing byte array. Varints are unsigned LEB128. */
+/**
+ * A growing byte buffer for serializing stored records, such as change log entries, as varints,
+ * strings and CIDs. Varints are unsigned LEB128.
+ */
 public final class ByteSink {
   private byte[] bytes;
   private int length;

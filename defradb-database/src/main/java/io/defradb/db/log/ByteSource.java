@@ -8,7 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Reads records written by a {@link ByteSink}. Throws CORRUPT for invalid ones. */
+/**
+ * Reads varints, strings and CIDs from the bytes of a stored record, such as a change log entry. A
+ * {@link ByteSink} writes such records. Throws CORRUPT for invalid ones.
+ */
 public final class ByteSource {
   private static final int CID_BYTES = 4 + Cid.DIGEST_BYTES;
 

@@ -17,10 +17,11 @@ import net.jpountz.lz4.LZ4Factory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log entry and its blocks as one stored value. They are compressed together, because they repeat
- * DocID, version ID and signer, and an encrypted value cannot be compressed afterwards. If a block
- * contains the CID of an earlier one, only that block's position is stored: a digest cannot be
- * compressed, but is recalculated from the bytes.
+ * Encodes and decodes the stored value of a change log entry: the entry and its commit's blocks,
+ * compressed together with LZ4. One value is used because they repeat DocID, version ID and signer,
+ * and an encrypted value cannot be compressed afterwards. If a block contains the CID of an earlier
+ * one, only that block's position is stored: a digest cannot be compressed, but is recalculated
+ * from the bytes.
  *
  * <p>If one document is created by two consecutive commits, both share one value, stored under the
  * second one's sequence number. This saves the fixed cost of a value.

@@ -4,7 +4,8 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 
 /**
- * A conflict of two concurrent commits that wrote the same field; only one value could be kept.
+ * Describes, in a change log entry, two concurrent commits that wrote the same field of a document:
+ * which one won, and the value that was lost.
  *
  * @param field empty: written by an older version, which stored only the winner
  * @param isWon true: this entry's commit wrote the current value; false: the other one did

@@ -11,8 +11,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes log entries and images; {@code docs/formats/log.md} shows the format. A CID
- * is stored as its 36 bytes, a text as varint length and UTF-8.
+ * Encodes and decodes the entries of the node's change log and their before and after images of
+ * documents. {@code docs/formats/log.md} shows the format. A CID is stored as its 36 bytes, a text
+ * as varint length and UTF-8.
  */
 public final class LogCodec {
   private static final int VERSION = 1;

@@ -7,7 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A commit that this node has applied, as recorded in the log.
+ * An entry in the node's change log: the sequence number and metadata of one applied commit or one
+ * access grant.
  *
  * @param seq sequence number, from 1, without gaps
  * @param txnIndex position in its transaction, from 0

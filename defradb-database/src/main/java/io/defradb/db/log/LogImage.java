@@ -8,9 +8,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The before and after images of a document for one log entry, at the commit's schema version. It
- * holds all values after the commit, and the previous values of the changed fields. One look-up
- * thus returns both images, without reading older entries.
+ * The field values of a document before and after one entry of the node's change log (its before
+ * and after images). They use the commit's schema version. It holds all values after the commit,
+ * and the previous values of the changed fields. One look-up thus returns both images, without
+ * reading older entries.
  *
  * @param after value CBOR of every set field, by name; {@code null}: the document is not active
  *     after the commit

@@ -4,11 +4,11 @@ import io.defradb.storage.ColumnFamily;
 import java.nio.ByteBuffer;
 
 /**
- * The column families and keys of the log.
+ * Defines the column families and keys under which the node's change log is stored.
  *
  * <pre>
  * log        seq u64be -> entry and blocks, or two entries with theirs: seq is then the second's,
- *                         and the first one's is no key ({@link CommitPack})
+ *                         and the first's is not a key ({@link CommitPack})
  * log_image  seq u64be -> image; removed by age
  * </pre>
  */

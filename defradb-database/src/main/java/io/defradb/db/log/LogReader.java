@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the log of one snapshot, which the caller closes. Not thread-safe. */
+/**
+ * Reads entries and document images of the node's change log by sequence number, from one store
+ * snapshot. The caller closes the snapshot. Not thread-safe.
+ */
 public final class LogReader {
   private final Snapshot snapshot;
 

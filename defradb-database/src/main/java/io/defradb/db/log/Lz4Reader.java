@@ -3,9 +3,9 @@ package io.defradb.db.log;
 import java.util.Arrays;
 
 /**
- * Decompresses only the first length-prefixed parts of an LZ4 block (format: sequences of a token,
- * literals, and a match that refers back). Reading the entry of a commit thus does not decompress
- * its blocks.
+ * A partial LZ4 decompressor that extracts only the leading length-prefixed parts of a compressed
+ * change log value. An LZ4 block consists of sequences of a token, literals, and a match that
+ * refers back. Reading the entry of a commit thus does not decompress its blocks.
  */
 final class Lz4Reader {
   private static final int FIRST_BYTES = 512;

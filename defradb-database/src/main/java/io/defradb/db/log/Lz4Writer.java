@@ -6,10 +6,10 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * Compresses short values into LZ4 blocks. A general compressor starts each value with a new table
- * of 16 KiB, which costs more than compressing 2 KiB: lz4-java takes 8 to 9 µs for a pack of two
- * commits, this one 3 to 4. It reuses its table and recognizes entries of earlier values by their
- * numbers. Not thread-safe.
+ * An LZ4 block compressor optimized for short values, such as the entries of the node's change log.
+ * A general compressor starts each value with a new table of 16 KiB, which costs more than
+ * compressing 2 KiB: lz4-java takes 8 to 9 µs for a pack of two commits, this one 3 to 4. It reuses
+ * its table and recognizes entries of earlier values by their numbers. Not thread-safe.
  *
  * <pre>
  * block: sequence*; the last has literals only, at least 5

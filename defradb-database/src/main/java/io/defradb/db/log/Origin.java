@@ -1,6 +1,9 @@
 package io.defradb.db.log;
 
-/** The source of a transaction's commits, as recorded in the log. */
+/**
+ * Identifies, in the node's change log, where a transaction's commits came from: a local write, a
+ * peer, or records ingested from an external source.
+ */
 public sealed interface Origin {
   Origin LOCAL = new Local();
 

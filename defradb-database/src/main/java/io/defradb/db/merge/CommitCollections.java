@@ -14,9 +14,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the collection of each commit in a merge. Below a commit of a collection's own chain there
- * can be commits of other collections: other nodes find a chain's heads by key prefix, and so take
- * the heads of their collections 20 to 29 for heads of their collection 2. Not thread-safe.
+ * Determines the collection that each commit received from a peer belongs to, while the commits are
+ * merged. Below a commit of a collection's own chain there can be commits of other collections:
+ * other nodes find a chain's heads by key prefix, and so take the heads of their collections 20 to
+ * 29 for heads of their collection 2. Not thread-safe.
  */
 final class CommitCollections {
   private final Catalog catalog;

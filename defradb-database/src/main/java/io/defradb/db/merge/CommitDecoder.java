@@ -7,8 +7,8 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 
 /**
- * Decodes received commits. Fetching, checking and applying a commit all read it, often within
- * milliseconds, so the decoded form of the latest ones is kept. Safe for use by many threads.
+ * Decodes commit blocks received from peers, and caches the most recently decoded ones. Fetching,
+ * checking and applying a commit all read it, often within milliseconds. Thread-safe.
  */
 public final class CommitDecoder {
   private static final long BYTES_MAX = 1 << 20;

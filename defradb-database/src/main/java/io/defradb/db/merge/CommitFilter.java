@@ -16,9 +16,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Removes from a plan the commits that the authorizer rejects, and all commits above them. Commits
- * below one that this node signed are not checked against current permissions: the node accepted
- * them before, and receives them again after an older copy of its store was restored. For one plan.
+ * Removes the commits that access control rejects, and all their descendants, from the received
+ * commits that are about to be merged. Commits below one that this node signed are not checked
+ * against current permissions: the node accepted them before, and receives them again after an
+ * older copy of its store was restored. Use one instance for each merge plan.
  */
 final class CommitFilter {
   private final MergeContext context;

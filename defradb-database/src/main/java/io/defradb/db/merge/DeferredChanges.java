@@ -10,9 +10,9 @@ import io.defradb.schema.CollectionVersion;
 import java.util.List;
 
 /**
- * Applies field changes that peers sent before the local schema had the field. Call it
- * periodically, from one thread. A call is cheap: it reads only the catalog if that is unchanged,
- * and makes one store look-up if no changes are waiting.
+ * A periodic task that applies field changes that peers sent before the local schema had the field,
+ * once the field has been added. Call it periodically, from one thread. A call is cheap: it reads
+ * only the catalog if that is unchanged, and makes one store look-up if no changes are waiting.
  */
 public final class DeferredChanges {
   private static final int DOCUMENTS_AT_ONCE = 100;

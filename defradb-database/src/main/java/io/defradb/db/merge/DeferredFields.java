@@ -15,7 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Heads of field chains whose blocks arrived before their collection had the field.
+ * Records field changes received from peers for fields that the local schema lacks, so that they
+ * can be applied once the field is added. It stores the heads of those fields' chains.
  *
  * <pre>
  * collection short ID u32be | SHA-256 of the field's name | UUID of the DocID

@@ -16,8 +16,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Verifies that a received document was created in the given collection. Its DocID must be derived
- * from the values of its first commit and the collection's ID; the schema version does not matter.
+ * Verifies that a document received from a peer was created in the given collection, by recomputing
+ * its content-derived document ID. Its DocID must be derived from the values of its first commit
+ * and the collection's ID; the schema version does not matter.
  */
 record DocIdVerifier(MergeContext context, CollectionVersion collection) {
 

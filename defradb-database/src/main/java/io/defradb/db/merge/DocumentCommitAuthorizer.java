@@ -13,9 +13,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks whether a commit's signer may change or delete a protected document. An unsigned commit
- * counts as made by the peer that delivers it. Documents that everyone may change, and documents
- * that are not registered on this node, accept all commits. For one transaction.
+ * Checks whether the signer of a commit received from a peer may update or delete a document that
+ * is under access control. An unsigned commit counts as made by the peer that delivers it.
+ * Documents that everyone may change, and documents that are not registered on this node, accept
+ * all commits. For one transaction.
  */
 final class DocumentCommitAuthorizer implements CommitAuthorizer {
   private final DocumentAccess access;

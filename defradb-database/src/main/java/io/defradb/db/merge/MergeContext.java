@@ -20,7 +20,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that all documents of one merge share.
+ * The state shared by all documents while a peer's commits are merged in one transaction: write
+ * buffer, block source and verified signatures.
  *
  * @param links the composite of each field block applied in this merge
  * @param signers DIDs of verified signers, by commit; removed when the commit is applied

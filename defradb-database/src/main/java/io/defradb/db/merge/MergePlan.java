@@ -13,8 +13,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commits to apply for a merge, parents first, and the blocks and keys that are missing. The
- * traversal is iterative and holds no blocks in memory, so a chain can have any length.
+ * Traverses the DAG of a commit received from a peer to list the unapplied commits, parents first,
+ * and the blocks and encryption keys that are missing. The traversal is iterative and holds no
+ * blocks in memory, so a chain can have any length.
  */
 final class MergePlan {
   /**

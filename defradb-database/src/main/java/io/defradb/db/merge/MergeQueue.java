@@ -36,10 +36,10 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges received commits on the given workers. Merges of one document run one after another, as do
- * those of one branchable collection; all others run in parallel. The outcome of a merge is stored:
- * either the applied commits, or the received blocks with a {@link PendingCommit} that names what
- * is missing. Thread-safe.
+ * Schedules the merging of commits received from peers into the local database on worker threads.
+ * Merges of one document run one after another, as do those of one branchable collection; all
+ * others run in parallel. The outcome of a merge is stored: either the applied commits, or the
+ * received blocks with a {@link PendingCommit} that names what is missing. Thread-safe.
  */
 public final class MergeQueue {
   private static final int COMMITS_PER_TRANSACTION = 500;

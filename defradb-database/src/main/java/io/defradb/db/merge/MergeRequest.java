@@ -8,7 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A received commit that is to be applied.
+ * A request to merge a commit received from a peer into the local database, with the blocks that
+ * were fetched for it.
  *
  * @param collectionId the collection's ID, or that of one of its versions
  * @param docId {@code null} for a commit of the collection's own chain

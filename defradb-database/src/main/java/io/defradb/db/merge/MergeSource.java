@@ -23,7 +23,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the blocks available to a merge: fetched, pending and applied ones. Not thread-safe. */
+/**
+ * Looks up blocks by CID while a peer's commits are merged: among those just fetched, those stored
+ * but not yet applied, and those already applied. Not thread-safe.
+ */
 final class MergeSource {
   private final Overlay overlay;
   private final Catalog catalog;

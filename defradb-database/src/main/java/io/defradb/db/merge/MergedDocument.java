@@ -33,7 +33,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A document to which commits of other nodes are being applied. Not thread-safe. */
+/** Applies commits received from peers to one local document during a merge. Not thread-safe. */
 final class MergedDocument {
   private static final Comparator<FieldBlock> BY_PRIORITY =
       (a, b) -> {

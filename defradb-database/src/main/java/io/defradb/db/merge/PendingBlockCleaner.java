@@ -22,9 +22,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Deletes the stored blocks of pending commits that are given up. Every pending block can be
- * reached from the commit of a {@link PendingCommit}. To keep this true, blocks are deleted from
- * below, and before their {@link PendingCommit}.
+ * Deletes the stored blocks of commits that were received from peers but never applied, once the
+ * node stops waiting for their missing blocks or keys. Every pending block can be reached from the
+ * commit of a {@link PendingCommit}. To keep this true, blocks are deleted from below, and before
+ * their {@link PendingCommit}.
  */
 final class PendingBlockCleaner {
   private static final int COMMITS_AT_ONCE = 1_000;

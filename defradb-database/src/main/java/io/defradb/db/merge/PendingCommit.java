@@ -7,7 +7,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A received commit that cannot be applied yet.
+ * A commit received from a peer that cannot be merged yet because blocks or encryption keys are
+ * missing.
  *
  * @param cid of the commit
  * @param docId {@code null} for a commit of the collection's own chain

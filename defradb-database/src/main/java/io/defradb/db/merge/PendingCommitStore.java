@@ -16,7 +16,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores pending commits. Those that wait for keys are sorted by document; there can be any number
+ * Persists the list of commits received from peers that cannot be merged until missing blocks or
+ * encryption keys arrive. Those that wait for keys are sorted by document; there can be any number
  * of them.
  *
  * <pre>

@@ -18,9 +18,10 @@ import java.util.PriorityQueue;
 import java.util.Set;
 
 /**
- * Detects stored commits that were removed with their collection. Their blocks stay in the log, and
- * if the collection is added again, peers may send them again. Then only commits that belong to a
- * current document count as applied. For one transaction; not thread-safe.
+ * Detects stored commits that belong to a dropped collection, so that a merge does not mistake them
+ * for already applied commits. Their blocks stay in the log, and if the collection is added again,
+ * peers may send them again. Then only commits that belong to a current document count as applied.
+ * For one transaction; not thread-safe.
  */
 final class RemovedCommits {
   private final Catalog catalog;

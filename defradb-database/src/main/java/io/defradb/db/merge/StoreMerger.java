@@ -40,7 +40,10 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Merges commits inside one transaction. Not thread-safe. */
+/**
+ * Merges Merkle-CRDT commits received from peers into the documents in the key-value store, inside
+ * one transaction. Not thread-safe.
+ */
 public final class StoreMerger implements BlockMerger {
   private static final long BYTES_MAX = 32L << 20;
 

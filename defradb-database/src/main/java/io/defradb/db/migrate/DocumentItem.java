@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Converts documents to and from the JSON that lenses process: an object with the set fields and
- * {@code _docID}.
+ * Converts documents to and from the JSON objects that lenses (WASM schema migrations) process. An
+ * object has the fields that are set and {@code _docID}.
  */
 final class DocumentItem {
   private static final ObjectMapper MAPPER = new ObjectMapper();

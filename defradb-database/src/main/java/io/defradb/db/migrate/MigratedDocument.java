@@ -10,7 +10,8 @@ import io.defradb.schema.CollectionVersion;
 import java.util.Map;
 
 /**
- * A document that lenses have converted to another collection version.
+ * A read-only document that lenses (WASM schema migrations) have converted to another schema
+ * version of its collection.
  *
  * @param values value CBOR by index of the field
  */

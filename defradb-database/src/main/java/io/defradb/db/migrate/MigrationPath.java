@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds the lenses on the shortest path between two versions of a collection. A version refers to
- * the one it was patched from, and its lens transforms from there to it. In the other direction the
- * lens is inverted.
+ * Finds the shortest sequence of lenses (WASM schema migrations) that converts documents from one
+ * schema version of a collection to another. A version refers to the one it was patched from, and
+ * its lens transforms from there to it. In the other direction the lens is inverted.
  */
 final class MigrationPath {
   /** A step between two adjacent versions. */

@@ -17,9 +17,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transforms documents with the lenses between the version with which they were written and the
- * requested version. A lens is started for the first document that needs it, and reused for all
- * others. Not thread-safe.
+ * Migrates documents on read from the schema version with which they were written to the requested
+ * one, by running lenses (WASM transforms). A lens is started for the first document that needs it,
+ * and reused for all others. Not thread-safe.
  */
 public final class Migrations {
   private final Supplier<CatalogState> catalog;

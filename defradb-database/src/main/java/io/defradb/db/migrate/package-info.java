@@ -1,6 +1,6 @@
 /**
- * Migrates documents when they are read: lenses transform those written with another version of the
- * collection. The stored documents do not change.
+ * Migrates documents when they are read: lenses (WASM transforms) convert those written with
+ * another schema version of the collection. The stored documents do not change.
  */
 @NullMarked
 package io.defradb.db.migrate;

@@ -3,8 +3,8 @@ package io.defradb.db.overlay;
 import io.defradb.storage.Cursor;
 
 /**
- * Runs the transaction's check before each step of another cursor, so that a long scan can be
- * cancelled.
+ * Wraps a key-value cursor and runs the transaction's cancellation check before each entry, so that
+ * a long scan can be aborted.
  */
 record CheckedCursor(Cursor source, Runnable check) implements Cursor {
   @Override

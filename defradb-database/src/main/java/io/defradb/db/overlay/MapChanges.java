@@ -8,7 +8,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Iterates over a copy of changes in memory. */
+/**
+ * Iterates in key order over a copy of an in-memory map of key-value puts and deletes, as input for
+ * a bulk write or a merging cursor.
+ */
 public final class MapChanges implements SortedChanges {
   private final Iterator<Map.Entry<byte[], Change>> entries;
   private Map.@Nullable Entry<byte[], Change> current;

@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges a transaction's own writes with the stored entries. Writes made after it was opened are
- * not visible.
+ * A key-value cursor that merges a transaction's uncommitted writes with the entries of its store
+ * snapshot, in key order. Writes made after it was opened are not visible.
  */
 final class MergedCursor implements Cursor {
   private final Cursor stored;

@@ -21,9 +21,9 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction's view of the store: its own writes over a snapshot. A write transaction records
- * fingerprints of all keys read, for the conflict check. Memory is limited by {@code bytesMax}. Not
- * thread-safe.
+ * Buffers a transaction's uncommitted key-value writes on top of a store snapshot, so that the
+ * transaction reads its own writes. A write transaction records fingerprints of all keys read, for
+ * the conflict check. Memory is limited by {@code bytesMax}. Not thread-safe.
  */
 public final class Overlay implements AutoCloseable {
   /** Memory of an entry without its key and value, in bytes. */

@@ -16,8 +16,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes of a transaction that is too large for memory, in a scratch store. Reads see what was
- * written before the last {@link #flush}. Not thread-safe.
+ * Holds the uncommitted key-value writes of a transaction that is too large for memory in a
+ * temporary store on disk. Reads see what was written before the last {@link #flush}. Not
+ * thread-safe.
  *
  * <pre>
  * key -> 00: deleted | 01 value

@@ -1,6 +1,6 @@
 /**
- * One transaction's view of the store: a snapshot, its own writes, and the keys that it has read.
- * This package must not know the meaning of keys.
+ * One transaction's view of the key-value store: a snapshot, its uncommitted writes, and the keys
+ * that it has read. This package must not know the meaning of keys.
  */
 @NullMarked
 package io.defradb.db.overlay;

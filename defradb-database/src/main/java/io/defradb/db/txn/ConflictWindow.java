@@ -6,9 +6,10 @@ import java.util.Arrays;
 import java.util.Deque;
 
 /**
- * Detects conflicts with recent commits, whose written keys it stores as fingerprints. A
- * transaction that began before the oldest stored commit cannot be checked and counts as
- * conflicting. The caller synchronizes access.
+ * Detects conflicts for optimistic concurrency control by comparing the keys that a transaction has
+ * read with those that recently committed transactions wrote. It stores the written keys as
+ * fingerprints. A transaction that began before the oldest stored commit cannot be checked and
+ * counts as conflicting. The caller synchronizes access.
  */
 final class ConflictWindow {
   /**

@@ -22,8 +22,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An encoded transaction that lacks only its log sequence numbers. Encoding runs on the
- * transaction's own thread.
+ * A transaction that is ready for group commit: its writes and change log entries are serialized
+ * and lack only their sequence numbers. Encoding runs on the transaction's own thread.
  */
 final class EncodedTransaction {
   /** Column families whose keys take part in the conflict check. */

@@ -21,8 +21,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a large transaction to the store with its final sequence numbers: first the {@linkplain
- * Numbering fixed} commits, while others can commit, then the rest. Not thread-safe.
+ * Copies a transaction that was spilled to disk into a bulk write of the store, replacing its
+ * provisional change log sequence numbers with final ones. It writes the {@linkplain Numbering
+ * fixed} commits first, while other transactions can commit, then the rest. Not thread-safe.
  */
 final class LargeCommit {
   private static final long NO_NUMBER = -1;

@@ -9,8 +9,9 @@ import io.defradb.storage.WriteBatch;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Stores transactions that are too large for memory, one at a time. Others can commit while most of
- * it is written to files, until they have used the sequence numbers reserved for them.
+ * Commits transactions that are too large for memory, one at a time, as atomic bulk writes to the
+ * key-value store. Other transactions can commit while most of a large one is written to files,
+ * until they have used the sequence numbers reserved for them.
  */
 final class LargeWriter {
   private final StoreDatabase database;

@@ -1,8 +1,9 @@
 package io.defradb.db.txn;
 
 /**
- * Maps the fingerprint of a key to the last commit that wrote it. A hash table of primitive numbers
- * with at most 32 bytes per entry. Not thread-safe.
+ * Maps the hash (fingerprint) of a store key to the last committed transaction that wrote it, for
+ * detecting transaction conflicts. A hash table of primitive numbers with at most 32 bytes per
+ * entry. Not thread-safe.
  */
 final class LatestWrites {
   private static final int FIRST_SLOTS = 1 << 10;

@@ -5,7 +5,10 @@ import io.defradb.db.LocalState;
 import io.defradb.db.LocalState.Space;
 import org.jspecify.annotations.Nullable;
 
-/** Stores access control data in the local state. */
+/**
+ * Stores access control data, such as policies and relationships, in a transaction's node-local
+ * key-value state, which is never replicated.
+ */
 record LocalAccessStore(LocalState local) implements AccessStore {
   @Override
   public byte @Nullable [] get(byte[] key) {

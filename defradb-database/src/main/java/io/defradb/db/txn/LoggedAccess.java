@@ -8,8 +8,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a log entry for every new grant, so that a new reader receives the document in its current
- * state from the log.
+ * Wraps document access control to add a change log entry for every new grant, so that the change
+ * feed delivers the document to the newly authorized reader. The reader receives it in its current
+ * state.
  *
  * @param granted called with the collection and the document
  */

@@ -3,7 +3,8 @@ package io.defradb.db.txn;
 import io.defradb.db.log.LogKeys;
 
 /**
- * Maps the provisional sequence numbers of a large transaction to final ones.
+ * Maps the provisional change log sequence numbers of a transaction that was spilled to disk to its
+ * final ones, so that the log has no gaps.
  *
  * <p>Most of its commits are fixed: they get consecutive numbers that start slightly ahead of the
  * log, while others still commit. How many numbers those leave unused is known only at the end. The

@@ -12,7 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Local state in its own column family.
+ * Implements a transaction's node-local, never replicated key-value storage in a dedicated column
+ * family, through the transaction's write buffer.
  *
  * <pre>
  * local: space u8 | key -> value

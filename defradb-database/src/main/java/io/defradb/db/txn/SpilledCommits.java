@@ -14,11 +14,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The commits of a transaction that is too large for memory. They are stored with its other writes
- * in the same form as in the store, so that the transaction reads its own blocks like stored ones.
- * Until the transaction commits, they have provisional sequence numbers above all final ones. The
- * commits of each spill are consecutive in the log and count as one transaction there, which limits
- * the memory of readers that process whole transactions. Not thread-safe.
+ * Moves the change log entries and commit blocks of a transaction that is too large for memory to
+ * temporary storage on disk. They are stored with its other writes in the same form as in the
+ * store, so that the transaction reads its own blocks like stored ones. Until the transaction
+ * commits, they have provisional sequence numbers above all final ones. The commits of each spill
+ * are consecutive in the log and count as one transaction there, which limits the memory of readers
+ * that process whole transactions. Not thread-safe.
  */
 final class SpilledCommits {
   /**

@@ -40,8 +40,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A database on a key-value store. Concurrent commits are written in groups: one committing thread
- * writes a single batch for all queued transactions, in the order of arrival. Only this step
+ * Implements the transactional document database on an ordered key-value store, with optimistic
+ * concurrency control and group commit. Concurrent commits are written in groups: one committing
+ * thread writes a single batch for all queued transactions, in the order of arrival. Only this step
  * assigns log sequence numbers, so there are no gaps.
  *
  * <p>Thread-safe. Does not close the store.

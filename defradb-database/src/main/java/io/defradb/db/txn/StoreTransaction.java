@@ -38,7 +38,10 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A transaction of {@link StoreDatabase}. For one thread at a time. */
+/**
+ * Implements a transaction of the document database: reads from a snapshot of the key-value store
+ * and buffers writes until commit. {@link StoreDatabase} creates it. For one thread at a time.
+ */
 final class StoreTransaction implements Transaction {
   private final StoreDatabase database;
   private final long id;

@@ -5,8 +5,9 @@ import io.defradb.error.ErrorCode;
 import io.defradb.heap.HeapLimits;
 
 /**
- * The limits of one transaction. With a store on disk, writes and commits are spilled to disk when
- * they exceed the memory limit; otherwise larger transactions are rejected.
+ * The size limits of one database transaction: maximum memory, threshold for spilling to disk, and
+ * maximum number of document changes. With a store on disk, writes and commits are spilled to disk
+ * when they exceed the memory limit; otherwise larger transactions are rejected.
  *
  * @param bytesMax maximum memory of its writes and commits, approximately, in bytes
  * @param spillFrom size in bytes from which they are spilled if there is a disk

@@ -5,9 +5,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 
 /**
- * Lets one thread write at a time, either for a group of transactions or for a large one. A large
- * transaction has priority, and leaves some sequence numbers to the groups that are written before
- * it. Call all methods with the database's lock held.
+ * Serializes commits to the key-value store: one thread at a time writes either a group of ordinary
+ * transactions or one transaction that was spilled to disk. A large transaction has priority, and
+ * leaves some sequence numbers to the groups that are written before it. Call all methods with the
+ * database's lock held.
  */
 final class WriteScheduler {
   private final Condition progressed;

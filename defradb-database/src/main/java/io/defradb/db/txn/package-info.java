@@ -1,6 +1,6 @@
 /**
- * Transactions: opened on a snapshot, checked for conflicts, committed in groups. No other package
- * writes to the store.
+ * Implements database transactions: snapshot reads, optimistic conflict detection and group commit.
+ * No other package writes to the store.
  */
 @NullMarked
 package io.defradb.db.txn;

@@ -2,7 +2,10 @@ package io.defradb.db.upgrade;
 
 import io.defradb.storage.KeyValueStore;
 
-/** Upgrades the entries of a store from one format version to the next. */
+/**
+ * A migration step that upgrades the keys and values of the database's store from one on-disk
+ * format version to the next.
+ */
 @FunctionalInterface
 public interface FormatStep {
   /**

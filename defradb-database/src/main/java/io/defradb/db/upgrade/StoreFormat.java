@@ -14,7 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The format versions of the store's keys and values ({@code docs/formats/versions.md}).
+ * Checks the on-disk format version of the database's key-value store, and upgrades an older store
+ * step by step. See {@code docs/formats/versions.md}.
  *
  * <pre>
  * system: 'f' -> version u32be; absent in version 1

@@ -1,6 +1,6 @@
 /**
- * The format version of the store, and the steps that upgrade an older store. The entry point is
- * {@link io.defradb.db.upgrade.StoreFormat}. For a new format, add a {@link
+ * Checks the on-disk format version of the database's key-value store, and upgrades older stores.
+ * The entry point is {@link io.defradb.db.upgrade.StoreFormat}. For a new format, add a {@link
  * io.defradb.db.upgrade.FormatStep} at the end of its list.
  */
 @NullMarked

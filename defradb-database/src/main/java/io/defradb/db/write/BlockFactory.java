@@ -14,8 +14,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes, signs and hashes blocks. The signatures of one document's field blocks are independent,
- * so idle cores help to calculate them. Thread-safe.
+ * Creates the content-addressed blocks of a new commit: encodes them, signs them and computes their
+ * CIDs. The signatures of one document's field blocks are independent, so idle cores help to
+ * calculate them. Thread-safe.
  */
 public final class BlockFactory {
   /** Minimum number of signatures for which handing over work saves time. */

@@ -16,7 +16,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the key for encrypting the next block of a chain: that of the first head that has one. Not
+ * Finds the encryption key that a new commit block inherits from its parent blocks, so that an
+ * encrypted document or field stays encrypted. It is the key of the first head that has one. Not
  * thread-safe.
  */
 final class ChainKeys {

@@ -15,8 +15,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates, stores and applies the keys of encrypted deltas. They are stored apart from other
- * blocks.
+ * Creates and stores the AES keys of encrypted documents and fields, and encrypts field changes
+ * (CRDT deltas) with them. They are stored apart from other blocks.
  */
 final class DeltaKeys {
   private final Overlay overlay;

@@ -23,8 +23,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates and applies the blocks of one commit to a document. Call {@link #store} after the last
- * commit. Not thread-safe.
+ * Turns a local create, update or delete of one document into the blocks of a Merkle-CRDT commit,
+ * and applies them. Call {@link #store} after the last commit. Not thread-safe.
  */
 final class DocumentChange {
   private final Tools tools;

@@ -12,8 +12,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Converts user input to the stored fields: replaces a relation with its key, checks sizes and adds
- * default values to new documents.
+ * Converts the field values of a document create or update to their stored form: replaces a
+ * relation with its foreign key, checks sizes and adds defaults to new documents.
  */
 final class FieldInput {
   private FieldInput() {}

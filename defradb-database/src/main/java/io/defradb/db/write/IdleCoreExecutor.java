@@ -5,8 +5,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Runs parts of a write in parallel on idle CPU cores. If all cores are busy, no other thread is
- * woken, because that would only cost time. Thread-safe.
+ * Runs parts of a document write, such as signing its blocks, in parallel on idle CPU cores. If all
+ * cores are busy, no other thread is woken, because that would only cost time. Thread-safe.
  */
 public final class IdleCoreExecutor {
   /** Runs everything on the calling thread. */

@@ -11,8 +11,9 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates a list of independent items on several threads. Each thread takes the next free item. The
- * owner waits for items in progress, but never for a helper that has not started.
+ * Computes the independent items of a list, such as signed blocks, in parallel on the calling
+ * thread and on helper threads. Each thread takes the next free item. The owner waits for items in
+ * progress, but never for a helper that has not started.
  */
 final class ParallelTask<T> implements Runnable {
   private final int size;

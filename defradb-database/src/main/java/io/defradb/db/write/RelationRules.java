@@ -20,8 +20,9 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Validates the values of relation keys. Fields of kind ID must contain DocIDs, even without a
- * relation. In a one-to-one relation, only one document can refer to a target.
+ * Validates the foreign keys of a document that is being written, including the uniqueness of
+ * one-to-one relations. Fields of kind ID must contain DocIDs, even without a relation. In a
+ * one-to-one relation, only one document can refer to a target.
  */
 final class RelationRules {
   private RelationRules() {}

@@ -33,7 +33,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Writes documents inside one transaction. Not thread-safe. */
+/**
+ * Creates, updates and deletes documents in one transaction on the key-value store, recording each
+ * change as a Merkle-CRDT commit. Not thread-safe.
+ */
 public final class StoreWriter implements DocumentWriter {
   private final ApplyContext target;
   private final Overlay overlay;

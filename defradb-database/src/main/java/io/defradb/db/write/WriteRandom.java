@@ -4,7 +4,8 @@ import io.defradb.document.DocId;
 import java.util.random.RandomGenerator;
 
 /**
- * Generates the random values in commits. Tests can replace it to obtain known bytes. Thread-safe.
+ * Supplies the random values that document writes need: encryption keys, encryption nonces and the
+ * nonces of counter increments. Tests can replace it to obtain known bytes. Thread-safe.
  */
 public interface WriteRandom {
   /** Returns the nonce for incrementing an existing counter: 0 to 2^63 - 2. */

@@ -1,5 +1,6 @@
 /**
- * Writes documents: converts changes to blocks, and applies them to state, heads, indexes and log.
+ * Implements local document writes: converts changes to Merkle-CRDT blocks, and applies them to the
+ * document's state, heads and indexes and to the node's change log.
  */
 @NullMarked
 package io.defradb.db.write;

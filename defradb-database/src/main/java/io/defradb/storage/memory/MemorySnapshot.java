@@ -8,7 +8,10 @@ import io.defradb.storage.KeyRange;
 import io.defradb.storage.Snapshot;
 import org.jspecify.annotations.Nullable;
 
-/** The roots of all column families at one moment, by their IDs. */
+/**
+ * A consistent, read-only view of the in-memory key-value store at one moment. It holds the tree
+ * roots of all column families, by their IDs.
+ */
 final class MemorySnapshot implements Snapshot {
   private @Nullable SortedTree @Nullable [] roots;
 

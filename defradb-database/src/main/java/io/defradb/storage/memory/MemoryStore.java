@@ -9,8 +9,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store in memory. A snapshot is an array of immutable trees, so it costs nothing. Writers wait
- * for each other, readers never wait. Only the heap limits its size.
+ * A non-persistent implementation of the database's ordered key-value store that keeps all data on
+ * the Java heap. A snapshot is an array of immutable trees, so it costs nothing. Writers wait for
+ * each other, readers never wait. Only the heap limits its size.
  */
 public final class MemoryStore implements KeyValueStore {
   private static final int COLUMNS_MAX = 256;

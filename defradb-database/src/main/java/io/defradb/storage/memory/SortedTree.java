@@ -4,7 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable map from key to value in unsigned byte order; {@code null} is the empty map.
+ * An immutable, copy-on-write sorted map of byte keys to values that holds one column family of the
+ * in-memory key-value store. Keys are in unsigned byte order; {@code null} is the empty map.
  *
  * <p>An AVL tree based on joins (Blelloch, Ferizovic, Sun: "Just Join for Parallel Ordered Sets").
  * Every change copies the path from the root, so a root is a snapshot. All operations take

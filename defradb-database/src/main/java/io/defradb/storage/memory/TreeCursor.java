@@ -8,8 +8,8 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over a tree in key order or in reverse. The stack contains the next nodes, the first one
- * on top.
+ * Iterates over a key range of the in-memory key-value store's search tree, in key order or in
+ * reverse. The stack contains the next nodes, the first one on top.
  */
 final class TreeCursor implements Cursor {
   private final KeyRange range;

@@ -1,6 +1,7 @@
 /**
- * A store in memory, for tests and for {@code --store memory}. The entry point is {@link
- * io.defradb.storage.memory.MemoryStore}. This package must not know what keys and values mean.
+ * The in-memory implementation of the ordered key-value store, for tests and for {@code --store
+ * memory}. The entry point is {@link io.defradb.storage.memory.MemoryStore}. This package must not
+ * know what keys and values mean.
  */
 @NullMarked
 package io.defradb.storage.memory;

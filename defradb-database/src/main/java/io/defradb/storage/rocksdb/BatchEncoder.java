@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Encodes a batch in the format of RocksDB's write-ahead log, so that it takes one native call
- * instead of one per entry (a new document has about four).
+ * Serializes a write batch in RocksDB's native binary format, so that writing it takes one JNI call
+ * instead of one per entry. This is the format of RocksDB's write-ahead log. A new document has
+ * about four entries.
  *
  * <pre>
  * sequence u64le = 0 | entries u32le | entry*

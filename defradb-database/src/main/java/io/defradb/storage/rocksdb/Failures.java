@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** Converts RocksDB's errors to those of this product. */
+/**
+ * Translates RocksDB exceptions into {@code DefraException}s with error codes such as disk full,
+ * corrupt or locked.
+ */
 final class Failures {
   static final String FULL = "no space left on device";
 

@@ -11,9 +11,10 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Protects the directory of a store from DefraDB's Go node, which uses the same one by default.
+ * Creates and locks a guard file that stops the Go implementation of DefraDB, which uses the same
+ * data directory by default, from deleting RocksDB's SST files.
  *
- * <p>The store of that node, Badger, deletes every table file that is not listed in its own file
+ * <p>The store of the Go node, Badger, deletes every table file that is not listed in its own file
  * {@code MANIFEST}. If that file belongs to another program, Badger stops before deleting tables.
  * It still removes RocksDB's {@code LOCK}, so an open store locks this file, too.
  */

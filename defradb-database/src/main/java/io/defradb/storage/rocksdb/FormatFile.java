@@ -15,9 +15,9 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /**
- * The file {@code FORMAT} next to a store's tables, which contains the store's format version as a
- * decimal number. The version can thus be read without opening the store: a store of an unknown
- * version stays unchanged.
+ * Reads and writes the file {@code FORMAT} in the RocksDB data directory, which holds the
+ * database's on-disk format version as a decimal number. The version can thus be read without
+ * opening the store: a store of an unknown version stays unchanged.
  */
 public final class FormatFile {
   static final String NAME = "FORMAT";

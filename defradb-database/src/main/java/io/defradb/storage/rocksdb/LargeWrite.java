@@ -22,10 +22,10 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * A bulk write as table files of several column families, applied completely or not at all. RocksDB
- * adds files to one column family at a time. So a list of all files is written first. From then on
- * the write is decided: if the process is killed, the next opening of the store adds the remaining
- * files.
+ * Implements an atomic, crash-safe bulk write to RocksDB by ingesting SST files into several column
+ * families. RocksDB adds files to one column family at a time. So a list of all files is written
+ * first. From then on the write is decided: if the process is killed, the next opening of the store
+ * adds the remaining files.
  *
  * <pre>
  * large/COLUMN.NUMBER   table file, until the store has taken it

@@ -5,8 +5,9 @@ import io.defradb.error.ErrorCode;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Counts the users of a native object. It is freed when its owner has closed it and the last user
- * has released it, because using a freed native object crashes the process. Thread-safe.
+ * A reference counter that keeps a native RocksDB object alive while it is in use. The object is
+ * freed when its owner has closed it and the last user has released it, because using a freed
+ * native object crashes the process. Thread-safe.
  */
 final class Lease {
   private static final int CLOSED = 1 << 31;

@@ -13,8 +13,9 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
 /**
- * A cursor that uses a native iterator. RocksDB knows both bounds, so it does not read deleted
- * entries outside the range. Keeps its snapshot open until it is closed.
+ * Iterates over a key range of a column family with a native RocksDB iterator. RocksDB knows both
+ * bounds, so it does not read deleted entries outside the range. Keeps its snapshot open until it
+ * is closed.
  */
 final class RocksDbCursor implements Cursor {
   private final Slice from;

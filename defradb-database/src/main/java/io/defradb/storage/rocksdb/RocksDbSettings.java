@@ -4,7 +4,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The resource limits of a store.
+ * The settings of the RocksDB store: cache size, memtable size, minimum free disk space and the
+ * location of the native library.
  *
  * @param cacheBytes native memory for blocks, indexes and filters
  * @param memtableBytes memory for writes that are not in a table file yet, of all column families

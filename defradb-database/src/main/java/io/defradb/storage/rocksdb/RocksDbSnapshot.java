@@ -10,7 +10,10 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** A snapshot in RocksDB. Keeps the store open until it is closed. */
+/**
+ * A consistent, read-only view of the on-disk key-value store, backed by a native RocksDB snapshot.
+ * Keeps the store open until it is closed.
+ */
 final class RocksDbSnapshot implements Snapshot {
   private final RocksDbStore store;
   private final RocksDB database;

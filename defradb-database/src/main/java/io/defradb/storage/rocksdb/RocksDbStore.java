@@ -39,8 +39,9 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
 
 /**
- * A store in a directory, based on RocksDB. All column families share one write-ahead log.
- * Concurrent writers share one write to the log, and one sync if they request it.
+ * The persistent implementation of the database's ordered key-value store, backed by RocksDB in one
+ * directory. All column families share one write-ahead log. Concurrent writers share one write to
+ * the log, and one sync if they request it.
  *
  * <p>{@link #close} waits for readers for ten seconds. Snapshots and cursors that are open after
  * that remain valid, and the directory stays locked until they are closed. Any use of a closed

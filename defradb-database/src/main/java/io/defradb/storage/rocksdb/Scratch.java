@@ -16,8 +16,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A temporary store in its own folder inside another store's directory. It is deleted when it is
- * closed. It has no write-ahead log, because nothing in it is needed after a crash.
+ * A temporary RocksDB instance that holds the writes of a transaction that is too large for memory.
+ * It has its own folder inside the main store's directory. It is deleted when it is closed. It has
+ * no write-ahead log, because nothing in it is needed after a crash.
  */
 final class Scratch implements KeyValueStore {
   private static final String FOLDER = "scratch";

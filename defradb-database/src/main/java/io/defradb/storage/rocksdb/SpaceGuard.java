@@ -6,9 +6,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Rejects writes before the disk is full. After a write has failed for lack of space, RocksDB
- * itself stops for seconds. A rejected write changes nothing, and writing continues as soon as
- * there is space.
+ * Rejects writes to RocksDB when free disk space falls below a reserve, before the disk is full.
+ * After a write has failed for lack of space, RocksDB itself stops for seconds. A rejected write
+ * changes nothing, and writing continues as soon as there is space.
  *
  * <p>Checks the free space once per {@value #LOOK_EVERY_BYTES} written bytes, and at every write
  * while space is short. Thread-safe.

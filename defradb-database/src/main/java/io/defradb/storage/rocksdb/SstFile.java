@@ -16,7 +16,10 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileWriter;
 
-/** A table file that is written outside the store and then added to it. Not thread-safe. */
+/**
+ * Writes sorted entries to a RocksDB SST file and ingests the file into the store, for bulk
+ * loading. Not thread-safe.
+ */
 final class SstFile implements AutoCloseable {
   private final Path path;
   private final DBOptions databaseOptions = new DBOptions();

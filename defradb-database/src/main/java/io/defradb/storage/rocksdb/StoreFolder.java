@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Checks whether RocksDB may open a directory. RocksDB deletes all table files that it does not
- * know. So a directory with tables of another program, or with an incomplete copy of a store, must
- * be rejected before it is opened.
+ * Inspects a data directory before RocksDB opens it, and rejects one that holds another program's
+ * table files or an incomplete store. RocksDB deletes all table files that it does not know. So
+ * such a directory must be rejected before it is opened.
  */
 public final class StoreFolder {
   private static final String CURRENT = "CURRENT";

@@ -20,9 +20,10 @@ import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBufferManager;
 
 /**
- * The configuration of RocksDB. All column families share one cache and one memtable budget, whose
- * sum limits the native memory of a store. Opening reads only what it needs. Holds native objects:
- * close it after the database.
+ * Creates and owns the native RocksDB options for the database and its column families, including
+ * the block cache and the memtable budget. All column families share one cache and one memtable
+ * budget, whose sum limits the native memory of a store. Opening reads only what it needs. Holds
+ * native objects: close it after the database.
  */
 final class Tuning implements AutoCloseable {
   private static final int KIB = 1024;

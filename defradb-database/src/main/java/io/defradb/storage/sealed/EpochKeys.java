@@ -7,8 +7,9 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Derives data keys from the master key: HKDF-SHA256 (RFC 5869) with the epoch's salt; one block of
- * output, truncated to the master key's length.
+ * Derives the data keys for encryption at rest from the master key with HKDF-SHA256, one for each
+ * epoch (opening of the store). It follows RFC 5869 with the epoch's salt, and truncates one block
+ * of output to the master key's length.
  */
 final class EpochKeys {
   static final int SALT_BYTES = 16;

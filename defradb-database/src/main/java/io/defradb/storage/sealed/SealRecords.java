@@ -17,8 +17,9 @@ import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unencrypted records about a store's encryption, in the column family {@link
- * SealedStore#COLUMN}.
+ * Reads and writes the metadata of encryption at rest: whether the store is encrypted, a check
+ * value for the master key, and the key derivation salts. These records are unencrypted, in the
+ * column family {@link SealedStore#COLUMN}.
  *
  * <pre>
  * 00              -> 00                      values are not sealed

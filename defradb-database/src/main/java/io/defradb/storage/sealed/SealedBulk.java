@@ -5,7 +5,7 @@ import io.defradb.storage.ColumnFamily;
 import io.defradb.storage.SortedChanges;
 import org.jspecify.annotations.Nullable;
 
-/** Encrypts the values of a bulk write. */
+/** Wraps a bulk write to the key-value store and encrypts its values, for encryption at rest. */
 record SealedBulk(BulkWrite write, ValueSealer sealer) implements BulkWrite {
   @Override
   public void add(ColumnFamily columnFamily, SortedChanges changes) {

@@ -6,7 +6,10 @@ import io.defradb.storage.KeyRange;
 import io.defradb.storage.Snapshot;
 import org.jspecify.annotations.Nullable;
 
-/** A snapshot that decrypts values when they are read. */
+/**
+ * Wraps a snapshot of a key-value store that is encrypted at rest, and decrypts values when they
+ * are read.
+ */
 record SealedSnapshot(Snapshot snapshot, ValueSealer sealer) implements Snapshot {
   @Override
   public byte @Nullable [] get(ColumnFamily columnFamily, byte[] key) {

@@ -11,9 +11,9 @@ import java.security.SecureRandom;
 import java.util.Objects;
 
 /**
- * A store that encrypts its values with AES-GCM, except those of unencrypted column families. Keys
- * are not encrypted. Owns the underlying store and closes it. That store must have the column
- * family {@link #COLUMN}.
+ * Adds encryption at rest to another key-value store by encrypting its values with AES-GCM. Column
+ * families that are declared unencrypted are exempt. Keys are not encrypted. Owns the underlying
+ * store and closes it. That store must have the column family {@link #COLUMN}.
  */
 public final class SealedStore implements KeyValueStore {
   /** The column family for records about the encryption; nothing else is written there. */

@@ -13,7 +13,7 @@ import javax.crypto.spec.GCMParameterSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encrypts and decrypts values with AES-GCM.
+ * Encrypts and decrypts single values of the key-value store with AES-GCM, for encryption at rest.
  *
  * <pre>
  * 01 | epoch varint | counter varint | cipher text | tag, 16 bytes
