@@ -3,7 +3,7 @@ package io.defradb.graphql;
 import io.defradb.graphql.syntax.SyntaxLimits;
 
 /**
- * Limits for parsing and caching requests.
+ * The size limits for parsing GraphQL requests and for the cache of parsed requests.
  *
  * @param fieldsMax maximum number of fields in a request, with fragments expanded
  * @param cachedCharsMax maximum length of a request text that is cached

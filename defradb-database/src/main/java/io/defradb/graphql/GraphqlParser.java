@@ -22,7 +22,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses, validates and translates GraphQL requests. Safe for use by many threads.
+ * Parses and validates the text of a GraphQL request and translates it into the request model that
+ * the query engine executes. Safe for use by many threads.
  *
  * <p>It caches the types of the latest sets of collections, validated documents, and whole requests
  * without variables. A repeated text costs a cache lookup and, with variables, their coercion.

@@ -5,7 +5,10 @@ import io.defradb.error.ErrorCode;
 import io.defradb.graphql.syntax.Document;
 import java.util.List;
 
-/** Selects the operation to run from a document. */
+/**
+ * Selects the operation to execute from a GraphQL document, by the {@code operationName} that the
+ * client sent.
+ */
 final class OperationChoice {
   private OperationChoice() {}
 

@@ -6,7 +6,10 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.request.Request;
 import java.util.List;
 
-/** The result of parsing a request. */
+/**
+ * The result of parsing a GraphQL request: an executable request, a finished introspection
+ * response, or a list of errors.
+ */
 public sealed interface ParsedRequest {
 
   /** A request to execute. Equal texts return the same object until the catalog changes. */

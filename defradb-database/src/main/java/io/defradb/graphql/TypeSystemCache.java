@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A cache of the GraphQL types of the latest sets of collections. Safe for use by many threads.
+ * Caches the GraphQL schemas generated for the most recent sets of collections, so that requests do
+ * not generate them again. Safe for use by many threads.
  *
  * <p>A set is identified by its members and not by the catalog's generation. Generations are not
  * unique: a discarded transaction and a later committed one can share a generation but differ in

@@ -7,7 +7,10 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.request.Request;
 
-/** Explains how a request is planned or was run. Safe for use by many threads. */
+/**
+ * Produces the response to a GraphQL {@code @explain} request: the query plan and, if requested,
+ * the counts of its execution. Safe for use by many threads.
+ */
 @FunctionalInterface
 public interface RequestExplainer {
   /** Rejects every explain request, for dialects without explanations. */

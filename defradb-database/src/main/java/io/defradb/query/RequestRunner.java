@@ -25,9 +25,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs queries, mutations, explain requests, subscription events and view refreshes: the entry
- * point of this package. Safe for use by many threads; each run belongs to the thread of its
- * transaction.
+ * Plans and executes parsed GraphQL requests in a transaction: queries, mutations, explain
+ * requests, subscription events and view refreshes. It is the entry point of the query engine. Safe
+ * for use by many threads; each run belongs to the thread of its transaction.
  */
 public final class RequestRunner {
   private final Planner planner;

@@ -4,7 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An aggregate over lists of an object: related documents, {@code _group}, an array field, {@code
+ * An aggregate field of a parsed GraphQL query, such as {@code _count} or {@code _sum}, with the
+ * lists that it aggregates. A list is related documents, {@code _group}, an array field, {@code
  * _version} or {@code links}. Several targets are aggregated together.
  *
  * @param function {@code _count}, {@code _sum}, {@code _avg}, {@code _min}, {@code _max}

@@ -4,8 +4,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A selection of commits: {@code commits}, {@code latestCommits}, their aliases with an underscore,
- * or {@code _version} of a document.
+ * A parsed GraphQL query on the commit history, with its arguments and selected fields. It is
+ * {@code commits}, {@code latestCommits}, their aliases with an underscore, or {@code _version} of
+ * a document.
  *
  * @param kind which of these it is
  * @param docId the document; null for all

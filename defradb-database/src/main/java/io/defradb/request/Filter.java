@@ -9,8 +9,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A condition on a document, a commit or an array element. The members of an object in the request
- * become an {@link And}, in the order written.
+ * The parsed {@code filter} argument of a GraphQL request: a tree of conditions on a document, a
+ * commit or an array element. The members of an object in the request become an {@link And}, in the
+ * order written.
  */
 public sealed interface Filter {
 

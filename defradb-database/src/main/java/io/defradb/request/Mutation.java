@@ -7,8 +7,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A mutation and the selections of its response. Input maps have the given fields in the order
- * written, with values coerced to the fields' kinds; an explicit null is {@code Value.NULL}.
+ * A parsed GraphQL mutation that creates, updates, upserts or deletes documents, with the fields
+ * that its response selects. Input maps have the given fields in the order written, with values
+ * coerced to the fields' kinds; an explicit null is {@code Value.NULL}.
  */
 public sealed interface Mutation extends RootField {
   String collection();

@@ -3,7 +3,7 @@ package io.defradb.request;
 import java.util.List;
 
 /**
- * One sort condition.
+ * One sort key from the {@code order} argument of a GraphQL query: a field path and a direction.
  *
  * @param path a field, or single relations followed by a field; {@code _alias} and a response name
  *     for an aggregate

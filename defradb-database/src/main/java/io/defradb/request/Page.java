@@ -3,7 +3,8 @@ package io.defradb.request;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A limit and an offset as written in the request.
+ * The pagination arguments {@code limit} and {@code offset} of a GraphQL query, as the client wrote
+ * them.
  *
  * @param limit maximum number of rows; null if not given
  * @param offset number of rows to skip; null if not given

@@ -4,7 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A validated operation, with variables substituted, fragments expanded and aliases resolved.
+ * A parsed and validated GraphQL operation, ready for the query planner, with variables
+ * substituted, fragments expanded and aliases resolved.
  *
  * @param fields top-level fields in the order written; at least one
  * @param explain the explain mode; null for a normal request

@@ -4,7 +4,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A selection of documents: top-level, through a relation, or the members of a group.
+ * A parsed GraphQL query for the documents of a collection, with its filter, order, grouping,
+ * pagination and selected fields. It selects at the top level, through a relation, or the members
+ * of a group.
  *
  * @param name the collection for a top-level selection, otherwise the relation field or {@code
  *     _group}

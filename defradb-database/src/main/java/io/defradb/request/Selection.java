@@ -1,6 +1,9 @@
 package io.defradb.request;
 
-/** A selected member of an object, with its key in the response. */
+/**
+ * An item that a parsed GraphQL query selects for each result, such as a field, a nested query or
+ * an aggregate, with its response key.
+ */
 public sealed interface Selection
     permits Selection.Field, Select, CommitSelect, Aggregate, Similarity, TypeName {
   String responseName();

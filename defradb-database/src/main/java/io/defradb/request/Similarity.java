@@ -2,7 +2,10 @@ package io.defradb.request;
 
 import java.util.List;
 
-/** The dot product of an array of numbers and {@code vector}. */
+/**
+ * A parsed {@code _similarity} field of a GraphQL query, which requests the dot product of a
+ * document's number array and a given vector.
+ */
 public record Similarity(String responseName, String field, List<Double> vector)
     implements Selection {
   public Similarity {

@@ -1,4 +1,7 @@
 package io.defradb.request;
 
-/** A {@code __typename} selection, which returns {@code typeName}. */
+/**
+ * The {@code __typename} meta-field in a parsed GraphQL request, with the type name that it
+ * returns.
+ */
 public record TypeName(String responseName, String typeName) implements RootField, Selection {}

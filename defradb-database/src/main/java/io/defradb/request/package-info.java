@@ -1,6 +1,6 @@
 /**
- * Validated requests as immutable records. The GraphQL parser creates them and the query planner
- * reads them.
+ * The model of parsed and validated GraphQL requests, as immutable records. The GraphQL parser
+ * creates them and the query planner reads them.
  */
 @NullMarked
 package io.defradb.request;

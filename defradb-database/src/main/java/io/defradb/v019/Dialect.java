@@ -6,7 +6,10 @@ import io.defradb.query.plan.ViewQueries;
 import io.defradb.v019.explain.Explainer;
 import io.defradb.v019.query.ReferenceSemantics;
 
-/** Creates the parts of the engine that follow DefraDB v0.19. */
+/**
+ * Creates a query engine that interprets and explains GraphQL requests as DefraDB v0.19 does, for
+ * compatibility with its clients.
+ */
 public final class Dialect {
   private Dialect() {}
 

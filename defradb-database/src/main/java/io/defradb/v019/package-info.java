@@ -1,6 +1,7 @@
 /**
- * The dialect of DefraDB v0.19: what its clients expect beyond plain semantics. {@link
- * io.defradb.v019.Dialect} is the entry point.
+ * The compatibility layer for clients of DefraDB v0.19: its query semantics, {@code @explain}
+ * output, schema JSON, policy syntax and error messages. {@link io.defradb.v019.Dialect} is the
+ * entry point.
  */
 @NullMarked
 package io.defradb.v019;

@@ -32,8 +32,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes and describes the collections in a transaction's catalog. Nothing is stored if a method
- * throws; the caller commits. Lists are sorted by version ID. Safe for use by many threads.
+ * Performs schema operations (DDL) in a transaction: adds, patches, activates, indexes, removes and
+ * lists collections and views. Nothing is stored if a method throws; the caller commits. Lists are
+ * sorted by version ID. Safe for use by many threads.
  */
 public final class CollectionEditor {
   private static final Comparator<CollectionVersion> BY_VERSION_ID =

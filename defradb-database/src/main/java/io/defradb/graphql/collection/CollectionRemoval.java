@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines which collections a removal affects and whether it is allowed. Use one object per
- * removal.
+ * Checks a request to drop collections from the database: determines which collections it affects
+ * and whether it is allowed. Use one object per removal.
  */
 final class CollectionRemoval {
   private static final ObjectMapper MAPPER = new ObjectMapper();

@@ -2,6 +2,9 @@ package io.defradb.graphql.collection;
 
 import org.jspecify.annotations.Nullable;
 
-/** Selects schemas to describe. A schema must match all members that are set. */
+/**
+ * The criteria for listing collection schemas from the catalog: a version ID, a schema root ID and
+ * a name, each optional. A schema must match all members that are set.
+ */
 public record SchemaFilter(
     @Nullable String versionId, @Nullable String root, @Nullable String name) {}

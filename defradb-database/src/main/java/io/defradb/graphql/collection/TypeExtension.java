@@ -9,7 +9,10 @@ import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.draft.CollectionDraft;
 import java.util.List;
 
-/** Converts extensions of types to a schema patch that adds their fields. */
+/**
+ * Converts GraphQL {@code extend type} definitions into a JSON Patch that adds their fields to the
+ * schemas of existing collections.
+ */
 final class TypeExtension {
   private TypeExtension() {}
 

@@ -5,7 +5,8 @@ import io.defradb.error.DefraException;
 import java.util.List;
 
 /**
- * Writes errors as {@code {"errors":[{"message":…}],"data":null}}: a failure has no data at all.
+ * Writes the JSON response of a failed GraphQL request. It has the form {@code
+ * {"errors":[{"message":…}],"data":null}}: a failure has no data at all.
  */
 public final class ErrorResponse {
   private ErrorResponse() {}

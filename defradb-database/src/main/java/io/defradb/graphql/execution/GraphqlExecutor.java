@@ -14,7 +14,10 @@ import io.defradb.request.Select;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Runs GraphQL requests in transactions of the caller. Safe for use by many threads. */
+/**
+ * Parses and executes a GraphQL request in a transaction that the caller supplies, and writes the
+ * JSON response. Safe for use by many threads.
+ */
 public record GraphqlExecutor(GraphqlParser graphqlParser, RequestRunner runner) {
 
   /**

@@ -13,7 +13,10 @@ import io.defradb.schema.SchemaFieldKind;
 import io.defradb.v019.query.OperandTypes;
 import java.util.HashMap;
 
-/** Compiles GraphQL filters in the form of JSON into tests of documents. Thread-safe. */
+/**
+ * Compiles a GraphQL filter given as JSON into a predicate on documents, as used by filtered
+ * replication and the filtered change feed. Thread-safe.
+ */
 public record JsonFilters(GraphqlParser graphqlParser) {
   /**
    * Compiles a filter of a collection's own fields.

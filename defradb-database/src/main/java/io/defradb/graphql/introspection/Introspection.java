@@ -17,7 +17,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes an introspection query. Use one object per request.
+ * Executes a GraphQL introspection query ({@code __schema} or {@code __type}) and returns its JSON
+ * result. Use one object per request.
  *
  * <p>Types refer to fields and fields to types, so a short request can demand a huge response; its
  * size and depth are limited.

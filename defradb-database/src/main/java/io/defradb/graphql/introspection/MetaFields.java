@@ -10,9 +10,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves the fields of introspection objects. An object is the {@link TypeSystem}, a {@link
- * TypeDef} or one of its parts, or a {@link TypeRef} for a list or a required type. A value is one
- * of these, a list of them, a string, a boolean or null.
+ * Resolves the fields of GraphQL introspection objects, such as {@code __Schema}, {@code __Type}
+ * and {@code __Field}. An object is the {@link TypeSystem}, a {@link TypeDef} or one of its parts,
+ * or a {@link TypeRef} for a list or a required type. A value is one of these, a list of them, a
+ * string, a boolean or null.
  */
 final class MetaFields {
   /** An enum value and its description. */

@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Parses aggregates and similarities. */
+/**
+ * Converts the arguments of GraphQL aggregate fields, such as {@code _count} and {@code _sum}, and
+ * of {@code _similarity} into the query engine's request model.
+ */
 final class AggregateParser {
   static final Set<String> FUNCTIONS = Set.of("_count", "_sum", "_avg", "_min", "_max");
 

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The coerced arguments of one field, in the order written. */
+/**
+ * The arguments of one field in a GraphQL request, coerced to their declared types, in the order
+ * written.
+ */
 record Arguments(Map<String, InputValue> values) {
 
   static Arguments of(Node.Field field, TypeDef.Field type, Literals literals) {

@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Parses conditions on a single value. */
+/**
+ * Parses the part of a GraphQL filter that applies operators to a single value, such as {@code
+ * {_gt: 5}}, into a condition tree.
+ */
 final class ConditionParser {
   private static final Set<String> QUANTIFIERS =
       Arrays.stream(ElementQuantifier.values())

@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Parses filters on documents. */
+/**
+ * Converts the {@code filter} argument of a GraphQL request into a tree of conditions on document
+ * fields and relations.
+ */
 final class FilterParser {
   private static final String DOC_ID = "_docID";
   private static final Filter EVERYTHING = new Filter.And(List.of());

@@ -4,8 +4,8 @@ import java.math.BigDecimal;
 import java.util.Locale;
 
 /**
- * Formats floats for error messages as the reference does: the shortest digits, with an exponent
- * from 1e6 on and below 1e-4.
+ * Formats floating-point numbers for GraphQL error messages as the Go implementation of DefraDB
+ * does. It prints the shortest digits, with an exponent from 1e6 on and below 1e-4.
  */
 final class GoNumbers {
   private static final int PLACES_MAX = 6;

@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds fields that are selected together with {@code groupBy} but are no grouping keys, in
- * top-level selections and those directly below. All are reported at once, for explained requests
- * as well.
+ * Validates {@code groupBy} queries by reporting selected fields that are not grouping keys. It
+ * checks top-level selections and those directly below. All are reported at once, for explained
+ * requests as well.
  */
 final class GroupKeys {
   private GroupKeys() {}

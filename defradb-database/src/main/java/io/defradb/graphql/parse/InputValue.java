@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** An argument value, coerced to its GraphQL type. */
+/**
+ * The value of a GraphQL argument or variable after coercion to its declared type: a scalar, a list
+ * or an input object.
+ */
 public sealed interface InputValue {
   /** A scalar, a JSON value or null. An enum value is represented by its name. */
   record ScalarValue(Value value) implements InputValue {

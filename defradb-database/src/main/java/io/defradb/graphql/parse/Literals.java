@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Converts the literals of a validated request to the types of the arguments and input fields that
- * they are written for.
+ * Coerces the literals in a validated GraphQL request to the declared types of their arguments and
+ * input fields.
  */
 public final class Literals {
   private final TypeSystem types;

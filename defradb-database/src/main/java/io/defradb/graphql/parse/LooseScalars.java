@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Coerces values from a JSON parser to scalar types, as loosely as the reference. Int accepts 1.5
- * (truncated), "5" and true. String accepts any value in its printed form. Boolean accepts "true"
- * and 1, and is false for lists and objects.
+ * Coerces the JSON values of GraphQL variables to scalar types, as leniently as the Go
+ * implementation of DefraDB does. Int accepts 1.5 (truncated), "5" and true. String accepts any
+ * value in its printed form. Boolean accepts "true" and 1, and is false for lists and objects.
  */
 final class LooseScalars {
   private LooseScalars() {}

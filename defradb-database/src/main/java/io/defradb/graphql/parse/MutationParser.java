@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Parses mutations. */
+/**
+ * Converts a GraphQL create, update, upsert or delete field and its arguments into the mutation
+ * that the query engine executes.
+ */
 final class MutationParser {
   private final TypeSystem types;
   private final SelectionParser selections;

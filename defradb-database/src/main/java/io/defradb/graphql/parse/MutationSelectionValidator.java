@@ -12,9 +12,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates the arguments that select the documents of a mutation. A variable without a value drops
- * its condition, so the mutation would change documents that its author meant to exclude, up to the
- * whole collection. Conditions written in the request itself are not restricted.
+ * Rejects a GraphQL mutation whose filter or document IDs depend on a variable without a value, to
+ * prevent accidental mass updates and deletes. Such a variable drops its condition, so the mutation
+ * would change documents that its author meant to exclude, up to the whole collection. Conditions
+ * written in the request itself are not restricted.
  */
 final class MutationSelectionValidator {
   private static final String ALL = ": to change all of them, leave out filter and docID";

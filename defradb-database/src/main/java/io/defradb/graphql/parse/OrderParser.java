@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Parses {@code order}: a list of nested objects with one member each. */
+/**
+ * Converts the {@code order} argument of a GraphQL query into a list of sort fields and directions.
+ * The argument is a list of nested objects with one member each.
+ */
 final class OrderParser {
   private static final String ALIAS = "_alias";
 

@@ -3,7 +3,10 @@ package io.defradb.graphql.parse;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 
-/** Creates errors for rules that GraphQL types cannot express. */
+/**
+ * Creates the INVALID_REQUEST exceptions for GraphQL requests that pass type validation but break a
+ * rule that GraphQL types cannot express.
+ */
 final class RequestFault {
   private RequestFault() {}
 

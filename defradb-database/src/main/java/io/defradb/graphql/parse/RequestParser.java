@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Converts validated operations to requests: the entry point of this package. */
+/**
+ * Converts a validated GraphQL operation and its variables into the request model that the query
+ * planner reads. It is the entry point of this package.
+ */
 public final class RequestParser {
   private final TypeSystem types;
   private final TypeDef.ObjectType root;

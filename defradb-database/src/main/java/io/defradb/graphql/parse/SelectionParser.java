@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Parses selections of documents and commits. Use one object per operation. */
+/**
+ * Converts the GraphQL fields that select documents or commits, with their arguments and nested
+ * selections, into the query engine's request model. Use one object per operation.
+ */
 final class SelectionParser {
   private static final int DEPTH_MAX = 200;
 

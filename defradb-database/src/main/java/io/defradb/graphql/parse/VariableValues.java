@@ -19,9 +19,9 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Coerces variables, as a JSON parser returns them, to their declared types. This accepts more than
- * literals do. A variable without value and default has no entry: it reads as null, and object
- * members that use it are absent.
+ * Coerces the variables of a GraphQL request from parsed JSON to the types that the operation
+ * declares. This accepts more than literals do. A variable without value and default has no entry:
+ * it reads as null, and object members that use it are absent.
  */
 public final class VariableValues {
   private static final int FAULTS_MAX = 100;

@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Scalars, enums, input types and directives that do not depend on collections. */
+/**
+ * Defines the built-in part of the GraphQL schema: the scalars, enums, input types and directives
+ * that do not depend on any collection.
+ */
 final class BaseTypes {
   private static final List<String> ON_FIELD = List.of("FIELD_DEFINITION");
   private static final List<String> ON_OBJECT = List.of("OBJECT");

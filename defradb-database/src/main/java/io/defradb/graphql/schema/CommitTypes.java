@@ -11,7 +11,10 @@ import static io.defradb.graphql.schema.TypeBuilders.object;
 
 import java.util.List;
 
-/** The types and queries of commits. */
+/**
+ * Defines the GraphQL types and query fields, such as {@code commits} and {@code latestCommits},
+ * for reading the commit history of documents.
+ */
 final class CommitTypes {
   private static final String CID = "The CID of this commit.";
   private static final String DOC_ID = "The docID of the document it belongs to.";

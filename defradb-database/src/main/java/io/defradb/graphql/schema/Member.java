@@ -4,7 +4,10 @@ import io.defradb.document.FieldKind;
 import io.defradb.schema.CollectionVersion;
 import org.jspecify.annotations.Nullable;
 
-/** A field of a collection, as requests see it. */
+/**
+ * A field of a collection as the generated GraphQL schema exposes it: a scalar value, a to-one
+ * relation or a to-many relation.
+ */
 public sealed interface Member {
   String name();
 

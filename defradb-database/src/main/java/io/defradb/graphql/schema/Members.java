@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Converts the fields of collections to members of GraphQL types, without {@code _docID}. */
+/**
+ * Classifies a collection's fields as scalars, to-one relations or to-many relations for generating
+ * its GraphQL types. It omits {@code _docID}.
+ */
 final class Members {
   private static final String KEY_SUFFIX = "_id";
 

@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The introspection types of GraphQL (September 2025), with the fields of 2016 that some clients
- * still query. Clients read them to find out what they can query.
+ * Defines the GraphQL introspection types, such as {@code __Schema} and {@code __Type}. They follow
+ * the specification of September 2025, with the fields of 2016 that some clients still query.
+ * Clients read them to find out what they can query.
  */
 final class MetaTypes {
   static final TypeDef.Field SCHEMA = field("__schema", "", named("__Schema").required());

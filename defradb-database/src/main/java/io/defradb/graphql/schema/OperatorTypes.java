@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The input types with the filter operators for each kind of value. */
+/**
+ * Generates the GraphQL input types that list the filter operators, such as {@code _eq} and {@code
+ * _gt}, available for each field type.
+ */
 final class OperatorTypes {
   static final String NOT_NULL = "NotNull";
 

@@ -14,8 +14,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Rejects names that the node itself uses. A field with such a name would hide the built-in one in
- * requests, and a collection would do so for the whole node.
+ * Rejects collection and field names that collide with built-in names of the database's GraphQL
+ * API. A field with such a name would hide the built-in one in requests, and a collection would do
+ * so for the whole node.
  */
 public final class ReservedNames {
   /** The prefix of names that GraphQL reserves. Clients reject a schema with other such names. */

@@ -11,7 +11,10 @@ import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Generates {@code Query}, {@code Mutation} and {@code Subscription}. */
+/**
+ * Generates the GraphQL root types {@code Query}, {@code Mutation} and {@code Subscription} from
+ * the database's collections.
+ */
 final class RootTypes {
   static final String QUERY = "Query";
   static final String MUTATION = "Mutation";

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A named GraphQL type. Its members are sorted by name; a missing description is empty. */
+/**
+ * The definition of a named type in the GraphQL schema: an object type, an input type, an enum or a
+ * scalar. Its members are sorted by name; a missing description is empty.
+ */
 public sealed interface TypeDef {
   String name();
 

@@ -1,6 +1,9 @@
 package io.defradb.graphql.schema;
 
-/** Descriptions that several introspection types share. */
+/**
+ * String constants with the documentation of common GraphQL fields and arguments, such as {@code
+ * limit} and {@code filter}, which clients see through introspection.
+ */
 final class TypeDescriptions {
   static final String LIMIT = "How many results at most; zero means no limit.";
   static final String OFFSET = "How many results to leave out first.";

@@ -15,7 +15,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The GraphQL types of the active collections. Immutable; safe for use by many threads. */
+/**
+ * The complete GraphQL schema generated from the database's active collections, used to validate
+ * requests and to serve introspection. Immutable; safe for use by many threads.
+ */
 public final class TypeSystem {
   private final Map<String, TypeDef> types = new TreeMap<>();
   private final Map<String, TypeDef.Directive> directives = new LinkedHashMap<>();

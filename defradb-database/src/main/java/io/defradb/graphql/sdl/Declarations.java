@@ -8,9 +8,9 @@ import io.defradb.graphql.syntax.SdlDocument;
 import java.util.List;
 
 /**
- * Validates SDL declarations other than document types. Those that the node already has are
- * accepted, because editors and linters need them: {@code scalar DateTime}, {@code directive @index
- * …}.
+ * Rejects unsupported {@code enum}, {@code input}, {@code scalar}, {@code union} and {@code
+ * directive} declarations in a user's GraphQL schema (SDL). Built-in ones are accepted, because
+ * editors and linters need them: {@code scalar DateTime}, {@code directive @index …}.
  */
 final class Declarations {
   private Declarations() {}

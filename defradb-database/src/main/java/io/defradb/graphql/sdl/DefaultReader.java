@@ -12,7 +12,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Parses {@code @default}. It has exactly one argument, which depends on the type of the field. */
+/**
+ * Parses the {@code @default} directive in a GraphQL schema (SDL) into the default value of a
+ * field. The directive has exactly one argument, which depends on the type of the field.
+ */
 final class DefaultReader {
   private static final Map<String, String> ARGUMENTS =
       Map.of(

@@ -12,7 +12,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 
-/** Validates the directives of an SDL document and reports all errors, one per line. */
+/**
+ * Validates the directives, such as {@code @index}, in a GraphQL schema (SDL) and reports all
+ * errors, one per line.
+ */
 final class DirectiveCheck {
   private static final int REPORTED_MAX = 100;
 

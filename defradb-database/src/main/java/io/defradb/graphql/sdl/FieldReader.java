@@ -15,7 +15,10 @@ import io.defradb.schema.rule.FieldRules;
 import java.util.Locale;
 import java.util.Map;
 
-/** Parses field definitions, with the directives that belong to the field itself. */
+/**
+ * Converts a field definition in a GraphQL schema (SDL), with the field's own directives, into a
+ * field of a new collection.
+ */
 final class FieldReader {
   private FieldReader() {}
 

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Parses {@code @index}. */
+/**
+ * Parses the {@code @index} directive in a GraphQL schema (SDL) into a request to create a
+ * secondary index.
+ */
 final class IndexReader {
   private static final Map<String, Literal.Kind> ARGUMENTS =
       Map.of(

@@ -15,7 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Parses SDL into drafts of collections. Safe for use by many threads.
+ * Parses a GraphQL schema (SDL) into draft definitions of the collections that it declares. Safe
+ * for use by many threads.
  *
  * <p>Any invalid text fails with INVALID_SCHEMA.
  */

@@ -4,7 +4,8 @@ import io.defradb.schema.draft.CollectionDraft;
 import java.util.List;
 
 /**
- * The definitions in an SDL text.
+ * The result of reading a GraphQL schema (SDL): draft definitions of new collections, and
+ * extensions of existing ones.
  *
  * @param added new types, in the order of the text
  * @param extensions new fields and indexes of existing types, and nothing else

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Merges and validates {@code extend type}. */
+/**
+ * Merges the {@code extend type} definitions of a GraphQL schema (SDL) into the types that they
+ * extend, and validates extensions of existing collections.
+ */
 final class TypeExtensions {
   /**
    * Directives that are valid for new fields of an existing type. All others define what applies

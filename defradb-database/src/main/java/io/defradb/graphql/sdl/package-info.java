@@ -1,5 +1,5 @@
 /**
- * Converts type definitions (SDL) to drafts of collections. {@link
+ * Converts GraphQL type definitions (SDL) to draft definitions of collections. {@link
  * io.defradb.graphql.sdl.SdlReader} is the entry point. This package does not access the database;
  * {@code schema.rule} validates the drafts against existing collections.
  */

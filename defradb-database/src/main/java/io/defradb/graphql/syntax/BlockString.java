@@ -4,7 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Removes the common indentation of a block string. GraphQL spec (October 2021), BlockStringValue.
+ * Removes the common indentation of a GraphQL block string (a triple-quoted literal). See the
+ * GraphQL spec (October 2021), BlockStringValue.
  */
 final class BlockString {
   private BlockString() {}

@@ -3,7 +3,7 @@ package io.defradb.graphql.syntax;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A parsed request text: operations and fragments, in the order written. */
+/** The syntax tree of a GraphQL request: its operations and fragments, in the order written. */
 public record Document(List<Definition> definitions) {
 
   /** An operation or a fragment. */

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Expands the fragments of a document in its selection sets. A fragment is expanded once per
- * selection set, so cycles end; a budget limits fragments that multiply each other. Not
- * thread-safe; use one object per pass over the document.
+ * Flattens a GraphQL selection set into its fields by expanding fragment spreads and inline
+ * fragments. A fragment is expanded once per selection set, so cycles end; a budget limits
+ * fragments that multiply each other. Not thread-safe; use one object per pass over the document.
  */
 public final class FieldCollector {
   private final Map<String, Document.Fragment> fragments = new HashMap<>();

@@ -4,7 +4,10 @@ import io.defradb.text.HalfSurrogates;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Splits a text into tokens. GraphQL spec (October 2021), Lexical Tokens. */
+/**
+ * Splits the text of a GraphQL request or schema into tokens. See the GraphQL spec (October 2021),
+ * Lexical Tokens.
+ */
 final class Lexer {
   private static final int END = -1;
 

@@ -3,7 +3,10 @@ package io.defradb.graphql.syntax;
 import io.defradb.text.Quotation;
 import java.util.List;
 
-/** A literal value. {@code toString} formats it as in error messages. */
+/**
+ * A value literal in the GraphQL syntax tree, such as a number, a string, an enum value, a list or
+ * an object. {@code toString} formats it as in error messages.
+ */
 public sealed interface Literal {
 
   /** The kinds of literals, for exhaustive switches. */

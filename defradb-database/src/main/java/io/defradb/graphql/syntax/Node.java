@@ -3,7 +3,10 @@ package io.defradb.graphql.syntax;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A member of a selection set. */
+/**
+ * An entry of a selection set in the GraphQL syntax tree: a field, a fragment spread or an inline
+ * fragment.
+ */
 public sealed interface Node {
   List<Directive> directives();
 

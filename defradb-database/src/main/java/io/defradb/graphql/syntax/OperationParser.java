@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Parses requests. GraphQL spec (October 2021), Document, without type definitions, which are
- * rejected.
+ * Parses the text of a GraphQL request into a syntax tree of operations and fragments. It follows
+ * the GraphQL spec (October 2021), Document, but rejects type definitions.
  */
 public final class OperationParser extends SyntaxParser {
   private OperationParser(String source, SourceKind sourceKind, SyntaxLimits limits) {

@@ -3,7 +3,8 @@ package io.defradb.graphql.syntax;
 import java.util.List;
 
 /**
- * A parsed SDL text, reduced to what collections need.
+ * The syntax tree of a GraphQL schema (SDL), reduced to the parts that are needed to define
+ * collections.
  *
  * @param extensions type extensions, each with only what it adds
  * @param declarations all declarations other than document types

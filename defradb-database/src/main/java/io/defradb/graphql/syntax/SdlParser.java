@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Parses type definitions (SDL). It rejects lists, objects and types that are nested more than
- * {@value #DEPTH_MAX} deep, and types with more than {@value #FIELDS_MAX} fields, because
- * validation compares fields with each other.
+ * Parses the text of a GraphQL schema (SDL) into a syntax tree of type definitions. It rejects
+ * lists, objects and types that are nested more than {@value #DEPTH_MAX} deep, and types with more
+ * than {@value #FIELDS_MAX} fields, because validation compares fields with each other.
  */
 public final class SdlParser extends SyntaxParser {
   private static final int DEPTH_MAX = 64;

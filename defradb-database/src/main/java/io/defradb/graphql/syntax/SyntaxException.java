@@ -4,7 +4,10 @@ import io.defradb.error.DefraException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/** Thrown for a syntax error. The message has the position, the surrounding lines and a caret. */
+/**
+ * Thrown when a GraphQL request, schema or literal has a syntax error. The message has the
+ * position, the surrounding lines and a caret.
+ */
 public final class SyntaxException extends DefraException {
   private static final long serialVersionUID = 1L;
 

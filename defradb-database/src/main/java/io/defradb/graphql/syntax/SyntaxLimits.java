@@ -1,7 +1,8 @@
 package io.defradb.graphql.syntax;
 
 /**
- * Limits of a request text.
+ * The limits on length, token count and nesting depth that the GraphQL parser enforces on its
+ * input.
  *
  * @param charsMax maximum length of the text, in chars
  * @param tokensMax maximum number of tokens

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Parses by recursive descent what requests and type definitions have in common: names, lists,
- * literals, types and directives. Use one object per text.
+ * Base class of the recursive-descent parsers for GraphQL requests and schemas, with the grammar
+ * that both share: names, lists, literals, types and directives. Use one object per text.
  */
 abstract class SyntaxParser {
   private final Lexer lexer;

@@ -1,7 +1,7 @@
 package io.defradb.graphql.syntax;
 
 /**
- * A lexical token.
+ * A token produced by the GraphQL lexer, with its kind, text and position in the source.
  *
  * @param text the name, the digits, or the string without quotes and escapes
  * @param start position in the source, in chars

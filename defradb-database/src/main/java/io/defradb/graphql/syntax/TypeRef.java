@@ -1,6 +1,9 @@
 package io.defradb.graphql.syntax;
 
-/** A type as written: {@code Int}, {@code [String!]}, {@code ID!}. */
+/**
+ * A reference to a GraphQL type, with its list and non-null wrappers, such as {@code Int}, {@code
+ * [String!]} or {@code ID!}.
+ */
 public sealed interface TypeRef {
 
   record Named(String name) implements TypeRef {

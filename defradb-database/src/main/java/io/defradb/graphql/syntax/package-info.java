@@ -1,9 +1,9 @@
 /**
- * The syntax of GraphQL: tokens, literals, types and syntax errors. {@link
+ * The GraphQL lexer and parsers, with their syntax trees and syntax errors. {@link
  * io.defradb.graphql.syntax.OperationParser} parses requests, {@link
  * io.defradb.graphql.syntax.SdlParser} parses type definitions. These parsers were written for
  * DefraDB because users see the texts and positions of their errors, because they have limits for
- * any input, and because they need no warm-up when a node starts. This package knows no
+ * any input, and because they need no warm-up when a node starts. This package does not depend on
  * collections.
  */
 @NullMarked

@@ -15,8 +15,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates one operation or fragment and reports errors in the order of the text. It also records
- * where variables are used. Recursion is as deep as the text, which the parser limits.
+ * Validates one operation or fragment of a GraphQL request against the schema and reports errors in
+ * the order of the text. It also records where variables are used. Recursion is as deep as the
+ * text, which the parser limits.
  */
 final class DefinitionValidator {
   private final TypeSystem types;

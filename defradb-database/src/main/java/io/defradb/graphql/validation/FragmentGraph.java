@@ -16,7 +16,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The references between fragments. It is traversed without recursion, because a chain of fragments
+ * The graph of spreads between the fragments of a GraphQL request, used in validation to find
+ * cycles and reachable fragments. It is traversed without recursion, because a chain of fragments
  * can be as long as the request.
  */
 final class FragmentGraph {

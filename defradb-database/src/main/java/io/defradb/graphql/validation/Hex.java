@@ -1,6 +1,9 @@
 package io.defradb.graphql.validation;
 
-/** Validates Blob values: one or more hexadecimal digits of any case. Their number may be odd. */
+/**
+ * Checks that a value of the GraphQL scalar {@code Blob} consists of one or more hexadecimal
+ * digits, in upper or lower case. Their number may be odd.
+ */
 public final class Hex {
   private Hex() {}
 

@@ -10,7 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates literals against types. Variables are validated elsewhere, once their values are known.
+ * Validates the literal values in a GraphQL request against the input types that the schema
+ * expects. Variables are validated elsewhere, once their values are known.
  */
 public final class LiteralCheck {
   /**

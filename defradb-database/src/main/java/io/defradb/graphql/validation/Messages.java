@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Collects error messages. Their number is limited, and long ones, which quote the request, are
- * truncated.
+ * Collects the error messages from the validation of a GraphQL request. Their number is limited,
+ * and long ones, which quote the request, are truncated.
  */
 final class Messages {
   private static final int COUNT_MAX = 100;

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Finds fields that have the same response key but differ. */
+/**
+ * Implements the GraphQL validation rule that fields with the same response key must be mergeable,
+ * and reports those that conflict.
+ */
 final class OverlappingFields {
   private static final String HINT =
       ". Use different aliases on the fields to fetch both if this was intentional.";

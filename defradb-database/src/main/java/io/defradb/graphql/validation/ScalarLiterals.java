@@ -5,8 +5,8 @@ import io.defradb.error.DefraException;
 import io.defradb.graphql.syntax.Literal;
 
 /**
- * Decides which literals a scalar type accepts: its own type, and integers for floating-point
- * types.
+ * Checks whether a GraphQL literal is valid for a scalar type, such as {@code Int} or {@code
+ * String}. A scalar accepts literals of its own type; floating-point types also accept integers.
  */
 final class ScalarLiterals {
   private ScalarLiterals() {}

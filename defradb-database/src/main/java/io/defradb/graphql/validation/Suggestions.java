@@ -5,7 +5,10 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 
-/** Suggests known names that are similar to an unknown one. */
+/**
+ * Builds the "Did you mean" hint of a GraphQL validation error from the known names that are
+ * closest to a misspelled one.
+ */
 public final class Suggestions {
   private static final int SHOWN_MAX = 5;
 

@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Validates a parsed request against the types. Use one object per document. */
+/**
+ * Validates a parsed GraphQL request against the schema and returns the error messages. Use one
+ * object per document.
+ */
 public final class Validator {
   private final TypeSystem types;
   private final Document document;

@@ -4,7 +4,8 @@ import io.defradb.graphql.syntax.TypeRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A use of a variable.
+ * One occurrence of a variable in a GraphQL request and the type expected there, recorded so that
+ * validation can compare it with the variable's declaration.
  *
  * @param expected the expected type; null if any type is accepted
  */

@@ -1,6 +1,6 @@
 /**
- * Validates requests against the types and reports errors with the reference's texts. {@link
- * io.defradb.graphql.validation.Validator} is the entry point.
+ * Validates GraphQL requests against the schema and reports errors with the same texts as the Go
+ * implementation of DefraDB. {@link io.defradb.graphql.validation.Validator} is the entry point.
  */
 @NullMarked
 package io.defradb.graphql.validation;

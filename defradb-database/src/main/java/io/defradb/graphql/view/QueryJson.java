@@ -14,7 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serializes a validated selection as collection descriptions store it. Missing values are null.
+ * Serializes the validated GraphQL query that defines a database view into the JSON stored in the
+ * view's description. Missing values are null.
  *
  * <pre>
  * selection  {Name, Alias, Fields, Limit, Offset, OrderBy, Filter, DocIDs, CID, GroupBy, ShowDeleted}

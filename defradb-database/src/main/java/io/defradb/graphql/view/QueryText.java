@@ -6,7 +6,10 @@ import io.defradb.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Converts a stored query to the text of a request: the reverse of {@link QueryJson}. */
+/**
+ * Converts the stored JSON form of a database view's query back into GraphQL text. It is the
+ * reverse of {@link QueryJson}.
+ */
 final class QueryText {
   private static final int DEPTH_MAX = 100;
 

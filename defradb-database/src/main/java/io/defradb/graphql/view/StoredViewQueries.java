@@ -20,9 +20,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts the queries of views between their GraphQL text and their stored form. Stored queries
- * may have been patched by hand, so they pass the same parser and validator as any request. Safe
- * for use by many threads.
+ * Converts the query that defines a database view from GraphQL text to its stored JSON, and from
+ * that JSON to an executable selection. Stored queries may have been patched by hand, so they pass
+ * the same parser and validator as any request. Safe for use by many threads.
  */
 public final class StoredViewQueries implements ViewQueries {
   private static final ObjectMapper MAPPER = new ObjectMapper();

@@ -3,7 +3,10 @@ package io.defradb.graphql.view;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Names that both forms of a stored query share. */
+/**
+ * Constants shared by the converters between a database view's GraphQL query and its stored JSON:
+ * aggregate names and the pattern of valid names.
+ */
 final class ViewWords {
   static final String SIMILARITY = "_similarity";
   static final Set<String> AGGREGATES = Set.of("_count", "_sum", "_avg", "_min", "_max");

@@ -1,6 +1,7 @@
 /**
- * Converts the queries of views to the JSON that collection descriptions store, and back to
- * requests. {@code StoredViewQueries} is the entry point. This package executes nothing.
+ * Converts the GraphQL queries that define database views to the JSON stored in collection
+ * descriptions, and back to requests. {@code StoredViewQueries} is the entry point. This package
+ * executes nothing.
  */
 @NullMarked
 package io.defradb.graphql.view;

@@ -2,7 +2,10 @@ package io.defradb.query.aggregate;
 
 import io.defradb.document.Value;
 
-/** The running state of an aggregate. Not thread-safe. */
+/**
+ * Accumulates the input values of one query aggregate, such as a sum or a count, and returns its
+ * result. Not thread-safe.
+ */
 public interface Accumulator {
   /**
    * Adds one member. The value is {@code Value.NULL} if it is unset or only members are counted.

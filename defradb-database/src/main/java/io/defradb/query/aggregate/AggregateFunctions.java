@@ -4,7 +4,10 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.util.List;
 
-/** The registry of aggregate functions. */
+/**
+ * The registry of the query language's aggregate functions ({@code _count}, {@code _sum}, {@code
+ * _avg}, {@code _min}, {@code _max}), with lookup by name.
+ */
 public final class AggregateFunctions {
   private static final List<AggregateFunction> ALL =
       List.of(

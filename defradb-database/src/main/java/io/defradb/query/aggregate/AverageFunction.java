@@ -2,7 +2,10 @@ package io.defradb.query.aggregate;
 
 import io.defradb.document.Value;
 
-/** {@code _avg}: the sum of the set values divided by their number; 0 without any. */
+/**
+ * Implements the query aggregate {@code _avg}: the sum of the non-null values divided by their
+ * number, or 0 if there are none.
+ */
 final class AverageFunction implements AggregateFunction {
   @Override
   public String name() {

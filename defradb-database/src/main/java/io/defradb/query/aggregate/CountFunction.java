@@ -2,7 +2,10 @@ package io.defradb.query.aggregate;
 
 import io.defradb.document.Value;
 
-/** {@code _count}: the number of members, whether their value is set or not. */
+/**
+ * Implements the query aggregate {@code _count}: the number of rows or array elements, including
+ * null ones.
+ */
 final class CountFunction implements AggregateFunction {
   @Override
   public String name() {

@@ -6,7 +6,10 @@ import io.defradb.error.ErrorCode;
 import io.defradb.query.filter.Numbers;
 import java.util.List;
 
-/** Computes {@code _similarity}, the dot product of two vectors. */
+/**
+ * Computes the query field {@code _similarity}: the dot product of a document's number array and a
+ * vector given in the query.
+ */
 public final class DotProducts {
   private DotProducts() {}
 

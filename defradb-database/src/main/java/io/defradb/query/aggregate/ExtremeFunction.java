@@ -4,7 +4,10 @@ import io.defradb.document.Value;
 import io.defradb.query.filter.Numbers;
 import io.defradb.query.filter.ValueOrder;
 
-/** {@code _min} and {@code _max}: the least or greatest of the set numbers; null without any. */
+/**
+ * Implements the query aggregates {@code _min} and {@code _max}: the smallest or largest non-null
+ * number, or null if there is none.
+ */
 final class ExtremeFunction implements AggregateFunction {
   private final String name;
   private final boolean isGreatest;

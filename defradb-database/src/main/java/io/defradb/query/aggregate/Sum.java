@@ -3,8 +3,8 @@ package io.defradb.query.aggregate;
 import io.defradb.document.Value;
 
 /**
- * A sum that is an exact integer while all numbers are integers and it does not overflow, and a
- * double afterwards.
+ * A running total for the query aggregates {@code _sum} and {@code _avg}. It is an exact integer
+ * while all numbers are integers and it does not overflow, and a double afterwards.
  */
 final class Sum {
   private long whole;

@@ -2,7 +2,10 @@ package io.defradb.query.aggregate;
 
 import io.defradb.document.Value;
 
-/** {@code _sum}: the sum of the set values; 0 without any. */
+/**
+ * Implements the query aggregate {@code _sum}: the sum of the non-null values, or 0 if there are
+ * none.
+ */
 final class SumFunction implements AggregateFunction {
   @Override
   public String name() {

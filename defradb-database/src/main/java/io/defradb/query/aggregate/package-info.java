@@ -1,6 +1,7 @@
 /**
- * Aggregate functions, one class each, and their registry, {@link
- * io.defradb.query.aggregate.AggregateFunctions}. They work on plain values, without I/O.
+ * The aggregate functions of the query language, such as {@code _sum}, and their registry, {@link
+ * io.defradb.query.aggregate.AggregateFunctions}. Each function is one class. They work on plain
+ * values, without I/O.
  */
 @NullMarked
 package io.defradb.query.aggregate;

@@ -4,8 +4,9 @@ import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 
 /**
- * Base class of {@code _gt}, {@code _ge}, {@code _lt} and {@code _le}. A null operand is less than
- * every value, but an unset field satisfies no comparison with a value.
+ * Base class of the query filter operators that compare by order: {@code _gt}, {@code _ge}, {@code
+ * _lt} and {@code _le}. A null operand is less than every value, but an unset field satisfies no
+ * comparison with a value.
  */
 abstract class ComparisonOperator implements FilterOperator {
   /** Tests a comparison result, as of {@code compare(value, operand)} with both set. */

@@ -4,8 +4,8 @@ import io.defradb.document.Value;
 import io.defradb.request.Filter.Condition;
 
 /**
- * Lets a query dialect rewrite the comparisons of a filter and name operand types in errors. The
- * default methods leave comparisons unchanged.
+ * A hook with which a dialect of the query language rewrites filter comparisons and chooses the
+ * names of operand types in error messages. The default methods leave comparisons unchanged.
  */
 public interface ComparisonRules {
   ComparisonRules PLAIN = new ComparisonRules() {};

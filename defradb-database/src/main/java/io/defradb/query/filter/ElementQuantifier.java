@@ -4,9 +4,9 @@ import io.defradb.document.Value;
 import java.util.List;
 
 /**
- * The quantifiers {@code _any}, {@code _all} and {@code _none} over array elements. An unset value
- * or one that is not an array matches none of them. An empty array matches {@code _all} and {@code
- * _none}.
+ * The query filter quantifiers {@code _any}, {@code _all} and {@code _none}, which apply a
+ * condition to the elements of an array field. An unset value or one that is not an array matches
+ * none of them. An empty array matches {@code _all} and {@code _none}.
  */
 public enum ElementQuantifier {
   ANY("_any", "At least one element matches."),

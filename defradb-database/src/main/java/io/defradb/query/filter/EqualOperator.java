@@ -3,7 +3,10 @@ package io.defradb.query.filter;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 
-/** {@code _eq}: the same value; {@code null} matches only unset fields. */
+/**
+ * Implements the query filter operator {@code _eq}, which matches values equal to the operand. A
+ * {@code null} operand matches only unset fields.
+ */
 final class EqualOperator implements FilterOperator {
   @Override
   public String name() {

@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Compiles filter conditions into tests of values. */
+/**
+ * Compiles a query filter's condition on one field, such as {@code {_gt: 5}}, into a predicate on
+ * that field's values.
+ */
 public final class FieldTests {
   private FieldTests() {}
 

@@ -3,7 +3,10 @@ package io.defradb.query.filter;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 
-/** A filter operator on one value, such as {@code _eq}. */
+/**
+ * An operator of query filters, such as {@code _eq} or {@code _like}, which compiles its operand
+ * into a predicate on field values.
+ */
 public interface FilterOperator {
   /** The type of an operand. */
   enum OperandType {

@@ -5,7 +5,10 @@ import io.defradb.error.ErrorCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The registry of filter operators. Requests and GraphQL types accept those that it lists. */
+/**
+ * The registry of query filter operators, such as {@code _eq} and {@code _like}, with lookup by
+ * name. Requests and GraphQL types accept those that it lists.
+ */
 public final class FilterOperators {
   private static final FilterOperator EQUAL = new EqualOperator();
   private static final FilterOperator IN = new InOperator();

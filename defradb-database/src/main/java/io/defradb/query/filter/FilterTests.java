@@ -11,7 +11,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Compiles filters into tests of values by field name, which need no query plan. */
+/**
+ * Compiles a query filter into a predicate on a document's own field values, for filtering
+ * documents without a query plan.
+ */
 public final class FilterTests {
   private FilterTests() {}
 

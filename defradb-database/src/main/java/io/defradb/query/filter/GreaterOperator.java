@@ -1,6 +1,9 @@
 package io.defradb.query.filter;
 
-/** {@code _gt}: greater than the operand; every set value is greater than null. */
+/**
+ * Implements the query filter operator {@code _gt}, which matches values greater than the operand.
+ * Every set value is greater than null.
+ */
 final class GreaterOperator extends ComparisonOperator {
   @Override
   public String name() {

@@ -1,7 +1,8 @@
 package io.defradb.query.filter;
 
 /**
- * {@code _ge}: greater than or equal to the operand; every value is at least null, null included.
+ * Implements the query filter operator {@code _ge}, which matches values greater than or equal to
+ * the operand. Every value is at least null, null included.
  */
 final class GreaterOrEqualOperator extends ComparisonOperator {
   @Override

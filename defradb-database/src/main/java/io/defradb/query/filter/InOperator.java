@@ -4,7 +4,10 @@ import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import java.util.TreeSet;
 
-/** {@code _in}: equal to an element of the list, which may contain null. */
+/**
+ * Implements the query filter operator {@code _in}, which matches values equal to any element of a
+ * list. The list may contain null.
+ */
 final class InOperator implements FilterOperator {
   @Override
   public String name() {

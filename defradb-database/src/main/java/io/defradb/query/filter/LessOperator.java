@@ -1,6 +1,9 @@
 package io.defradb.query.filter;
 
-/** {@code _lt}: less than the operand; nothing is less than null, and unset fields never match. */
+/**
+ * Implements the query filter operator {@code _lt}, which matches values less than the operand.
+ * Nothing is less than null, and unset fields never match.
+ */
 final class LessOperator extends ComparisonOperator {
   @Override
   public String name() {

@@ -1,6 +1,9 @@
 package io.defradb.query.filter;
 
-/** {@code _le}: less than or equal to the operand; only an unset field is at most null. */
+/**
+ * Implements the query filter operator {@code _le}, which matches values less than or equal to the
+ * operand. Only an unset field is at most null.
+ */
 final class LessOrEqualOperator extends ComparisonOperator {
   @Override
   public String name() {

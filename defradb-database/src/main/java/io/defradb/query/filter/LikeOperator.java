@@ -5,8 +5,10 @@ import io.defradb.document.Value;
 import java.util.Locale;
 
 /**
- * {@code _like} and {@code _ilike}. {@code %} matches any text at either end, or once in the
- * middle; all other characters are literal, {@code _} too. A lone {@code %} matches only {@code %}.
+ * Implements the query filter operators {@code _like} and {@code _ilike} (case-insensitive), which
+ * match strings against a wildcard pattern similar to SQL's LIKE. {@code %} matches any text at
+ * either end, or once in the middle; all other characters are literal, {@code _} too. A lone {@code
+ * %} matches only {@code %}.
  */
 final class LikeOperator implements FilterOperator {
   private static final char WILDCARD = '%';

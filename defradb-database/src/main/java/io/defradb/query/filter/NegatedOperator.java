@@ -4,8 +4,9 @@ import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 
 /**
- * The negation of another operator: {@code _ne}, {@code _nin}, {@code _nlike}, {@code _nilike}. An
- * unset value matches if it does not match the other operator.
+ * Implements the query filter operators {@code _ne}, {@code _nin}, {@code _nlike} and {@code
+ * _nilike} by negating another operator. An unset value matches if it does not match the other
+ * operator.
  */
 final class NegatedOperator implements FilterOperator {
   private final String name;

@@ -2,7 +2,10 @@ package io.defradb.query.filter;
 
 import io.defradb.document.Value;
 
-/** Classifies numeric values and converts them to doubles. */
+/**
+ * Static helpers for numeric field values in queries: checks whether a value is a number, converts
+ * it to a double, and detects loss of precision.
+ */
 public final class Numbers {
   /** Doubles represent every integer up to this one. */
   private static final long EXACT_END = 1L << 53;

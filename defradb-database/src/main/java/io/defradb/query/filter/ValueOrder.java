@@ -9,9 +9,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The order of values for sorting, comparisons and equality: null first, false before true, numbers
- * across their types, strings by their UTF-8 bytes. Values of different types occur only in JSON;
- * they sort as booleans, numbers, strings, lists, objects, so that every sort is deterministic.
+ * The comparator of field values that queries use for sorting, range comparisons and equality. The
+ * order is null first, false before true, numbers across their types, strings by their UTF-8 bytes.
+ * Values of different types occur only in JSON; they sort as booleans, numbers, strings, lists,
+ * objects, so that every sort is deterministic.
  */
 public final class ValueOrder implements Comparator<Value> {
   /** Compares strings by their UTF-8 bytes. */

@@ -2,7 +2,10 @@ package io.defradb.query.filter;
 
 import io.defradb.document.Value;
 
-/** A compiled condition on one value. Immutable, safe for use by many threads. */
+/**
+ * A predicate on one field value, compiled from a condition of a query filter. Immutable, safe for
+ * use by many threads.
+ */
 @FunctionalInterface
 public interface ValueTest {
   boolean matches(Value value);

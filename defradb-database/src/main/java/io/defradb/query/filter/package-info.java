@@ -1,5 +1,6 @@
 /**
- * Filter operators, one class each, and the compilation of filters into tests. Entry points: {@link
+ * The operators of query filters, such as {@code _eq}, and the compilation of filters into
+ * predicates. Each operator is one class. Entry points: {@link
  * io.defradb.query.filter.FilterOperators}, {@link io.defradb.query.filter.FieldTests} and {@link
  * io.defradb.query.filter.FilterTests}. They work on values and field kinds, without documents,
  * rows, plans or I/O.

@@ -14,9 +14,10 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks the commits of one chain from its heads down, each once. Heads are sorted by the text of
- * their CIDs and walked one after the other. At a merge, each branch is walked to its end, starting
- * with the last one that the merge names. A missing block ends its branch.
+ * Iterates over a commit history (a Merkle DAG) from its head commits back through their ancestors,
+ * returning each commit once as a query row. Heads are sorted by the text of their CIDs and walked
+ * one after the other. At a merge, each branch is walked to its end, starting with the last one
+ * that the merge names. A missing block ends its branch.
  *
  * <p>Visited commits are recorded only while other branches remain to be walked: without these no
  * commit can be reached twice.

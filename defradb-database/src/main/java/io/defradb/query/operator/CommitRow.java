@@ -11,7 +11,10 @@ import io.defradb.query.plan.CommitField;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/** A row that is a commit. */
+/**
+ * A query result row that wraps one commit of the version history and exposes its fields, such as
+ * CID, height and delta.
+ */
 final class CommitRow extends Row {
   /** The field name of a document's composite commits. */
   static final String COMPOSITE = "_C";

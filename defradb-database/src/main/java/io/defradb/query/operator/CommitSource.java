@@ -23,7 +23,10 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Finds commits in the order in which requests return them. */
+/**
+ * Reads the commits that a {@code commits}, {@code latestCommits} or {@code _version} query
+ * selects, as rows in response order.
+ */
 final class CommitSource {
   private final CommitReader commits;
   private final Catalog catalog;

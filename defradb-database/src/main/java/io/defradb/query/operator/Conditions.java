@@ -4,7 +4,10 @@ import io.defradb.document.Value;
 import io.defradb.query.filter.FieldTests;
 import io.defradb.query.plan.RowCondition;
 
-/** Evaluates conditions on rows. Parts are tested in the order written, until one decides. */
+/**
+ * Evaluates the filter conditions of a query plan against rows during query execution. Parts are
+ * tested in the order written, until one decides.
+ */
 final class Conditions {
   private final ExecutionContext executionContext;
 

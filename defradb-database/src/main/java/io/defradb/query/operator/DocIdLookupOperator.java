@@ -8,7 +8,9 @@ import java.util.Iterator;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads documents by DocID and skips missing ones. */
+/**
+ * The query operator that fetches documents by their IDs with point reads and skips missing ones.
+ */
 final class DocIdLookupOperator implements Operator {
   private final DocumentReader documents;
   private final PlanNode.DocIdLookup plan;

@@ -4,7 +4,10 @@ import io.defradb.db.DocumentCursor;
 import io.defradb.db.StoredDocument;
 import org.jspecify.annotations.Nullable;
 
-/** Returns the documents of a cursor as rows. */
+/**
+ * The query operator that returns the documents of a storage cursor, such as a collection scan, as
+ * rows.
+ */
 final class DocumentOperator implements Operator {
   private final DocumentCursor cursor;
 

@@ -6,7 +6,10 @@ import io.defradb.document.JsonWriter;
 import io.defradb.document.Value;
 import io.defradb.query.plan.Expression;
 
-/** A row that is a document. */
+/**
+ * A query result row that wraps one stored document and exposes its field values to query
+ * operators.
+ */
 final class DocumentRow extends Row {
   private static final long OVERHEAD_BYTES = 128;
 

@@ -13,7 +13,10 @@ import io.defradb.query.plan.PlanNode;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Evaluates expressions over rows. */
+/**
+ * Computes the value of a query plan expression, such as a field, a related document's field or an
+ * aggregate, for a given row.
+ */
 final class Evaluator {
   private static final long FIRST = 0;
   private static final long LAST = 4;

@@ -20,8 +20,9 @@ import io.defradb.schema.CollectionVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state shared by all operators of one plan execution. It caches related documents, so create a
- * new one after every write. Not thread-safe; no cursor stays open when a public method returns.
+ * Executes a query plan and holds the state that its operators share: the transaction, the memory
+ * budget and the join caches. It caches related documents, so create a new one after every write.
+ * Not thread-safe; no cursor stays open when a public method returns.
  */
 public final class ExecutionContext {
   private final Transaction transaction;

@@ -3,7 +3,7 @@ package io.defradb.query.operator;
 import io.defradb.query.plan.RowCondition;
 import org.jspecify.annotations.Nullable;
 
-/** Passes on the rows that match a condition. */
+/** The query operator that returns only those rows of its input that match a filter condition. */
 final class FilterOperator implements Operator {
   private final Operator source;
   private final RowCondition condition;

@@ -17,8 +17,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Groups rows by key, in one pass with a hash table, on the first call of {@code next}. Groups come
- * in order of first appearance. Members are stored only if the plan needs them.
+ * The query operator for {@code groupBy}, which groups its input rows by key in one pass with a
+ * hash table. It does so on the first call of {@code next}. Groups come in order of first
+ * appearance. Members are stored only if the plan needs them.
  */
 final class GroupOperator implements Operator {
   private final Operator source;

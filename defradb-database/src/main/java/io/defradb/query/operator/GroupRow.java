@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A group of rows with equal keys. Its fields are those of its last member. */
+/**
+ * A query result row that represents one {@code groupBy} group: the input rows with equal keys. Its
+ * fields are those of its last member.
+ */
 final class GroupRow extends Row {
   private static final long OVERHEAD_BYTES = 256;
 

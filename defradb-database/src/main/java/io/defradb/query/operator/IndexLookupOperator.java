@@ -9,7 +9,10 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads documents through an index, one value after the other. */
+/**
+ * The query operator that fetches documents through a secondary index, with one equality lookup for
+ * each value of a list.
+ */
 final class IndexLookupOperator implements Operator {
   private final DocumentReader documents;
   private final PlanNode.IndexLookup plan;

@@ -2,7 +2,10 @@ package io.defradb.query.operator;
 
 import org.jspecify.annotations.Nullable;
 
-/** Skips {@code offset} rows, passes on the next {@code limit}, then stops reading its source. */
+/**
+ * The query operator for pagination: skips {@code offset} rows, returns the next {@code limit}
+ * rows, then stops reading its input.
+ */
 final class LimitOperator implements Operator {
   private final Operator source;
   private long toSkip;

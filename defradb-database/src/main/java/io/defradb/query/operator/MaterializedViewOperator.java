@@ -4,7 +4,7 @@ import io.defradb.query.plan.PlanNode;
 import io.defradb.schema.CollectionVersion;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the stored rows of a materialized view, as of its last refresh. */
+/** The query operator that reads the stored rows of a materialized view, as of its last refresh. */
 final class MaterializedViewOperator implements Operator {
   private final CollectionVersion view;
   private final MaterializedViewRows.Walk rows;

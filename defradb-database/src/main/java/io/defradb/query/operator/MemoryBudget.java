@@ -5,7 +5,10 @@ import io.defradb.error.ErrorCode;
 import io.defradb.heap.HeapShare;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the approximate memory of one request and enforces its limit. Not thread-safe. */
+/**
+ * Tracks the approximate memory that one query holds for sorts, groups and joins, and fails the
+ * query when it exceeds its limit. Not thread-safe.
+ */
 public final class MemoryBudget {
   /** Approximate size of a key in a hash table or of a DocID in a list. */
   public static final long KEY_BYTES = 128;

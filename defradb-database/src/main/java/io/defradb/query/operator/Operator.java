@@ -3,8 +3,9 @@ package io.defradb.query.operator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A running step of a query plan, which returns rows. Read rows until {@code next} returns null,
- * then close it. Not thread-safe.
+ * A pull-based query operator (Volcano iterator model) that executes one node of a query plan and
+ * returns its rows one at a time. Read rows until {@code next} returns null, then close it. Not
+ * thread-safe.
  */
 interface Operator extends AutoCloseable {
   /** Returns the next row, or null after the last one, also when called again. */

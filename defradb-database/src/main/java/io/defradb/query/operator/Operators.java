@@ -6,7 +6,10 @@ import io.defradb.query.plan.PlanNode;
 import java.util.Iterator;
 import java.util.List;
 
-/** Creates running operators from plan nodes. */
+/**
+ * A factory that turns the nodes of a query plan into executable pull-based operators, such as
+ * scans, filters and sorts.
+ */
 final class Operators {
   private final ExecutionContext executionContext;
 

@@ -7,8 +7,9 @@ import io.defradb.heap.HeapLimits;
 import io.defradb.heap.HeapShare;
 
 /**
- * Memory limits of requests. A request that exceeds its own limit fails with TOO_LARGE; one that
- * finds the shared memory exhausted fails with BUSY.
+ * The limits on a query's working memory and response size, together with the heap budget that all
+ * queries share. A request that exceeds its own limit fails with TOO_LARGE; one that finds the
+ * shared memory exhausted fails with BUSY.
  *
  * @param bytesHeldMax approximate bytes that sorts, groups, joins and pending changes may hold
  *     together at any time

@@ -20,7 +20,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the documents related to a row.
+ * Executes the joins of a query: fetches the documents related to a row by point read, index
+ * lookup, scan or hash join.
  *
  * <p>If the row stores the key, this is a point read; the last {@value #REMEMBERED_BYTES_MAX} bytes
  * read are cached. If the related documents store the key, it is an index lookup. Without an index

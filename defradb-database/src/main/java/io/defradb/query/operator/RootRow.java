@@ -4,7 +4,10 @@ import io.defradb.document.FieldKind;
 import io.defradb.document.JsonWriter;
 import io.defradb.document.Value;
 
-/** The empty row that encloses top-level rows. */
+/**
+ * An empty placeholder row that query execution passes as the parent row of top-level selections,
+ * which have no enclosing document.
+ */
 final class RootRow extends Row {
 
   @Override

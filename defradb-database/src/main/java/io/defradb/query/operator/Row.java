@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A row that operators exchange: a document, a view row, a commit, or a group of these. It caches
- * computed values in numbered slots. Not thread-safe.
+ * Base class of the rows that query operators pass to each other: a document, a view row, a commit,
+ * or a group of these. It caches computed values in numbered slots. Not thread-safe.
  */
 abstract class Row {
   private Value @Nullable [] slots;

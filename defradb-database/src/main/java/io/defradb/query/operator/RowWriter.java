@@ -10,7 +10,7 @@ import io.defradb.query.plan.SelectPlan;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Writes rows as JSON, directly from their stored form. */
+/** Serializes query result rows into the JSON response, directly from their stored form. */
 final class RowWriter {
   private final ExecutionContext executionContext;
 

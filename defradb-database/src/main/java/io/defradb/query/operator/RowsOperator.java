@@ -4,7 +4,10 @@ import io.defradb.db.Transaction;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
-/** Returns rows that are in memory or come from an iterator without resources to close. */
+/**
+ * The query operator that adapts a plain Java iterator of rows, such as an in-memory list. The
+ * iterator has no resources to close.
+ */
 final class RowsOperator implements Operator {
   private final Iterator<? extends Row> rows;
   private final Transaction transaction;

@@ -6,9 +6,10 @@ import io.defradb.query.plan.RowCondition;
 import java.util.Map;
 
 /**
- * Evaluates filter conditions on related documents that the request also selects: only the selected
- * ones are tested. Results are cached, because every level of a request evaluates those below it
- * again; without the cache the work would double with each level.
+ * Evaluates a query's filter on related documents when the query also selects that relation, in
+ * which case only the selected related documents are tested. Results are cached, because every
+ * level of a request evaluates those below it again; without the cache the work would double with
+ * each level.
  */
 final class SelectedRelatedConditions {
   /** Maximum number of cached results, about 8 MB. */

@@ -10,9 +10,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evaluates conditions on related documents. The first rows look up their related documents. After
- * {@value #LOOKUPS_MAX} lookups, or at once if a lookup would be a scan, all matching documents are
- * read in one pass and only their keys are stored.
+ * Evaluates query filters on related documents as semi-joins: checks whether a row has at least one
+ * related document that matches. The first rows look up their related documents. After {@value
+ * #LOOKUPS_MAX} lookups, or at once if a lookup would be a scan, all matching documents are read in
+ * one pass and only their keys are stored.
  */
 final class SemiJoins {
   private static final int LOOKUPS_MAX = 1000;

@@ -11,8 +11,9 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sorts rows on the first call of {@code next}; stable. If the plan needs only the first rows, it
- * stores no more than these, in a heap.
+ * The query operator that sorts its input rows with a stable in-memory sort. It does so on the
+ * first call of {@code next}. If the plan needs only the first rows, it stores no more than these,
+ * in a heap.
  */
 final class SortOperator implements Operator {
   private final Operator source;

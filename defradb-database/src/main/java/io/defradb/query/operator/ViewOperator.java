@@ -7,7 +7,10 @@ import io.defradb.query.plan.PlanNode;
 import io.defradb.schema.CollectionVersion;
 import org.jspecify.annotations.Nullable;
 
-/** Computes the rows of a view from its query and its transform. */
+/**
+ * The query operator that computes the rows of a database view by running the view's query and
+ * applying its optional transform.
+ */
 final class ViewOperator implements Operator {
   private final ExecutionContext executionContext;
   private final PlanNode.View plan;

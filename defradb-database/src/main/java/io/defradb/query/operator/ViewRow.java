@@ -11,8 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A row of a view: a JSON object with the fields that the view declares. Fields are printed as they
- * are and compared as the declared kind where they can be converted.
+ * A query result row that comes from a database view: a JSON object with the fields that the view
+ * declares. Fields are printed as they are and compared as the declared kind where they can be
+ * converted.
  */
 final class ViewRow extends Row {
   private static final long OVERHEAD_BYTES = 128;

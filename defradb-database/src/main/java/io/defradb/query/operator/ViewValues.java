@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Parses the JSON of view rows into values. */
+/** Parses the JSON rows of a database view into typed values that queries can filter and sort. */
 final class ViewValues {
   private static final JsonFactory FACTORY = new JsonFactory();
 

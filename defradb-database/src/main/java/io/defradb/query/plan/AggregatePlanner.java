@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Plans aggregates over collections, relations, groups, arrays and commit links. */
+/**
+ * The part of the query planner that plans aggregates, such as {@code _count} and {@code _sum},
+ * over collections, relations, groups, arrays and commit links.
+ */
 final class AggregatePlanner {
   static final String COUNT = "_count";
   static final String AVERAGE = "_avg";

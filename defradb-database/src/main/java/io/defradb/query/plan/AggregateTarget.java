@@ -5,8 +5,8 @@ import io.defradb.schema.CollectionVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The input of an aggregate: rows, a whole collection, the elements of an array, or the links of a
- * commit.
+ * The input of an aggregate in a query plan: the rows of a subplan, a whole collection, an array's
+ * elements, or a commit's links.
  */
 public sealed interface AggregateTarget {
   /** The kinds of targets, for exhaustive switches. */
@@ -57,7 +57,7 @@ public sealed interface AggregateTarget {
       long offset,
       long limit)
       implements AggregateTarget {
-    /** How elements are sorted before offset and limit apply. */
+    /** The order of the elements before offset and limit apply. */
     public enum Sorting {
       AS_STORED,
       ASCENDING,

@@ -3,7 +3,10 @@ package io.defradb.query.plan;
 import io.defradb.document.FieldKind;
 import java.util.Optional;
 
-/** The fields of a commit. A commit row stores them by {@code ordinal()}. */
+/**
+ * The fields of a commit that queries on the version history can select, sort or group by, such as
+ * {@code cid} and {@code height}. A commit row stores them by {@code ordinal()}.
+ */
 public enum CommitField {
   CID("cid", FieldKind.STRING),
   HEIGHT("height", FieldKind.INT),

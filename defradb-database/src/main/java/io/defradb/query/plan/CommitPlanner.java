@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Plans selections of commits. */
+/**
+ * Builds the query plans for queries on the commit history: {@code commits}, {@code latestCommits}
+ * and a document's {@code _version}.
+ */
 final class CommitPlanner {
   /** The field name of a document's composite commits. */
   static final String COMPOSITE = "_C";

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
-/** Compiles a filter into a condition on rows. */
+/**
+ * Compiles the {@code filter} argument of a query into the row predicate that the query plan
+ * evaluates.
+ */
 final class ConditionPlanner {
   private final PlanContext context;
   private final FieldResolver fieldResolver;

@@ -5,7 +5,10 @@ import io.defradb.document.Value;
 import io.defradb.query.filter.ValueTest;
 import java.util.List;
 
-/** A value that is computed from a row. Immutable. */
+/**
+ * An expression in a query plan that computes a value from a row, such as a field, a related
+ * document's field or an aggregate. Immutable.
+ */
 public sealed interface Expression {
   /** The kinds of expressions, for exhaustive switches. */
   enum Kind {

@@ -8,7 +8,10 @@ import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.SchemaFieldKind;
 import java.util.Optional;
 
-/** Resolves names of a collection's fields to expressions. */
+/**
+ * Resolves the field names in a query to the query plan expressions that read those fields from a
+ * collection's documents.
+ */
 public final class FieldResolver {
   public static final String DOC_ID = "_docID";
   static final String DELETED = "_deleted";

@@ -8,8 +8,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A filter, split into parts by when they can be tested: on documents, on their similarities, and
- * on all other computed values.
+ * A query filter split by the plan stage that can evaluate each part: conditions on stored
+ * documents, on vector similarities, and on other computed values.
  */
 record FilterSplit(
     @Nullable Filter ofDocuments,

@@ -13,9 +13,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans groups. Each group selects its own members, or a selection of {@code _group} runs once over
- * the members of all groups, and its rows are then assigned to their groups. In the second case the
- * first selection decides the order of the groups: its rows and those of the source alternate.
+ * The part of the query planner that plans {@code groupBy} and the {@code _group} selections that
+ * return each group's members. Each group selects its own members, or a selection of {@code _group}
+ * runs once over the members of all groups, and its rows are then assigned to their groups. In the
+ * second case the first selection decides the order of the groups: its rows and those of the source
+ * alternate.
  */
 final class GroupPlanner {
   private final PlanContext context;

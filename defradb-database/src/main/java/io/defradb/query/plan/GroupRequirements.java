@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The group data that a selection needs. If all aggregates run over plain members and {@code
- * _group} is not selected, members are aggregated as they arrive and then dropped.
+ * Specifies what a {@code groupBy} query must retain for each group: all member rows, or only
+ * running aggregates. If all aggregates run over plain members and {@code _group} is not selected,
+ * members are aggregated as they arrive and then dropped.
  */
 record GroupRequirements(boolean isMembersKept, List<PlanNode.RunningAggregate> running) {
 

@@ -10,8 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates the selections of a request with {@code groupBy}. It allows the keys, computed values,
- * and related documents, which are those of the group's last member.
+ * Validates that a {@code groupBy} query selects only what a group can return, and that other
+ * queries do not use {@code _group}. It allows the keys, computed values, and related documents,
+ * which are those of the group's last member.
  */
 public final class Grouping {
   private Grouping() {}

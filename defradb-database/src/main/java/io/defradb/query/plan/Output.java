@@ -3,7 +3,10 @@ package io.defradb.query.plan;
 import io.defradb.document.FieldKind;
 import java.util.List;
 
-/** One member of a response object. */
+/**
+ * One output column of a query plan: a named member of each JSON result object, such as a stored
+ * field, a computed value or nested objects.
+ */
 public sealed interface Output {
   /** The kinds of outputs, for exhaustive switches. */
   enum Kind {

@@ -11,7 +11,10 @@ import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.Map;
 
-/** Plans the response members of each row: values and nested selections. */
+/**
+ * Plans the projection of a query: turns its selected fields and nested selections into the output
+ * columns of each result row.
+ */
 final class OutputPlanner {
   private final PlanContext context;
   private final SelectPlanner selects;

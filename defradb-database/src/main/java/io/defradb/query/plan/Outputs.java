@@ -6,7 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Collects the members of a response object, and sorts them by the UTF-8 bytes of their names. */
+/**
+ * Collects the output columns of a query plan and sorts them into response order, by the UTF-8
+ * bytes of their names.
+ */
 final class Outputs {
   private final Map<String, Output> byName = new LinkedHashMap<>();
 

@@ -1,6 +1,9 @@
 package io.defradb.query.plan;
 
-/** The kinds of lists that a limit and an offset apply to. */
+/**
+ * The kinds of lists that a query's {@code limit} and {@code offset} can paginate: result rows, the
+ * members of a group, or array elements.
+ */
 public enum PagedList {
   /** Documents or commits that are selected by themselves or through a relation. */
   ROWS,

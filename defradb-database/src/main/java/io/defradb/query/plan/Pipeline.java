@@ -3,7 +3,10 @@ package io.defradb.query.plan;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the plan nodes of one selection on top of a leaf, in the order of the calls. */
+/**
+ * A builder that stacks the filter, group, sort and limit nodes of a query plan on top of a leaf
+ * node, such as a scan. Nodes are added in the order of the calls.
+ */
 final class Pipeline {
   private PlanNode rows;
 

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** The state shared by all planners of one request: catalog, plan rewrites and slot numbers. */
+/**
+ * The state shared while one query is planned: the catalog of collections, the optimizer's rewrite
+ * function, and the numbering of slots for computed values.
+ */
 final class PlanContext {
   /**
    * The maximum depth of views over views. It also ends the planning of views that refer to

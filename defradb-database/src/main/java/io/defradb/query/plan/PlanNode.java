@@ -9,9 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A step of a query plan, which produces rows. Leaves read rows; every other node transforms those
- * of its {@code source}. Immutable; {@code operator.Operators} turns a node into a running
- * operator.
+ * A node of a query plan tree, such as a scan, index lookup, filter, sort or limit, which describes
+ * how rows are produced. Leaves read rows; every other node transforms those of its {@code source}.
+ * Immutable; {@code operator.Operators} turns a node into a running operator.
  */
 public sealed interface PlanNode {
   /** The kinds of nodes, for exhaustive switches. */

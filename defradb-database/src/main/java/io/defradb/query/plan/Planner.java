@@ -13,7 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** Compiles requests into plans. It rejects unknown aliases and fields that groups do not have. */
+/**
+ * The query planner, which compiles a parsed request into one query plan for each top-level field.
+ * It rejects unknown aliases and fields that groups do not have.
+ */
 public final class Planner {
   private final UnaryOperator<PlanNode> rewrite;
   private final ViewQueries views;

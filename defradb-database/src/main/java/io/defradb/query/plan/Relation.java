@@ -5,7 +5,8 @@ import io.defradb.schema.IndexDescription;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One direction of a relation: from a document to its related documents.
+ * Describes for the query planner how to join from a document to its related documents: the target
+ * collection, the foreign key and its index. It covers one direction of a relation.
  *
  * @param name field name of the relation on the source side
  * @param target collection of the related documents

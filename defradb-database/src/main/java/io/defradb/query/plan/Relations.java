@@ -15,8 +15,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds relations in a catalog. It returns the same object for the same relation, because joins are
- * cached by identity. Not thread-safe.
+ * Resolves a collection's relation fields to the join descriptions that the query planner uses, by
+ * looking them up in the catalog. It returns the same object for the same relation, because joins
+ * are cached by identity. Not thread-safe.
  */
 public final class Relations {
   /** The end of the names of fields that store the key of a relation. */

@@ -3,7 +3,10 @@ package io.defradb.query.plan;
 import io.defradb.request.Mutation;
 import io.defradb.schema.CollectionVersion;
 
-/** The plan of one top-level field. */
+/**
+ * The query plan for one top-level field of a GraphQL operation: a selection of rows, an aggregate,
+ * a constant or a mutation.
+ */
 public sealed interface RootPlan {
   /** The kinds of plans, for exhaustive switches. */
   enum Kind {

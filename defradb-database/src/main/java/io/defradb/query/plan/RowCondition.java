@@ -6,7 +6,10 @@ import io.defradb.request.Filter;
 import java.util.List;
 import java.util.function.Function;
 
-/** A condition on a row. Parts are tested in the order written. Immutable. */
+/**
+ * A compiled filter predicate in a query plan: a tree of AND, OR and NOT over tests of a row's
+ * values and related documents. Parts are tested in the order written. Immutable.
+ */
 public sealed interface RowCondition {
   /** Holds for every row. */
   RowCondition ANYTHING = new All(List.of());

@@ -7,8 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The order of a collection's rows where the request leaves it open. Rows that are equal by all
- * keys are ordered by DocID. The methods of this interface add no keys.
+ * A strategy that gives the query planner extra sort keys for rows whose order a query leaves
+ * unspecified. Rows that are equal by all keys are ordered by DocID. The default methods add no
+ * keys.
  */
 public interface RowOrder {
   RowOrder BY_DOC_ID = new RowOrder() {};

@@ -1,7 +1,7 @@
 package io.defradb.query.plan;
 
 /**
- * A range of rows.
+ * The offset and limit that a query plan applies to its rows for pagination.
  *
  * @param offset number of rows to skip
  * @param limit maximum number of rows after these; {@code Long.MAX_VALUE}: unlimited

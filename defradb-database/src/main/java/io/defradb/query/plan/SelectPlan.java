@@ -3,7 +3,8 @@ package io.defradb.query.plan;
 import java.util.List;
 
 /**
- * Rows and their response members.
+ * The query plan of one GraphQL selection: the plan tree that produces the rows, and the output
+ * columns written for each row.
  *
  * @param outputs distinct names, sorted by their UTF-8 bytes
  */

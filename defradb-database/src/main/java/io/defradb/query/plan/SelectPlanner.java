@@ -24,7 +24,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Plans selections of documents: top-level, related, and in groups. */
+/**
+ * Builds the query plan for a GraphQL selection of documents, whether at the top level, through a
+ * relation, or inside a group.
+ */
 final class SelectPlanner {
   private static final Filter.Condition ANYTHING = new Filter.Condition.All(List.of());
 

@@ -6,7 +6,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Properties of the enclosing selections that affect planning.
+ * The {@code groupBy} settings that a nested GraphQL selection inherits from its enclosing
+ * selections during query planning.
  *
  * @param areGroupsUnlimited whether groups return all their members, whatever limit {@code _group}
  *     has; aggregates apply it

@@ -18,10 +18,11 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The meaning of requests where dialects of the query language differ. The methods of this
- * interface are the plain semantics: filters apply as written, rows without an order come by DocID,
- * and each group selects its own members. A dialect overrides the methods in which it differs. They
- * are called when a request is planned, not for each row.
+ * A strategy interface through which a dialect of the query language changes how the planner
+ * interprets filters, row order, pagination and grouping. The default methods implement the plain
+ * semantics: filters apply as written, rows without an order come by DocID, and each group selects
+ * its own members. A dialect overrides the methods in which it differs. They are called when a
+ * request is planned, not for each row.
  */
 public interface Semantics {
   Semantics PLAIN = new Semantics() {};

@@ -12,8 +12,8 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compiles the {@code order} of a request into sort keys: fields, aliases, and fields of single
- * related documents.
+ * Compiles the {@code order} argument of a query into the query plan's sort keys: fields, aliases,
+ * and fields of single related documents.
  */
 final class SortKeys {
   static final String ALIAS = "_alias";

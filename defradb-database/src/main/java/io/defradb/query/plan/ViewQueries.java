@@ -6,7 +6,10 @@ import io.defradb.error.ErrorCode;
 import io.defradb.request.Select;
 import io.defradb.schema.CollectionVersion;
 
-/** Parses the queries of views from their descriptions. Safe for use by many threads. */
+/**
+ * Supplies the query planner with the query that defines a database view, parsed from the view's
+ * stored description. Safe for use by many threads.
+ */
 @FunctionalInterface
 public interface ViewQueries {
   /** Rejects every view, for nodes without view support. */

@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Splits nested AND conditions into a flat list, and finds a comparison that a value must pass. */
+/**
+ * Helps query optimizer rules inspect a filter: flattens nested AND conditions and finds a
+ * comparison that every matching value must satisfy.
+ */
 final class Conjunction {
   private Conjunction() {}
 

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Replaces a scan that is filtered by DocID with point reads. The filter stays above them. */
+/**
+ * A query optimizer rule that replaces a collection scan filtered by document ID with point reads.
+ * The filter stays above them.
+ */
 final class DocIdRule implements PlanRule {
   @Override
   public PlanNode apply(PlanNode node) {

@@ -11,9 +11,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces a scan for live documents with one value of an indexed field by an index lookup; the
- * filter stays above it. A single-field index returns equal values by DocID, as a scan does.
- * DateTimes are excluded: they are equal by instant, index entries by bytes.
+ * A query optimizer rule that replaces a collection scan with an index lookup when the filter
+ * requires one value of an indexed field. It applies to scans of live documents; the filter stays
+ * above the lookup. A single-field index returns equal values by DocID, as a scan does. DateTimes
+ * are excluded: they are equal by instant, index entries by bytes.
  */
 final class IndexEqualityRule implements PlanRule {
   @Override

@@ -12,8 +12,9 @@ import io.defradb.schema.CollectionVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces a scan for a range of values of an index's first field by an index range read; the
- * filter stays above it. No range includes unset fields.
+ * A query optimizer rule that replaces a collection scan with an index range scan when the filter
+ * bounds the first field of an index. The filter stays above the range scan. No range includes
+ * unset fields.
  */
 final class IndexRangeRule implements PlanRule {
   @Override

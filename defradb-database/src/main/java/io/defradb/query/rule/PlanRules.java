@@ -3,7 +3,10 @@ package io.defradb.query.rule;
 import io.defradb.query.plan.PlanNode;
 import java.util.List;
 
-/** Applies all rules in turn to every plan node, from the leaves up. */
+/**
+ * The rule-based query optimizer, which applies all rewrite rules in turn to every node of a query
+ * plan, from the leaves up.
+ */
 public final class PlanRules {
   private static final List<PlanRule> ALL =
       List.of(new DocIdRule(), new IndexEqualityRule(), new IndexRangeRule(), new TopRowsRule());

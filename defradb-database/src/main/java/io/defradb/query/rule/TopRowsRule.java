@@ -2,7 +2,10 @@ package io.defradb.query.rule;
 
 import io.defradb.query.plan.PlanNode;
 
-/** Limits a sort below a limit to the rows that the limit needs. */
+/**
+ * A query optimizer rule that turns a sort followed by a limit into a top-N sort, which retains
+ * only {@code offset + limit} rows.
+ */
 final class TopRowsRule implements PlanRule {
   @Override
   public PlanNode apply(PlanNode node) {

@@ -14,8 +14,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the aggregates that a selection computes, and the selections that these imply. An average
- * includes only set values, and needs a count and a sum.
+ * Lists the aggregates of a query, and the sub-selections that they imply, for building the query
+ * plan that {@code @explain} shows. An average includes only set values, and needs a count and a
+ * sum.
  */
 final class Aggregates {
   static final String AVERAGE = "_avg";

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The node of a mutation in an explained plan: reads the matching documents, has them changed, and
- * then returns them.
+ * The mutation node in the query plan that {@code @explain} shows: reads the matching documents,
+ * applies the mutation, and returns the changed documents.
  */
 final class ChangeStep extends UnaryStep {
   private final ExplainContext context;

@@ -8,8 +8,8 @@ import io.defradb.request.CommitSelect;
 import java.util.List;
 
 /**
- * The {@code dagScanNode} of an explained plan: reads the commits that a request selects, or those
- * of given documents.
+ * The {@code dagScanNode} in the query plan that {@code @explain} shows: reads the commits that a
+ * query selects, or those of given documents.
  */
 final class CommitStep extends Step {
   private static final String COMPOSITE = "_C";

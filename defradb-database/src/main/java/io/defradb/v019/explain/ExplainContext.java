@@ -38,8 +38,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Runs the parts of an explained plan that need the query engine: tests and groups documents,
- * counts rows and changes documents. None of that is part of the measured counts. Not thread-safe.
+ * Gives the nodes of an {@code @explain} query plan access to the real query engine, to read,
+ * filter, group, count and change documents. This work is not included in the reported counts. Not
+ * thread-safe.
  */
 final class ExplainContext implements AutoCloseable {
   private final Transaction transaction;

@@ -21,9 +21,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Explains requests: {@code simple} returns the plan with attributes, {@code debug} the bare plan,
- * and {@code execute} runs the plan step by step and returns it with counts. Requests that are not
- * explained run with optimized plans, which read less.
+ * Produces the response to a GraphQL {@code @explain} request, with the query plan and execution
+ * counts that DefraDB v0.19 would report. The mode {@code simple} returns the plan with attributes,
+ * {@code debug} the bare plan, and {@code execute} runs the plan step by step and returns it with
+ * counts. Requests that are not explained run with optimized plans, which read less.
  */
 public final class Explainer implements RequestExplainer {
   private final QueryLimits limits;

@@ -11,7 +11,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The index, filter and order with which a scan in an explained plan finds documents.
+ * The access path chosen for a scan in the query plan that {@code @explain} shows: the secondary
+ * index, if any, with the filter and sort order.
  *
  * @param index the index to read if the filter or the order allow it; null for none
  * @param filter the filter that the scan tests
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 record IndexChoice(
     @Nullable IndexDescription index, @Nullable Filter filter, List<Order> ordering) {
 
-  /** How the order of an index matches the requested order. */
+  /** The ways in which the order of an index can match the requested order. */
   enum Fit {
     NONE,
     FORWARDS,

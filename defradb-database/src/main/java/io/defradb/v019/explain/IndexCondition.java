@@ -16,7 +16,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The filter condition on one field of an index.
+ * The filter condition on one field of a secondary index, which determines the entries that an
+ * index scan reads in an {@code @explain} query plan.
  *
  * @param operator name of the operator; empty without a condition
  * @param path path of the tested value inside JSON

@@ -23,8 +23,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Reads the entries of an index as the reference does: those that the first conditions select, in
- * the order of their values. The engine's entries are not in that order, so they are sorted here.
+ * Emulates an index scan of the Go implementation of DefraDB, so that {@code @explain} reports the
+ * same counts. It reads the entries that the first conditions select, in the order of their values.
+ * The engine's entries are not in that order, so they are sorted here.
  */
 final class IndexReader {
   private final ExplainContext context;

@@ -15,9 +15,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code typeIndexJoin} of an explained plan: joins documents to related ones. It reads the
- * selected documents first and looks up the related ones. If an index of the related collection
- * serves the filter or the order, it is the reverse.
+ * The {@code typeIndexJoin} node in the query plan that {@code @explain} shows: joins documents to
+ * their related documents. It reads the selected documents first and looks up the related ones. If
+ * an index of the related collection serves the filter or the order, it is the reverse.
  */
 final class JoinStep extends Step {
   private final Joins.Join join;

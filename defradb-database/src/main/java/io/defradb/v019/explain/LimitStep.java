@@ -5,8 +5,8 @@ import io.defradb.request.Page;
 import io.defradb.v019.query.UnsignedPages;
 
 /**
- * The {@code limitNode} of an explained plan: skips {@code offset} rows and passes on the next
- * {@code limit}; 0 means unlimited.
+ * The {@code limitNode} in the query plan that {@code @explain} shows: skips {@code offset} rows
+ * and returns the next {@code limit} rows. A limit of 0 means unlimited.
  */
 final class LimitStep extends UnaryStep {
   private final long offset;

@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code parallelNode} of an explained plan: runs several steps that contribute to the same
- * row.
+ * The {@code parallelNode} in the query plan that {@code @explain} shows: combines several child
+ * nodes, such as joins, that contribute to the same result row.
  */
 final class ParallelStep extends Step {
   private final List<Step> rows;

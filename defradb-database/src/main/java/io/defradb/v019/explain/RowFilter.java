@@ -10,8 +10,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The filter of a selection, divided among the nodes of an explained plan that test documents.
- * Conditions on computed values are in neither part: the nodes that compute these values test them.
+ * A query's filter, split for the {@code @explain} query plan into the part that the scan evaluates
+ * and the part evaluated after the joins. Conditions on computed values are in neither part: the
+ * nodes that compute these values test them.
  *
  * @param scanned the part that the scan tests
  * @param joined the part that the select node tests after the joins

@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The step of an explained plan that reads and filters the documents of a collection, shown as
- * {@code scanNode}. It finds them by the key of a relation, by DocID, by commit CID, or by an index
- * that serves the filter or the order. Otherwise it scans the whole collection.
+ * The {@code scanNode} in the query plan that {@code @explain} shows: reads and filters the
+ * documents of a collection. It finds them by the key of a relation, by DocID, by commit CID, or by
+ * an index that serves the filter or the order. Otherwise it scans the whole collection.
  */
 final class ScanStep extends Step {
   private final ExplainContext context;

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The {@code selectNode} of an explained plan: tests the conditions that need joined rows. */
+/**
+ * The {@code selectNode} in the query plan that {@code @explain} shows: applies the filter
+ * conditions that can only be evaluated after the joins.
+ */
 final class SelectStep extends UnaryStep {
   private final @Nullable List<String> docIds;
   private final boolean isGrouped;

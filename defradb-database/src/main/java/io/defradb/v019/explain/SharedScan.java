@@ -6,8 +6,8 @@ import io.defradb.request.Request.Explain;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code multiScanNode} of an explained plan: a scan that several joins share. It advances when
- * all of them have read its row.
+ * The {@code multiScanNode} in the query plan that {@code @explain} shows: one collection scan
+ * whose rows several joins share. It advances when all of them have read its row.
  */
 final class SharedScan extends Step {
   private final ScanStep scan;

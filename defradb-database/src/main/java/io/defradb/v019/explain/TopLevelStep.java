@@ -7,8 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The {@code topLevelNode} of an explained plan: computes an aggregate over collections, whose
- * steps run one after the other.
+ * The {@code topLevelNode} in the query plan that {@code @explain} shows: computes a top-level
+ * aggregate, such as {@code _count}, over collections. The steps of the collections run one after
+ * the other.
  */
 final class TopLevelStep extends Step {
   private final List<Step> steps;

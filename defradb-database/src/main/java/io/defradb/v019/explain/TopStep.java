@@ -1,8 +1,8 @@
 package io.defradb.v019.explain;
 
 /**
- * The {@code selectTopNode} of an explained plan, which encloses the steps of a selection and
- * counts nothing.
+ * The {@code selectTopNode} in the query plan that {@code @explain} shows: a wrapper around the
+ * nodes of one selection, which reports no counts of its own.
  */
 final class TopStep extends UnaryStep {
   TopStep(Step source) {

@@ -8,7 +8,9 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the JSON objects and lists of an explained plan. */
+/**
+ * A builder for the JSON objects and lists in the response to a GraphQL {@code @explain} request.
+ */
 final class Tree {
   static final Value EMPTY = new Tree().done();
 

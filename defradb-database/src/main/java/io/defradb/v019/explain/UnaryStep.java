@@ -6,7 +6,10 @@ import io.defradb.request.Request.Explain;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A node of an explained plan that has one source and passes on the rows that pass a test. */
+/**
+ * A node with a single input in the query plan that {@code @explain} shows, which forwards the
+ * input rows that match an optional predicate.
+ */
 class UnaryStep extends Step {
   private final Step source;
   private final Predicate<StoredDocument> test;

@@ -5,7 +5,10 @@ import io.defradb.request.Request.Explain;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The {@code viewNode} of an explained plan: reads the rows of a view. */
+/**
+ * The {@code viewNode} in the query plan that {@code @explain} shows: reads the rows of a database
+ * view.
+ */
 final class ViewStep extends Step {
   private final @Nullable Step query;
   private final @Nullable LongSupplier count;

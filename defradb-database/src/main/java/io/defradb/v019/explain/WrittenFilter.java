@@ -11,7 +11,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Converts filters back to objects, as written in the request. */
+/**
+ * Converts a parsed query filter back into the nested objects that the client wrote, for display in
+ * {@code @explain} output.
+ */
 final class WrittenFilter implements Filter.Fold<WrittenFilter.Written> {
   private final List<Selection> selections;
 

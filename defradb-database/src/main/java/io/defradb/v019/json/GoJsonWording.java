@@ -18,8 +18,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the messages for errors in JSON texts as Go's {@code encoding/json} does. The names of
- * shapes and integers are Go types with their packages.
+ * Formats JSON decoding errors with the wording of Go's {@code encoding/json}, so that API clients
+ * get the same messages as from the Go implementation of DefraDB. The names of shapes and integers
+ * are Go types with their packages.
  */
 public final class GoJsonWording implements JsonWording {
   private static final Pattern CHARACTER =

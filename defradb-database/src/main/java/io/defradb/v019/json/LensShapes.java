@@ -3,7 +3,10 @@ package io.defradb.v019.json;
 import io.defradb.json.JsonShape;
 import io.defradb.json.JsonType.Simple;
 
-/** The JSON objects that describe lenses. */
+/**
+ * Declares the expected JSON members and types of a lens configuration (a chain of WASM modules
+ * that transforms documents), for decoding API requests.
+ */
 public final class LensShapes {
   /** One WASM module of a lens. */
   public static final JsonShape MODULE =

@@ -19,7 +19,10 @@ import io.defradb.v019.json.GoJsonWording;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Parses a policy as JSON or, if that fails, as YAML. Safe for use by many threads. */
+/**
+ * Parses the text of an access control policy as JSON or, if that fails, as YAML. Safe for use by
+ * many threads.
+ */
 public final class PolicyText implements PolicyParser {
   private static final JsonDecoder DECODER = GoJsonWording.decoder(ErrorCode.INVALID_ARGUMENT);
   private static final JsonShape RESOURCE =

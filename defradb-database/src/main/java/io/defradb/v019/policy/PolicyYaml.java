@@ -33,7 +33,10 @@ import org.yaml.snakeyaml.reader.StreamReader;
 import org.yaml.snakeyaml.resolver.Resolver;
 import org.yaml.snakeyaml.scanner.ScannerException;
 
-/** Converts YAML to JSON with sorted keys. Duplicate keys are errors. */
+/**
+ * Converts the YAML text of an access control policy to a JSON tree with sorted keys. Duplicate
+ * keys are errors.
+ */
 final class PolicyYaml {
   private static final int DEPTH_MAX = 100;
 

@@ -13,8 +13,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the sibling selection that an aggregate shares its rows with. DefraDB v0.19 reads a list
- * once for all selections and aggregates that seem alike.
+ * Finds the sibling field of a GraphQL query whose rows an aggregate, such as {@code _count}, must
+ * reuse to return the same result as DefraDB v0.19. That version reads a list once for all
+ * selections and aggregates that seem alike.
  */
 final class AggregatedSelection {
   private static final String ALIAS = "_alias";

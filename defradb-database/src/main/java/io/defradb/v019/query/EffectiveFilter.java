@@ -12,9 +12,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the filter that DefraDB v0.19 applies after its own planning. It splits a filter for
- * every join and every computed field next to it and drops parts that are then empty: {@code _or:
- * []} then matches everything.
+ * Rewrites a query's filter into the one that DefraDB v0.19 actually applies, so that queries
+ * return the same documents. That version splits a filter for every join and every computed field
+ * next to it and drops parts that are then empty: {@code _or: []} then matches everything.
  */
 public final class EffectiveFilter {
   private final Relations relations;

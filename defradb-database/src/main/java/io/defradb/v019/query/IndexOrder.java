@@ -24,7 +24,8 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the order in which DefraDB v0.19 returns rows that it reads from an index:
+ * Computes the sort keys that make query results come in the same order as in DefraDB v0.19 when it
+ * reads them from a secondary index. The rules are:
  *
  * <ul>
  *   <li>If a filter names the first field of an index, rows follow that index, and equal values

@@ -7,8 +7,9 @@ import io.defradb.request.Filter.Condition;
 import java.util.List;
 
 /**
- * Compares operands by their Go types, as DefraDB v0.19 does: in lists, an integer never equals a
- * stored number, because stored JSON has floats.
+ * Adjusts equality comparisons in query filters to match DefraDB v0.19, where an integer inside a
+ * list operand never equals a stored JSON number. That version compares operands by their Go types,
+ * and its stored JSON has floats.
  */
 public final class OperandTypes implements ComparisonRules {
   /** Replaces comparisons with operands that no stored value equals. */

@@ -22,7 +22,10 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The meaning of requests in DefraDB v0.19. */
+/**
+ * Makes the query planner interpret filters, row order, pagination and grouping as DefraDB v0.19
+ * does, so that queries return the same results.
+ */
 public final class ReferenceSemantics implements Semantics {
   private final ComparisonRules comparisons = new OperandTypes();
 

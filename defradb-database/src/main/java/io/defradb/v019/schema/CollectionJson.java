@@ -17,8 +17,8 @@ import io.defradb.schema.json.KindJson;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts descriptions of collections to and from JSON. Keys have the order of Go's struct fields.
- * Safe for use by many threads.
+ * Converts collection descriptions, with their fields and indexes, to and from the JSON of the HTTP
+ * API. Keys have the order of Go's struct fields. Safe for use by many threads.
  */
 public final class CollectionJson {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;

@@ -12,7 +12,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Applies patches to the descriptions of versions. Safe for use by many threads. */
+/**
+ * Applies a JSON Patch (RFC 6902) to the descriptions of collection versions and returns the
+ * validated versions to store. Safe for use by many threads.
+ */
 public final class CollectionPatch {
   private final CollectionChange change;
 

@@ -19,8 +19,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses a collection version from {@code {"version","schema"}}, as any node describes it. The IDs
- * are taken over, because the describing node has computed them. Safe for use by many threads.
+ * Parses a collection version that another node has exported as JSON, with its description and
+ * schema. The JSON has the form {@code {"version","schema"}}. The IDs are used as given, because
+ * the exporting node has computed them. Safe for use by many threads.
  */
 public final class DefinitionJson {
   private static final String DOC_ID = "_docID";

@@ -8,8 +8,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Replaces field names by indexes in the paths of a schema patch: {@code /User/Fields/name} refers
- * to the field with that name, or to a new one. Use one object per patch.
+ * Replaces field names with array indexes in the paths of a JSON Patch on collection schemas, so
+ * that users can address fields by name. The path {@code /User/Fields/name} refers to the field
+ * with that name, or to a new one. Use one object per patch.
  */
 final class FieldNames {
   private final Map<String, Map<String, Integer>> indexes = new HashMap<>();

@@ -7,8 +7,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The location that a JSON Pointer (RFC 6901) refers to: a container and a key, which may be
- * missing in it.
+ * The location in a JSON tree that a JSON Pointer (RFC 6901) refers to, where a JSON Patch
+ * operation adds, replaces or removes a value. It is a container and a key, which may be missing in
+ * it.
  */
 record JsonPointerTarget(JsonNode container, String key) {
   private static final Pattern INDEX = Pattern.compile("[+-]?[0-9]{1,9}");

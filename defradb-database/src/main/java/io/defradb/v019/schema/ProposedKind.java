@@ -7,8 +7,8 @@ import io.defradb.json.JsonPlace;
 import io.defradb.schema.SchemaFieldKind;
 
 /**
- * Parses the kind of a field in a patch: a number, an object, an SDL name, {@code Self} or the name
- * of a type.
+ * Parses the data type ({@code Kind}) that a JSON Patch on a collection's schema gives to a field.
+ * The type is a number, an object, an SDL name, {@code Self} or the name of a type.
  */
 final class ProposedKind {
   private ProposedKind() {}

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Converts schemas to and from JSON: {@code
+ * Converts the schema of a collection to and from the JSON of the HTTP API. The form is {@code
  * {"Root","VersionID","Name","Fields":[{"Name","Kind","Typ"}]}}.
  */
 public final class SchemaJson {

@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Applies patches to the schemas of active versions. Safe for use by many threads. */
+/**
+ * Applies a JSON Patch (RFC 6902) to the schemas of the active collections and returns the
+ * resulting collection versions to store. Safe for use by many threads.
+ */
 public final class SchemaPatch {
   private final SchemaChange change;
 

@@ -13,7 +13,10 @@ import io.defradb.json.JsonType.Simple;
 import io.defradb.v019.json.GoJsonWording;
 import io.defradb.v019.json.LensShapes;
 
-/** The JSON objects that describe schemas and collections. */
+/**
+ * Declares the expected JSON members and types of schema and collection descriptions, which the
+ * decoder uses to type-check patched descriptions.
+ */
 final class Shapes {
   static final JsonDecoder DECODER = GoJsonWording.decoder(ErrorCode.INVALID_PATCH);
 

@@ -6,7 +6,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Writes a JSON tree in the format of the HTTP API. */
+/**
+ * Serializes a Jackson JSON tree, such as part of a collection description, as compact text
+ * formatted like the responses of the HTTP API.
+ */
 final class TreeText {
   private TreeText() {}
 

@@ -8,7 +8,10 @@ import io.defradb.document.Value;
 import java.util.ArrayList;
 import java.util.TreeMap;
 
-/** Converts default values to and from the JSON of descriptions. */
+/**
+ * Converts the default value of a collection's field to and from the JSON used in collection
+ * descriptions.
+ */
 final class ValueJson {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Completes the query of a view that a patch contains. Missing members become null, and keys get
- * the order of descriptions. A selection with {@code Fields} is an object; without them it is a
- * plain field.
+ * Normalizes the JSON query of a database view after a JSON Patch has changed the view's
+ * description. Missing members become null, and keys are put in the order that stored descriptions
+ * use. A selection with {@code Fields} is an object; without them it is a plain field.
  */
 final class ViewQueryJson {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;

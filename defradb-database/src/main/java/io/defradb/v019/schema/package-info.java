@@ -1,6 +1,7 @@
 /**
- * The JSON of schemas and collections in the API of DefraDB v0.19, and its patches (RFC 6902):
- * {@link io.defradb.v019.schema.CollectionJson}, {@link io.defradb.v019.schema.SchemaJson}, {@link
+ * Converts schemas and collection descriptions to and from the JSON of the DefraDB v0.19 API, and
+ * applies JSON Patches (RFC 6902) to them. Entry points: {@link
+ * io.defradb.v019.schema.CollectionJson}, {@link io.defradb.v019.schema.SchemaJson}, {@link
  * io.defradb.v019.schema.SchemaPatch} and {@link io.defradb.v019.schema.CollectionPatch}.
  */
 @NullMarked
