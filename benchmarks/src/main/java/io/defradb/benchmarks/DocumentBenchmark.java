@@ -34,8 +34,9 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Measures the cost of one document in process, on RocksDB with encryption at rest: created in its
- * own transaction, updated, read by DocID, scanned.
+ * A JMH benchmark of creating, updating, reading and scanning documents in an in-process database,
+ * on RocksDB with encryption at rest. Each document is created in its own transaction and read by
+ * its DocID.
  *
  * <p>Unit: microseconds per document, one thread. Documents have five fields (text, integer, float,
  * boolean, text) with increasing values. Command: {@code java -cp

@@ -32,8 +32,9 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Measures the cost of a sink record in the node, without HTTP: a new document with a key and four
- * values, upserted in batches of 500.
+ * A JMH benchmark of how fast the database upserts batches of records as the Kafka sink connector
+ * sends them, without HTTP. Each record is a new document with a key and four values; a batch has
+ * 500.
  *
  * <p>Unit: microseconds per record, one thread. Command: {@code java -cp
  * 'benchmarks/target/benchmarks.jar:benchmarks/target/lib/*' org.openjdk.jmh.Main IngestBenchmark}.

@@ -32,8 +32,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * A new database with the settings of a node, on RocksDB with encryption at rest. Deleted when
- * closed.
+ * A temporary database for JMH benchmarks, with the settings of a node, on RocksDB with encryption
+ * at rest. Deleted when closed.
  */
 final class OpenDatabase implements AutoCloseable {
   private final Path folder;

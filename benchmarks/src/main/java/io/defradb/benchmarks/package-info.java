@@ -1,6 +1,6 @@
 /**
- * JMH benchmarks of frequently executed code, one class for each question. Not part of the
- * distribution.
+ * JMH benchmarks of the database's hot paths, such as document writes, reads and batch ingestion.
+ * Not part of the distribution.
  */
 @NullMarked
 package io.defradb.benchmarks;

@@ -26,7 +26,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Owns the database of a node, its HTTP API and their threads; a purge recreates it. */
+/**
+ * Opens, owns and closes a node's database, its HTTP API and their threads, as one unit that is
+ * recreated when the node's data are purged.
+ */
 final class DatabaseServices implements AutoCloseable {
   private static final Duration TRANSACTION_IDLE_MAX = Duration.ofMinutes(10);
   private static final Duration NATIVE_MEMORY = Duration.ofSeconds(30);

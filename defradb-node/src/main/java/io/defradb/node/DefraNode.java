@@ -34,8 +34,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running node, from the store to the HTTP server. The command line starts one per process; a
- * program may run several, each with its own directory. Safe for use by many threads.
+ * A running DefraDB server, which starts and stops the store, the database, the peer-to-peer
+ * network and the HTTP API. The command line starts one per process; a program may run several,
+ * each with its own directory. Safe for use by many threads.
  */
 public final class DefraNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("node");

@@ -5,7 +5,10 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Determines what a node exposes to callers on other machines, and how to protect it. */
+/**
+ * Produces security warnings for a node whose HTTP API is reachable from other machines without
+ * access control or TLS. Each warning says how to protect the node.
+ */
 record ExposureCheck(
     InetSocketAddress address, boolean isSecure, boolean isNodeGuarded, boolean isDocumentGuarded) {
   static ExposureCheck of(

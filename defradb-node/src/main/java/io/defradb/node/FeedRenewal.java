@@ -6,8 +6,9 @@ import io.defradb.storage.KeyValueStore;
 import java.security.SecureRandom;
 
 /**
- * Starts a new change feed in the store of a stopped node. After a restore from an older backup,
- * new commits get sequence numbers that were used before, so that existing readers would skip them.
+ * Gives a stopped node a new change feed after a restore from a backup, so that feed consumers do
+ * not silently skip commits. After a restore from an older backup, new commits get sequence numbers
+ * that were used before, so that existing readers would skip them.
  */
 public final class FeedRenewal {
   private FeedRenewal() {}

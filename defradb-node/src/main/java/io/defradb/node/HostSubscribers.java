@@ -13,8 +13,9 @@ import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Implements {@link ConnectedSubscribers} with the node's host, replicators and pusher to
- * subscribers.
+ * Lets the code that announces commits inspect the peers connected to the libp2p host and push
+ * commits to them directly. It implements {@link ConnectedSubscribers} with the node's host,
+ * replicators and pusher to subscribers.
  */
 record HostSubscribers(
     Host host,

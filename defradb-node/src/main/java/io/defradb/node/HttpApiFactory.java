@@ -49,7 +49,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the HTTP endpoints for a database, and their access checks. */
+/** Assembles a node's HTTP API: creates the endpoints for its database, and their access checks. */
 record HttpApiFactory(
     Database database,
     FeedState feedState,

@@ -21,8 +21,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metrics page. Meters are registered at the first scrape, which keeps the registry out of the
- * start; the values are counted elsewhere in any case.
+ * Renders the node's HTTP, storage, change feed and peer-to-peer metrics in the Prometheus text
+ * format. Meters are registered at the first scrape, which keeps the registry out of the start; the
+ * values are counted elsewhere in any case.
  */
 final class MetricsPage {
   private final HttpStats http;

@@ -13,7 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the native memory of the process close to what the store needs.
+ * Reduces the off-heap memory of the node's process by tuning glibc's malloc and periodically
+ * returning freed memory to the operating system. The aim is to stay close to what the store needs.
  *
  * <p>glibc gives threads up to eight heaps per core. Once a large block was freed, it allocates
  * blocks of that size from those heaps, which are never returned as a whole. The launcher limits

@@ -10,7 +10,10 @@ import io.defradb.identity.Identity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Enables node access control at the first start, and keeps its state at later ones. */
+/**
+ * Initializes access control for a node's administrative operations at startup: enables it the
+ * first time it is requested, and keeps the stored state at later starts.
+ */
 final class NodeAccessSetup {
   private static final Logger LOG = LoggerFactory.getLogger("db");
 

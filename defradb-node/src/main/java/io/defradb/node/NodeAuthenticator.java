@@ -8,8 +8,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authenticates by the Authorization header: a bearer token, with or without the word {@code
- * Bearer}.
+ * Authenticates an HTTP request to the node by the bearer token in its {@code Authorization}
+ * header. The word {@code Bearer} is optional.
  *
  * @param nodeDid DID of the node itself; {@code null} = none
  */

@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The keys of a running node. Missing ones are generated and stored. Without a keyring there are
- * none, except an identity for this run in development mode.
+ * Loads a node's cryptographic keys from its keyring: the store's encryption key, the signing
+ * identity and the libp2p peer key. Missing ones are generated and stored. Without a keyring there
+ * are none, except an identity for this run in development mode.
  *
  * @param encryption {@code null} = the store is not encrypted
  * @param identity {@code null} = the node has no identity and signs nothing

@@ -17,7 +17,10 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The peer-to-peer section of the metrics page, omitted on a node without peers. */
+/**
+ * Registers the node's peer-to-peer metrics for Prometheus, such as connections, gossip, bitswap
+ * and replication lag. They are omitted on a node without a network.
+ */
 final class PeerMetrics {
   private static final Map<String, ToDoubleFunction<PeerStatus>> REPLICATORS =
       Map.of(

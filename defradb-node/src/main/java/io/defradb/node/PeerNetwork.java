@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The node's libp2p host with its basic protocols. Further protocols are registered between {@link
- * #open} and {@link #listen}.
+ * Creates, starts and closes the node's libp2p host with its general-purpose protocols, such as
+ * identify and the DHT. Further protocols are registered between {@link #open} and {@link #listen}.
  */
 final class PeerNetwork implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("net");

@@ -4,7 +4,8 @@ import io.defradb.identity.Identity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Controls what a node reveals to its peers, and whether it exchanges keys.
+ * The settings that decide whether a node proves its identity to peers and exchanges document
+ * encryption keys with them.
  *
  * @param identity the node's identity; {@code null} = none
  * @param provesIdentity whether peers that request it get a proof of the identity

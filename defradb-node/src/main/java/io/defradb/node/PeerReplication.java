@@ -41,7 +41,10 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Implements the peer-to-peer operations of the API with the services that perform them. */
+/**
+ * Implements the node's API for managing peer-to-peer replication, by delegating to the services
+ * for replicators, subscriptions, document sync and the network.
+ */
 final class PeerReplication implements Replication {
   private static final Duration ANNOUNCEMENT_LIMIT = Duration.ofSeconds(1);
   private static final int PINGED_PEERS_MAX = 64;

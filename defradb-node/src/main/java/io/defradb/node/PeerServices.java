@@ -78,8 +78,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates, starts and closes the network and the services that connect database and peers. Users
- * control them through {@link #replication}.
+ * Wires, starts and closes the peer-to-peer half of a node: the libp2p network and all services
+ * that replicate the database over it. Users control them through {@link #replication}.
  */
 final class PeerServices implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("net");

@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs tasks of the peer services on a worker, one after the other, and repeats them. */
+/**
+ * Periodically runs a node's peer-to-peer maintenance tasks, such as retries and DHT announcements,
+ * one after the other on a worker thread.
+ */
 final class PeriodicTasks implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("net");
   private static final Duration PAUSE = Duration.ofSeconds(30);

@@ -12,7 +12,10 @@ import io.defradb.replication.NetworkReach.Relay;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Describes for users how peers reach this node, and what to do if they cannot. */
+/**
+ * Builds the connectivity report for users: whether peers can dial this node directly or through
+ * relays, and what to do if they cannot.
+ */
 final class ReachReport {
   private ReachReport() {}
 

@@ -5,7 +5,10 @@ import io.defradb.error.ErrorCode;
 import io.defradb.identity.FileKeyring;
 import io.defradb.storage.rocksdb.StoreFolder;
 
-/** Rejects configurations that cannot work, before anything is written to disk. */
+/**
+ * Validates a node's configuration and data directory at startup, before anything is written to
+ * disk.
+ */
 public final class StartChecks {
   private StartChecks() {}
 

@@ -9,7 +9,10 @@ import java.util.HexFormat;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes the content of a store to the log, line by line, whatever its size. */
+/**
+ * Dumps a node's key-value store to the application log for debugging: every entry, or the size of
+ * each column family. It writes line by line, whatever the size of the store.
+ */
 public final class StoreDump {
   private static final Logger LOG = LoggerFactory.getLogger("db");
 

@@ -6,7 +6,10 @@ import io.defradb.storage.rocksdb.StoreFolder;
 import java.security.SecureRandom;
 import java.util.function.Consumer;
 
-/** Opens the store that the configuration of a node names. */
+/**
+ * Locates and checks a node's key-value store from its configuration, and opens the store of a
+ * stopped node for maintenance commands.
+ */
 final class StoreOpener {
   private StoreOpener() {}
 

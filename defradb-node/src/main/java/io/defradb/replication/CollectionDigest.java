@@ -1,7 +1,8 @@
 package io.defradb.replication;
 
 /**
- * The content of a collection in a form that can be compared between nodes.
+ * A hash of all documents of a collection, which users compare between nodes to check that the
+ * replicas have converged.
  *
  * @param collection its name
  * @param collectionId ID of the collection's first version

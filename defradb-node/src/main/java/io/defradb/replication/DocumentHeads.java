@@ -3,7 +3,7 @@ package io.defradb.replication;
 import java.util.List;
 
 /**
- * The newest commits of a document on a peer.
+ * Names a document to fetch from a peer, with the CIDs of its heads (newest commits) on that peer.
  *
  * @param docId empty for the collection's own commit chain
  * @param heads CIDs of the newest commits on the peer

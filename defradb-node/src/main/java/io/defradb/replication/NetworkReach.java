@@ -4,12 +4,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How other peers can reach this node, and how the connected ones are connected.
+ * A status report on this node's libp2p connectivity: whether peers in other networks can dial it,
+ * which relays it uses, and its open connections.
  *
  * @param isReachable whether peers in other networks can dial this node, {@code null} = unknown
  * @param relays relays that this node uses, or tries to use, to be reachable
  * @param connections open connections
- * @param notes the same in sentences, with the causes of problems and what to do about them
+ * @param notes this report in sentences, with the causes of problems and what to do about them
  */
 public record NetworkReach(
     @Nullable Boolean isReachable,

@@ -4,7 +4,8 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The progress of a replicator.
+ * A status report on replication to one peer: whether it is connected, how far it has acknowledged
+ * this node's commit log, and which pushes have failed.
  *
  * @param peerId base58 peer ID
  * @param isConnected whether the peer is connected

@@ -8,7 +8,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages how this node replicates with its peers. Thread-safe. Calls may block on storage, but
+ * The API for managing a node's peer-to-peer replication: replicators that push commits,
+ * subscriptions, document sync and network status. Thread-safe. Calls may block on storage, but
  * never on a peer. The messages of thrown {@code DefraException}s are shown to users.
  */
 public interface Replication {

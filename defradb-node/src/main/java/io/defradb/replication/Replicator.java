@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A peer to which this node pushes commits.
+ * The configuration and status of one replicator, a rule that makes this node push the commits of
+ * chosen collections or documents to a peer.
  *
  * @param collectionIds collections that are pushed completely
  * @param docIds documents that are pushed individually

@@ -3,8 +3,9 @@ package io.defradb.replication;
 import java.util.List;
 
 /**
- * The collections or documents to which this node subscribes, by name. They are stored
- * persistently. Thread-safe; calls may block on storage.
+ * Lists, adds and removes the collections or documents for which this node receives new commits
+ * from its peers. They are identified by name and stored persistently. Thread-safe; calls may block
+ * on storage.
  */
 public interface Subscriptions {
   /** Returns the names, ordered by the IDs of the collections or documents. */

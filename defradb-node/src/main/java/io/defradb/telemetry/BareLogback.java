@@ -9,9 +9,9 @@ import org.slf4j.spi.MDCAdapter;
 import org.slf4j.spi.SLF4JServiceProvider;
 
 /**
- * Provides Logback without its search for a configuration file, which takes 40 ms of a start;
- * {@link NodeLogging} configures it. A system property selects this provider, so the Logback of an
- * application that embeds a node is unaffected.
+ * An SLF4J provider that starts Logback without its search for a configuration file, which saves 40
+ * ms at startup. {@link NodeLogging} configures it. A system property selects this provider, so the
+ * Logback of an application that embeds a node is unaffected.
  */
 public final class BareLogback implements SLF4JServiceProvider {
   private static final String API = "2.0.99";

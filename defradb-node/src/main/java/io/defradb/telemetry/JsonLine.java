@@ -10,7 +10,7 @@ import java.util.List;
 import org.slf4j.event.KeyValuePair;
 
 /**
- * Formats a log line as JSON: {@code
+ * Formats a Logback event as one line of JSON for the node's log output. The form is {@code
  * {"$time":…,"$level":…,["$source":…,]"$msg":…,"$name":…,<keys>}}.
  */
 final class JsonLine implements LogLine {

@@ -12,7 +12,8 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Writes each line with a single call, so that lines of several processes on a terminal do not mix.
+ * A Logback appender that writes each log line with a single call, so that lines of several
+ * processes on a terminal do not interleave.
  */
 final class LineAppender extends AppenderBase<ILoggingEvent> {
   private static final String OWN = "io.defradb.";

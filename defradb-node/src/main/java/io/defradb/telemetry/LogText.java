@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Sanitizes texts from clients, peers and providers for the log: hides credentials in URLs and
- * truncates long texts.
+ * Sanitizes untrusted text before it is logged: hides credentials in URLs and truncates long
+ * strings. Such text comes from clients, peers and providers.
  */
 final class LogText {
   /** Maximum number of characters logged of a message or value. */

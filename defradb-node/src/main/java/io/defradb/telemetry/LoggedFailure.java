@@ -7,8 +7,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sanitizes the messages in a stack trace, which may contain client data, and escapes their line
- * breaks.
+ * Wraps an exception for Logback so that the messages in its stack trace, which may contain client
+ * data, are sanitized and have their line breaks escaped.
  */
 record LoggedFailure(IThrowableProxy failure) implements IThrowableProxy {
   @Override

@@ -4,7 +4,10 @@ import static java.util.Map.entry;
 
 import java.util.Map;
 
-/** The names and descriptions of all metrics. Names are never changed or reused. */
+/**
+ * The names and descriptions of all metrics that a node exports to Prometheus. Names are never
+ * changed or reused.
+ */
 public final class MetricNames {
   public static final String HTTP_REQUESTS = "defradb.http.requests";
   public static final String HTTP_FAILURES = "defradb.http.failures";

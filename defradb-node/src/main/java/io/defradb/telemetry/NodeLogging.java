@@ -9,8 +9,9 @@ import java.io.OutputStream;
 import org.slf4j.LoggerFactory;
 
 /**
- * Configures logging in code, as reading a configuration file would slow down the start. Only the
- * command line calls it; an application that embeds a node configures logging itself.
+ * Configures Logback for a node process in code, because reading a configuration file would slow
+ * down startup. Only the command line calls it; an application that embeds a node configures
+ * logging itself.
  */
 public final class NodeLogging {
   private static final String PROVIDER = "slf4j.provider";

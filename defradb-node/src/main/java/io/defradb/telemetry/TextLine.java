@@ -11,8 +11,8 @@ import java.util.TimeZone;
 import org.slf4j.event.KeyValuePair;
 
 /**
- * Formats a log line as text: {@code Jan _2 15:04:05.000 INF [<file>:<line>] <name> <message>
- * Key=value}.
+ * Formats a Logback event as one human-readable line for the node's log output. The form is {@code
+ * Jan _2 15:04:05.000 INF [<file>:<line>] <name> <message> Key=value}.
  */
 final class TextLine implements LogLine {
   private static final String MONTHS = "JanFebMarAprMayJunJulAugSepOctNovDec";

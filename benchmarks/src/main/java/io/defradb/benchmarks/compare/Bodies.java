@@ -3,8 +3,8 @@ package io.defradb.benchmarks.compare;
 import java.util.List;
 
 /**
- * Creates random requests to HTTP routes other than {@code /graphql}: reads, and changes that a
- * mistake makes invalid, so that they change nothing.
+ * Generates random requests to the HTTP endpoints other than {@code /graphql}, for differential
+ * testing of two nodes. They are reads, and deliberately invalid changes, so they change nothing.
  */
 final class Bodies {
   /** A route and the members of its body that must have a certain type. */

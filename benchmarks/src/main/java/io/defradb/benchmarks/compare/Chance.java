@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Random;
 import java.util.random.RandomGenerator;
 
-/** Makes reproducible random choices from a seed. Not thread-safe. */
+/**
+ * A seeded random number generator that makes the reproducible choices for generating test schemas
+ * and requests. Not thread-safe.
+ */
 final class Chance {
   private final RandomGenerator random;
 

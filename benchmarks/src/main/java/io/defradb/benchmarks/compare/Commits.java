@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Generates random {@code commits} and {@code latestCommits} queries that cover all their
- * arguments.
+ * Generates random GraphQL queries of document history ({@code commits} and {@code latestCommits}),
+ * for differential testing of two nodes. They cover all arguments.
  */
 final class Commits {
   private static final List<String> KEYS = List.of("height", "fieldName", "docID", "cid");

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The two nodes that are compared: sends the same requests to both, prints the differences and
- * counts them. Not thread-safe.
+ * Runs the two database nodes of a differential test: sends the same requests to both, and prints
+ * and counts the responses that differ. Not thread-safe.
  */
 final class ComparedNodes implements AutoCloseable {
   private static final int REPEATS = 5;

@@ -1,6 +1,9 @@
 package io.defradb.benchmarks.compare;
 
-/** Counts the requests of a comparison by outcome, such as equal errors or different responses. */
+/**
+ * Counts the requests of a differential test of two nodes by outcome, such as equal errors or
+ * different responses.
+ */
 final class ComparisonCounts {
   long sent;
   long refused;

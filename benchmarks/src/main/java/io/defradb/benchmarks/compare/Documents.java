@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Remembers the DocIDs and commits of the documents written so far, so that further requests can
- * use them.
+ * Remembers the document IDs and commit CIDs that a differential test of two nodes has written, so
+ * that later random requests can refer to them.
  */
 final class Documents {
   private final Map<String, List<String>> ids = new HashMap<>();

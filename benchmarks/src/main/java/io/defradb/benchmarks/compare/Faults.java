@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Changes one random token of a GraphQL request, which usually makes it invalid. */
+/**
+ * Corrupts one random token of a GraphQL request, so that a differential test can compare how two
+ * nodes handle invalid requests.
+ */
 final class Faults {
   private static final Pattern WORD = Pattern.compile("\"[^\"]*\"|[A-Za-z_0-9.-]+|[{}()\\[\\]:,]");
   private static final List<String> OTHERS =

@@ -1,7 +1,8 @@
 package io.defradb.benchmarks.compare;
 
 /**
- * A field of a generated collection that holds a value, not a relation.
+ * A value field, as opposed to a relation, in a randomly generated collection schema for
+ * differential testing of two nodes.
  *
  * @param isCounter whether changes are added to it
  * @param directives text after the type in SDL

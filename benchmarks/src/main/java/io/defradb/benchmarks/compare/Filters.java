@@ -6,8 +6,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Creates random filters as GraphQL input objects: every operator on every type, conditions,
- * relations.
+ * Generates random GraphQL filter arguments for differential testing of two nodes, covering every
+ * operator on every field type, logical conditions and relations.
  */
 final class Filters {
   private static final int DEPTH_MAX = 3;

@@ -7,7 +7,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The collections that are generated from one seed: two or three, each related to the previous one.
+ * A random schema for differential testing of two nodes: two or three collections generated from
+ * one seed, each related to the previous one.
  */
 final class GeneratedCollections {
   /** One of so many seeds has indexes. */

@@ -1,7 +1,7 @@
 package io.defradb.benchmarks.compare;
 
 /**
- * A generated HTTP request, which both compared nodes receive.
+ * A randomly generated HTTP request that a differential test sends to both nodes under comparison.
  *
  * @param path below {@code /api/v0}
  * @param isWrite whether it may change data, so that it is sent only once

@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Parses and normalizes JSON. */
+/**
+ * Builds JSON request bodies, and parses and normalizes JSON responses so that a differential test
+ * can compare those of two nodes.
+ */
 final class Json {
   private static final ObjectMapper MAPPER =
       new ObjectMapper().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);

@@ -3,8 +3,8 @@ package io.defradb.benchmarks.compare;
 import java.util.List;
 
 /**
- * A field type: its name in SDL, and the values for documents and filters as GraphQL literals.
- * There are few values, so that filters match documents.
+ * The field types of randomly generated test schemas, each with its GraphQL type name and sample
+ * literals for documents and filters. There are few values, so that filters match documents.
  */
 enum Kind {
   BOOLEAN("Boolean", List.of("true", "false")),

@@ -1,7 +1,8 @@
 package io.defradb.benchmarks.compare;
 
 /**
- * One side of a relation between two generated collections.
+ * One side of a relation between two collections in a randomly generated schema for differential
+ * testing of two nodes.
  *
  * @param target name of the other type
  * @param isMany whether this side is a list

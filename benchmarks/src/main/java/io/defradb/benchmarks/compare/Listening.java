@@ -8,7 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects the events of a subscription on its own thread. */
+/**
+ * Collects the events of a GraphQL subscription on a background thread, so that a differential test
+ * can compare those of two nodes.
+ */
 final class Listening implements AutoCloseable {
   private final InputStream body;
   private final List<String> lines = new ArrayList<>();

@@ -11,7 +11,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** A node that runs as a process and is queried over HTTP. Not thread-safe. */
+/**
+ * Starts one of the two database nodes of a differential test as a child process, and sends it HTTP
+ * requests. Not thread-safe.
+ */
 final class Node implements AutoCloseable {
   private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
   private static final long START_MILLIS_MAX = 60_000;

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Compares the responses of two nodes to random requests.
+ * A command-line differential fuzzer that sends the same random requests to two DefraDB nodes and
+ * reports where their responses differ.
  *
  * <p>For each seed it creates collections, documents, mutations and queries, sends each request to
  * both nodes and compares status and body. Equal seeds create equal requests. It is run on demand

@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** The response of one of the compared nodes. */
+/**
+ * The HTTP status and body that one node returned in a differential test, with the check for
+ * equivalence to the other node's response.
+ */
 record NodeResponse(int status, String body) {
 
   boolean isAnswered() {

@@ -5,7 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The command line options of {@link NodeComparison}.
+ * The command-line options of {@link NodeComparison}, the differential fuzzer that sends the same
+ * random requests to two nodes.
  *
  * @param nodes two commands; the second one starts the reference
  * @param reads number of queries per seed

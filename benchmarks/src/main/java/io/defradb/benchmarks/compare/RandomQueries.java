@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Creates random reads of all forms: collections, aggregates, commits, explanations, invalid
- * requests.
+ * Generates random read requests for differential testing of two nodes: collection queries,
+ * aggregates, commit history, explain plans and invalid requests.
  */
 final class RandomQueries {
   /** An order through a relation inside a group; the reference explains it with other names. */

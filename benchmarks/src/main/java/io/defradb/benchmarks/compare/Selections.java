@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Creates random selections of a collection's fields, and the arguments before them. */
+/**
+ * Generates random GraphQL selection sets over a collection's fields, with their query arguments,
+ * for differential testing of two nodes.
+ */
 final class Selections {
   private static final int DEPTH_MAX = 3;
 

@@ -5,7 +5,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A generated collection or view, with its fields and relations.
+ * A collection or view, with its fields and relations, in a randomly generated schema for
+ * differential testing of two nodes.
  *
  * @param isView whether its rows are created from the documents of another collection
  */

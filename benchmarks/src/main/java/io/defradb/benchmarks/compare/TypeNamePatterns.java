@@ -3,8 +3,9 @@ package io.defradb.benchmarks.compare;
 import java.util.List;
 
 /**
- * Patterns for the names of GraphQL types, for random introspection queries: {@code %1$s} stands
- * for a collection, {@code %2$s} for one of its fields.
+ * Format strings for the names of GraphQL types, from which a differential test of two nodes builds
+ * random introspection queries. {@code %1$s} stands for a collection, {@code %2$s} for one of its
+ * fields.
  */
 final class TypeNamePatterns {
   static final List<String> NAMES =

@@ -3,7 +3,10 @@ package io.defradb.benchmarks.compare;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Creates random requests with variables of correct and wrong types, with and without defaults. */
+/**
+ * Generates random GraphQL requests with variables of correct and wrong types, with and without
+ * defaults, for differential testing of two nodes.
+ */
 final class Variables {
   private static final List<String> VALUES =
       List.of(

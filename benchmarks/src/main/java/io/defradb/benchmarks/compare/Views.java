@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Creates random views over a collection and its related documents. */
+/**
+ * Generates random database view definitions over a collection and its related documents, for
+ * differential testing of two nodes.
+ */
 final class Views {
   private final GeneratedCollections collections;
   private final Chance chance;

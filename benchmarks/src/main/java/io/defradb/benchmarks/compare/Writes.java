@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Generates random writes, as GraphQL mutations and as requests to the document endpoints. */
+/**
+ * Generates random writes for differential testing of two nodes, as GraphQL mutations and as
+ * requests to the HTTP document endpoints.
+ */
 final class Writes {
   /** The choice that deletes documents; smaller ones do not. */
   private static final int DELETE = 6;

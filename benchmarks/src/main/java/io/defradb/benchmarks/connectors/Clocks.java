@@ -3,8 +3,8 @@ package io.defradb.benchmarks.connectors;
 import java.time.Instant;
 
 /**
- * Returns the wall clock time in microseconds. Both ends of a measured path run on one machine and
- * share it.
+ * Returns the wall-clock time in microseconds, for the end-to-end latency measurements of the Kafka
+ * connector benchmark. Both ends of a measured path run on one machine and share it.
  */
 final class Clocks {
   private Clocks() {}

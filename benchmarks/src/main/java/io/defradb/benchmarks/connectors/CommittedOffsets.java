@@ -7,7 +7,10 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 
-/** Reads the offsets that a sink has committed, from the worker. They are updated once a second. */
+/**
+ * Reads the committed offsets of a Kafka sink connector's consumer group, so that a benchmark can
+ * track how many records the connector has processed. They are updated once a second.
+ */
 final class CommittedOffsets implements AutoCloseable {
   private final String group;
   private final Admin admin;

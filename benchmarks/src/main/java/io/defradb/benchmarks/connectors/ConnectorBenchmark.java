@@ -16,9 +16,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Measures how many records per second the connectors transfer, with node, broker and worker on
- * this machine. Unit: records (one document and one event each) per second, and microseconds of CPU
- * per record by process. Data: five fields; first new keys, then the same keys with other values.
+ * A command-line benchmark of the throughput of the Kafka sink and source connectors, with database
+ * node, Kafka broker and Connect worker on this machine. Unit: records (one document and one event
+ * each) per second, and microseconds of CPU per record by process. Data: five fields; first new
+ * keys, then the same keys with other values.
  *
  * <p>Command: {@code benchmarks/connectors [--unsigned]}, {@code benchmarks/connectors --soak 10}.
  */

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Measures the CPU time of each server and of this process since the meter was created. */
+/**
+ * Measures the CPU time that each server process of the Kafka connector benchmark, and the
+ * benchmark itself, has used since the meter was created.
+ */
 final class CpuMeter {
   private final Map<String, ManagedProcess> servers;
   private final Map<String, Duration> before;

@@ -4,9 +4,10 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * Settings with which Debezium's JDBC sink does the same work as the measured DefraDB sink: upserts
- * by the key's field, in batches of 500. Debezium's sink has no upsert for H2 and therefore
- * inserts. It requires schemas, which the converter adds to the same records.
+ * Configures Debezium's JDBC sink connector as the baseline against which a benchmark compares the
+ * DefraDB sink connector. Both do the same work: upserts by the key's field, in batches of 500.
+ * Debezium's sink has no upsert for H2 and therefore inserts. It requires schemas, which the
+ * converter adds to the same records.
  */
 final class DebeziumJdbc {
   static final String CONNECTOR = "speed-jdbc";

@@ -14,7 +14,10 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/** Reads the committed events in the source's topic, which has one partition. */
+/**
+ * A Kafka consumer with which a benchmark counts the committed change events in the source
+ * connector's topic and measures their latency. The topic has one partition.
+ */
 final class EventsProbe implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(200);
 

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
 /**
- * Measures the delay from a write to the arrival of its event at a consumer, at a constant rate of
- * writes. The first half is warm-up and does not count.
+ * A benchmark run that measures the latency from a write to the arrival of its change event at a
+ * Kafka consumer, at a constant write rate. The first half is warm-up and does not count.
  */
 final class LagRun {
   /** Writes the expected number of documents and returns after the last one. */

@@ -12,8 +12,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Measures the memory of servers: the heap after a full collection, and the resident set. Requires
- * Linux and a JDK.
+ * Measures the memory of the server processes in the Kafka connector benchmark: the heap after a
+ * full garbage collection, and the resident set size. Requires Linux and a JDK.
  */
 final class MemoryMeter {
   private static final Pattern HEAP =

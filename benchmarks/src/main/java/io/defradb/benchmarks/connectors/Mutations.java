@@ -12,7 +12,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Creates the documents of {@link Records} directly on the node, by one GraphQL request each. */
+/**
+ * A load generator for the Kafka connector benchmark that creates documents directly on the
+ * database node, by one GraphQL mutation each. The documents are those of {@link Records}.
+ */
 final class Mutations {
   private static final int CONNECTIONS = 8;
   private static final String CREATE =

@@ -4,8 +4,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Delays operations so that they run at a constant rate, starting when the instance is created.
- * Thread-safe.
+ * A rate limiter that makes a benchmark's operations run at a constant rate, counted from the
+ * creation of the instance. Thread-safe.
  */
 final class Pace {
   private final long began = System.nanoTime();

@@ -16,8 +16,9 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes records with five fields to a topic: key {@code {"id":…}}, value four further fields, as
- * JSON.
+ * A load generator that produces JSON test records to a Kafka topic, as input for the sink
+ * connector benchmark. A record has five fields: {@code {"id":…}} as its key, and four more in its
+ * value.
  */
 final class Records implements AutoCloseable {
   static final String COLLECTION = "Person";

@@ -7,8 +7,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Samples of a growing count, from which rates are computed. CPU time is measured after the
- * fraction {@code WARM} of the goal.
+ * Records timestamped counts of processed records during a Kafka connector benchmark, and computes
+ * the throughput and the CPU time per record from them. CPU time is measured after the fraction
+ * {@code WARM} of the goal.
  */
 final class Samples {
   private static final double WARM = 0.5;

@@ -14,7 +14,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Measures how many signatures this machine creates on all cores with the node's default key,
+ * Measures how many digital signatures per second this machine creates on all cores, as a baseline
+ * for the throughput of signed writes in the connector benchmark. It uses the node's default key,
  * without other load.
  */
 final class SigningRate {

@@ -6,7 +6,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Runs a sink connector and measures its progress. */
+/**
+ * A benchmark run that starts a Kafka sink connector and measures how fast it consumes a topic's
+ * records.
+ */
 final class SinkRun {
   /** Counts the stored records. */
   interface Progress {

@@ -10,10 +10,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
- * Checks that memory does not grow while records pass from topic to node to topic at a constant
- * rate. The same keys are repeated, so that only the histories grow. Memory is flat if the mean of
- * the second half of the samples exceeds that of the first by at most a tenth and an allowance. The
- * first sample is ignored, because the process is still warming up.
+ * A soak test of the Kafka connectors that checks that memory does not grow while records flow from
+ * topic to database to topic at a constant rate. The same keys are repeated, so that only the
+ * histories grow. Memory is flat if the mean of the second half of the samples exceeds that of the
+ * first by at most a tenth and an allowance. The first sample is ignored, because the process is
+ * still warming up.
  */
 final class Soak {
   private static final int KEYS = 20_000;

@@ -8,8 +8,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Runs a source connector and measures its progress. Its progress is the number of committed events
- * in its topic.
+ * A benchmark run that starts the Kafka source connector and measures how fast it publishes the
+ * database's change events. Its progress is the number of committed events in its topic.
  */
 final class SourceRun {
   static final String TOPIC = "speed." + Records.COLLECTION;

@@ -10,7 +10,10 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Starts broker, worker and node, and creates their clients. */
+/**
+ * Starts and stops the servers of the Kafka connector benchmark (Kafka broker, Connect worker and
+ * database node), and creates their clients.
+ */
 final class Stack implements AutoCloseable {
   private final ServerSettings settings;
   private final Path[] plugins;

@@ -1,6 +1,6 @@
 /**
- * Measures the throughput of the connectors, with the same servers as the quickstart. It uses only
- * their network interfaces.
+ * Benchmarks of the Kafka sink and source connectors, run against the same servers as the
+ * quickstart. They use only the servers' network interfaces.
  */
 @NullMarked
 package io.defradb.benchmarks.connectors;

@@ -3,7 +3,8 @@ package io.defradb.benchmarks.node;
 import java.util.List;
 
 /**
- * A property that the benchmark measures on every node, such as {@code startup.fresh}.
+ * A named benchmark case that is measured on each database node, such as {@code startup.fresh},
+ * with its unit and its target relative to the baseline node.
  *
  * @param unit of its value; operations and documents per second are better when higher, all other
  *     units when lower

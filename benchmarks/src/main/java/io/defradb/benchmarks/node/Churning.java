@@ -7,8 +7,9 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
- * Measures the memory of a node while documents are repeatedly created and deleted. It should not
- * grow over hours. {@code --warmup} and {@code --seconds} set the duration.
+ * A benchmark that measures a database node's memory while documents are repeatedly created and
+ * deleted. Memory should not grow over hours. {@code --warmup} and {@code --seconds} set the
+ * duration.
  */
 final class Churning {
   private static final String COLLECTION = "Churned";

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 
-/** The options of a benchmark's command line, each with a value. */
+/** Parses the {@code --name value} options of a benchmark's command line, with default values. */
 final class CommandOptions {
   /** The command of a node built in this checkout, see {@link NodeCommand}. */
   static final String BUILT_NODE =

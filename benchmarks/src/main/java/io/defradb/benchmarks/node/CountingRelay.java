@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Forwards TCP connections to a port of this machine and counts their bytes in both directions. It
- * can interrupt them like a network: clients then connect, and get no response before {@link
- * #open}.
+ * A local TCP proxy with which a benchmark counts the bytes that two nodes exchange and simulates
+ * network outages. It forwards connections to a port of this machine, counts both directions, and
+ * can interrupt them: clients then connect, and get no response before {@link #open}.
  */
 final class CountingRelay implements AutoCloseable {
   private static final int BUFFER_BYTES = 1 << 16;

@@ -7,7 +7,10 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 
-/** Kills a node while it writes, and checks that it still has what it acknowledged. */
+/**
+ * A crash-recovery benchmark that kills a database node during writes, and checks that all
+ * acknowledged writes survive the restart.
+ */
 final class Crashing {
   private static final int QUERIED_AT_ONCE = 100;
 

@@ -14,9 +14,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Sends a node random requests of very different sizes from many clients, some of which disconnect
- * early, and checks its health meanwhile. Prints the figures, and exits with 1 if a response had
- * status 500, the node ended, or the 99th percentile of the health checks was slow.
+ * A stress test that sends a database node random requests of very different sizes from many
+ * clients, some of which disconnect early, and checks its health meanwhile. Prints the figures, and
+ * exits with 1 if a response had status 500, the node ended, or the 99th percentile of the health
+ * checks was slow.
  *
  * <pre>
  * --node COMMAND    starts the node, see {@link NodeCommand}

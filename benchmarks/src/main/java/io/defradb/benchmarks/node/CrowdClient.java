@@ -16,8 +16,9 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the many clients that {@link CrowdBenchmark} runs. It sends one request after the other,
- * reuses its connection if possible, and sometimes disconnects without waiting. Not thread-safe.
+ * One of the many simulated HTTP clients that send random requests to a database node in the stress
+ * test {@link CrowdBenchmark}. It sends one request after the other, reuses its connection if
+ * possible, and sometimes disconnects without waiting. Not thread-safe.
  */
 final class CrowdClient implements AutoCloseable {
   private static final int ANSWER_MILLIS_MAX = 120_000;

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Counts the responses and errors that the clients of {@link CrowdBenchmark} receive, and records
- * the delays of health checks. Thread-safe.
+ * Counts the responses and errors that the clients of the stress test {@link CrowdBenchmark}
+ * receive, and records the latencies of its health checks. Thread-safe.
  */
 final class CrowdTally {
   private static final int TEXT_CHARS_MAX = 100;

@@ -12,9 +12,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
- * Measures how fast two nodes with the same documents find a few that one of them has changed while
- * they were apart. Prints the time from the connection until both nodes have equal digests, and the
- * bytes that they have exchanged, with all handshakes.
+ * A benchmark of how fast two reconnected nodes with the same documents find and transfer the few
+ * that one of them changed while they were disconnected. Prints the time from the connection until
+ * both nodes have equal digests, and the bytes that they have exchanged, with all handshakes.
  *
  * <pre>
  * --node COMMAND        starts a node, see {@link NodeCommand}

@@ -4,7 +4,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The measured value of a {@link Case}.
+ * One measured result of a benchmark case: its value, and the CPU time that the database node used
+ * per operation.
  *
  * @param value in the unit of its case
  * @param cpuMicros CPU time of the node per operation, NaN = not applicable

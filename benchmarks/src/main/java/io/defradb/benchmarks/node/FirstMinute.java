@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Measures what a user sees right after the first start: the rates of the first requests on one
- * connection, before the node's code is compiled.
+ * A cold-start benchmark that measures a database node's request rates on one connection right
+ * after its first start, before JIT compilation.
  */
 final class FirstMinute {
   private static final int FIRST_DOCUMENTS = 300;

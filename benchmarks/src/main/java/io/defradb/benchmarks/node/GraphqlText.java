@@ -1,6 +1,9 @@
 package io.defradb.benchmarks.node;
 
-/** Creates and searches the JSON texts of GraphQL requests and responses. */
+/**
+ * Builds GraphQL request bodies and extracts values from responses by plain string search, without
+ * a JSON parser, for the benchmarks' load generators.
+ */
 final class GraphqlText {
   private GraphqlText() {}
 

@@ -3,7 +3,10 @@ package io.defradb.benchmarks.node;
 import java.io.IOException;
 import java.util.List;
 
-/** Measures reading the commits of documents: of new ones, and of some with 50 updates. */
+/**
+ * A benchmark of queries for a document's commit history, on new documents and on documents with 50
+ * updates.
+ */
 final class History {
   private static final String FIELDS =
       " { cid height fieldName delta signature { type identity value } links { cid } }";

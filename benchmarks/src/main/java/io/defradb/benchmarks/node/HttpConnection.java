@@ -12,9 +12,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 /**
- * A persistent HTTP/1.1 connection (RFC 9112) that sends a request and waits for the whole
- * response. It uses no client library, so that the load generator needs little CPU. Not
- * thread-safe.
+ * A minimal blocking HTTP/1.1 client (RFC 9112) on one persistent connection, with which benchmarks
+ * send requests to a database node. It sends a request and waits for the whole response. It uses no
+ * client library, so that the load generator needs little CPU. Not thread-safe.
  */
 public final class HttpConnection implements AutoCloseable {
   private static final int ANSWER_MILLIS_MAX = 90_000;

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Measures one-to-many and many-to-one joins between ten parent documents and their children, which
- * number a hundredth of the largest collection.
+ * A benchmark of one-to-many and many-to-one join queries between ten parent documents and their
+ * children. The children number a hundredth of the largest collection.
  */
 final class Joining {
   private static final int ONES = 10;

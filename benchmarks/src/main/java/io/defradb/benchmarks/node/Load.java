@@ -10,8 +10,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Sends requests on several connections, one at a time on each, and measures the rate and the
- * node's CPU time. A failed request fails the case.
+ * A closed-loop load generator that sends requests to a database node on several connections, and
+ * measures the throughput and the node's CPU time. Each connection has one request in flight. A
+ * failed request fails the case.
  */
 final class Load {
   /** A request; {@code number} increases across all connections. */

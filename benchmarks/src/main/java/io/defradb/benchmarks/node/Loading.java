@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Measures the rate at which a store is filled with many documents, and its memory and disk usage
- * afterwards.
+ * A bulk-load benchmark that measures how fast a database node stores many documents, and its
+ * memory and disk usage afterwards.
  */
 final class Loading {
   /**

@@ -9,7 +9,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Measures the speed of a whole node, and compares it with another one.
+ * A command-line benchmark suite that measures a whole DefraDB node over HTTP, and optionally
+ * compares it with a second node.
  *
  * <p>Every case runs on one node after the other, so that both have the same conditions. CPU is the
  * time used by the node's process per operation. Documents have five fields, see {@code People}.

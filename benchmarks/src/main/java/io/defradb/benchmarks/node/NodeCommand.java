@@ -7,7 +7,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The command that starts a node.
+ * A command-line template with which a benchmark launches a database node as a child process,
+ * filling in its data directory and ports.
  *
  * @param words in which {@code {rootdir}}, {@code {port}} and {@code {p2p}} are replaced
  * @param rootdir created if missing; the node's output goes to a file beside it

@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A node that runs as a process, whose start time, CPU time and memory are measured. Its costs are
- * read from {@code /proc}, which requires Linux and a command that replaces itself by the node
- * ({@code exec}).
+ * A database node that a benchmark runs as a child process, to measure its startup time, CPU time
+ * and memory. Its costs are read from {@code /proc}, which requires Linux and a command that
+ * replaces itself by the node ({@code exec}).
  */
 final class NodeProcess {
   private static final long START_MILLIS_MAX = 60_000;

@@ -4,8 +4,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Two nodes of one target with empty stores: the first one writes, the second one connects to it
- * and receives.
+ * Starts two connected database nodes with empty stores for a replication benchmark: one takes the
+ * writes, and the other receives them. Both run the command of one target, and the receiver
+ * connects to the writer.
  */
 final class PeerPair implements AutoCloseable {
   private static final int PORTS_BEFORE = 4;

@@ -3,7 +3,10 @@ package io.defradb.benchmarks.node;
 import java.io.IOException;
 import java.util.List;
 
-/** Measures reading documents by DocID, by scan and by index. */
+/**
+ * A benchmark of a database node's read queries: lookups by document ID, collection scans and index
+ * scans.
+ */
 final class Reading {
   private static final String ALL_FIELDS = " { _docID name age points verified city }";
   private static final int KNOWN_DOCUMENTS = 10_000;

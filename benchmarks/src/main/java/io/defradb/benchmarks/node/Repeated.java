@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Measures the median time of one query that is repeated on one connection. */
+/**
+ * Runs one GraphQL query repeatedly on one connection after a warm-up, and returns its median
+ * latency as a benchmark result.
+ */
 final class Repeated {
   private static final int WARMUP_RUNS = 3;
   private static final int RUNS_MIN = 5;

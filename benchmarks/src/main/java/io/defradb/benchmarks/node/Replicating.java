@@ -8,8 +8,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Measures replication from one node to another: existing documents, documents written meanwhile,
- * the delay of an update, and one document with a long history. CPU is the time of both nodes.
+ * A benchmark of replication from one database node to another: existing documents, concurrent
+ * writes, the latency of an update, and a document with a long history. CPU is the time of both
+ * nodes.
  */
 final class Replicating {
   private static final int LIMIT_SECONDS = 60;

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** The measured figures, with one column for each node, and their output. */
+/**
+ * Collects the results of all benchmark cases for one or two database nodes, and formats them as a
+ * Markdown table.
+ */
 final class Results {
   private static final String NONE = "";
 

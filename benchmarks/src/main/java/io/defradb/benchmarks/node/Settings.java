@@ -5,7 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The command line options of {@link NodeBenchmark}.
+ * The command-line options of {@link NodeBenchmark}, the benchmark suite for whole database nodes:
+ * which nodes and cases to measure, with how much data and for how long.
  *
  * @param nodes one command, or two to compare; the second one is the baseline
  * @param cases patterns of case names, {@code *} = any characters

@@ -4,7 +4,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * A step of the benchmark, which measures some cases together, on one node after the other.
+ * A group of benchmark cases that one piece of code measures together, run on each of the compared
+ * database nodes in turn.
  *
  * @param isRepeated whether it is measured in every round; false if it starts with an empty store
  */

@@ -4,7 +4,10 @@ import io.defradb.benchmarks.node.Target.Store;
 import java.io.IOException;
 import java.util.List;
 
-/** Measures a node's time to the first response, its memory then, and the time to stop. */
+/**
+ * A benchmark of a database node's startup and shutdown: the time to its first response, its memory
+ * at that point, and the time to stop.
+ */
 final class Starting {
   private static final long IDLE_MILLIS = 3_000;
 

@@ -9,7 +9,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Measures the time from an update to its event in a GraphQL subscription. */
+/** A benchmark of the latency from a document update to its event in a GraphQL subscription. */
 final class Subscribing {
   private static final String QUERY =
       "subscription { " + Writing.COLLECTION + " { _docID age name } }";

@@ -10,9 +10,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts and stops one of the nodes that a benchmark measures, and manages its two stores. One
- * store is for writes; the other is loaded once and then read. At most one process runs at a time,
- * on one of the stores.
+ * The system under test in a benchmark: starts and stops one of the measured database nodes, and
+ * manages its two data directories. The store in one is for writes; the other is loaded once and
+ * then read. At most one process runs at a time, on one of the stores.
  */
 final class Target implements AutoCloseable {
   enum Store {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/** Measures creates and updates of documents with five fields. */
+/** A benchmark of how fast a database node creates and updates documents with five fields. */
 final class Writing {
   static final String COLLECTION = "Person";
   private static final int BATCH = 100;

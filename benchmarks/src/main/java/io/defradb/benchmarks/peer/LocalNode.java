@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** A node in this process, without files, with documents that have a version. */
+/**
+ * An in-process, in-memory DefraDB node, many of which a benchmark starts to measure the cost of
+ * pub/sub subscriptions to single documents. Its documents have a version field.
+ */
 final class LocalNode implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final HttpClient CLIENT = HttpClient.newHttpClient();

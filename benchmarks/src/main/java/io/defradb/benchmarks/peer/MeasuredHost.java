@@ -11,8 +11,8 @@ import java.time.InstantSource;
 import java.util.List;
 
 /**
- * A host on loopback with a key and an event loop of its own. It uses Noise, because its TLS is
- * never warmed up.
+ * A minimal libp2p host on the loopback interface for network benchmarks, with its own key and
+ * event loop. It uses Noise, because its TLS is never warmed up.
  */
 final class MeasuredHost implements AutoCloseable {
   private final PrivateKey key;

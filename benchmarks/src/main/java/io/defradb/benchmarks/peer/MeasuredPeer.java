@@ -16,7 +16,10 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
-/** A peer that supports the protocols of a node except DefraDB's own, and has no blocks. */
+/**
+ * A simulated libp2p peer that a benchmark connects to a node to measure the node's memory per
+ * peer. It supports the protocols of a node except DefraDB's own, and has no blocks.
+ */
 final class MeasuredPeer implements AutoCloseable {
   private final MeasuredHost measured = new MeasuredHost();
   private final GossipSub gossip;

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Measures how much more memory a node needs for {@value #PEERS} connected peers than for one.
+ * A benchmark of how much more memory a node needs for {@value #PEERS} connected libp2p peers than
+ * for one.
  *
  * <p>The peers are hosts in this process. Each supports identify, ping, gossipsub, bitswap and
  * Kademlia, subscribes to {@value #TOPICS} topics and publishes a message every second for {@value

@@ -22,8 +22,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Measures how many megabytes (2^20 bytes) per second one stream transfers on loopback: over TCP
- * and WebSocket, each with Noise and yamux, over QUIC, and over TCP with js-libp2p on either side.
+ * A benchmark of the throughput of one libp2p stream on loopback, over TCP, WebSocket and QUIC. The
+ * unit is megabytes (2^20 bytes) per second. TCP and WebSocket use Noise and yamux. TCP is also
+ * measured with js-libp2p on either side.
  *
  * <p>Sender and receiver are separate processes. They transfer 256 MB in each round, in blocks of
  * 65,536 zero bytes; the best of {@value #ROUNDS} rounds counts, of which the first ones are

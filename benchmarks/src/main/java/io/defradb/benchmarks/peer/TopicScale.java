@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Measures what subscriptions to single documents cost a group of nodes in one process. The nodes
- * form groups. In each, one node has documents, and the others subscribe to all of them. Then every
- * document changes once.
+ * A benchmark of the memory and CPU that pub/sub subscriptions to many single documents cost, on
+ * many nodes in one process. The nodes form groups. In each, one node has documents, and the others
+ * subscribe to all of them. Then every document changes once.
  *
  * <p>Arguments: number of nodes, of groups, of documents in each group, and {@code each} for a
  * topic for every document, or {@code bounded} for the default number and a subnet for each group.

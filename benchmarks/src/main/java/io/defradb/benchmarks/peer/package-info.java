@@ -1,6 +1,7 @@
 /**
- * Measures the libp2p stack: {@link io.defradb.benchmarks.peer.StreamRate} the rate of one stream,
- * {@link io.defradb.benchmarks.peer.PeerMemory} the memory of connected peers.
+ * Benchmarks of the libp2p stack: {@link io.defradb.benchmarks.peer.StreamRate} measures the
+ * throughput of one stream, {@link io.defradb.benchmarks.peer.PeerMemory} the memory of connected
+ * peers.
  */
 @NullMarked
 package io.defradb.benchmarks.peer;

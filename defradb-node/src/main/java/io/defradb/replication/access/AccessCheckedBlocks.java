@@ -23,10 +23,11 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves blocks to peers with access control. Keys are not served, as they are stored separately.
- * Commits of protected documents are served only to peers whose identity may read them, and to
- * trusted replicator targets, which may read what is pushed to them. A peer's identity is requested
- * only when a decision needs it. Without any policies, no block is checked.
+ * Serves stored commit blocks to peers, and withholds those of documents that the requesting peer
+ * may not read. Encryption keys are not served, as they are stored separately. Commits of protected
+ * documents are served only to peers whose identity may read them, and to trusted replicator
+ * targets, which may read what is pushed to them. A peer's identity is requested only when a
+ * decision needs it. Without any policies, no block is checked.
  */
 public final class AccessCheckedBlocks implements BlockSource {
   private final Database database;

@@ -19,9 +19,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * Reads document heads for peers with access control. Heads of protected documents are returned
- * only to trusted replicator targets and to peers whose identity may read the document. A peer's
- * identity is requested only when a document needs it.
+ * Reads the heads (newest commits) of the documents that a peer requests, and omits documents that
+ * the peer may not read. Heads of protected documents are returned only to trusted replicator
+ * targets and to peers whose identity may read the document. A peer's identity is requested only
+ * when a document needs it.
  */
 public final class AccessCheckedHeads implements HeadSource {
   private final Database database;

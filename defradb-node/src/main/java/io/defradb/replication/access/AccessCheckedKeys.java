@@ -11,8 +11,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * Decides which peers receive the keys of protected documents: those whose identity may read them.
- * The DID in a request is accepted only if its author proves to own it.
+ * Restricts the encryption keys of access-controlled documents to peers whose identity may read
+ * those documents. The DID in a request is accepted only if its author proves to own it.
  */
 public final class AccessCheckedKeys implements KeyGuard {
   private final Database database;

@@ -26,9 +26,10 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines the identities of peers, and proves this node's identity to them. A peer proves its
- * identity with a token issued for the requesting node. A result is cached for one hour or until
- * the peer disconnects, a failure only for a few seconds. Thread-safe and non-blocking.
+ * Authenticates connected peers for access control by requesting their identity tokens, and proves
+ * this node's identity to them. A peer proves its identity with a token issued for the requesting
+ * node. A result is cached for one hour or until the peer disconnects, a failure only for a few
+ * seconds. Thread-safe and non-blocking.
  */
 public final class PeerIdentities implements ConnectionListener {
   public static final String METHOD = "GetIdentity";

@@ -6,7 +6,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The newest commits of a document, or of a collection's own chain.
+ * The CIDs of the heads (newest commits) of one document's history, or of a collection's own
+ * history, as nodes compare them to find differences.
  *
  * @param docId {@link #COLLECTION} for the collection's own chain
  * @param heads sorted by digest

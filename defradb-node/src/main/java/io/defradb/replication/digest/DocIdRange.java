@@ -10,7 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A range of DocIDs in canonical form.
+ * A half-open range of document IDs, the unit in which two nodes compare a collection to find
+ * differing documents. The DocIDs are in canonical form.
  *
  * @param from the first DocID, inclusive
  * @param to the end, exclusive; {@code null} = no end

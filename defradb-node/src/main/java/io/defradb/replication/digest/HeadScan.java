@@ -3,7 +3,10 @@ package io.defradb.replication.digest;
 import io.defradb.document.DocId;
 import java.util.function.Predicate;
 
-/** Reads the heads of one collection, some of which can be invisible to a peer. */
+/**
+ * Scans the heads (newest commits) of a collection's documents in ID order, for computing the
+ * hashes that two nodes compare. Some documents can be invisible to a peer.
+ */
 @FunctionalInterface
 interface HeadScan {
   /**

@@ -5,7 +5,9 @@ import io.defradb.schema.CollectionVersion;
 import java.util.function.Predicate;
 
 /**
- * The documents of a collection that a {@link HeadSet} contains.
+ * Specifies which documents of a collection are hashed and listed when this node compares the
+ * collection with a peer, according to that peer's permissions. It defines the content of a {@link
+ * HeadSet}.
  *
  * @param viewer identifies everything on which {@code isVisible} depends, so that peers with equal
  *     permissions share the sums; empty = all documents are visible

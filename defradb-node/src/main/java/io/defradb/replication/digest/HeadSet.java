@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The heads of one collection, or those that a peer may learn, as one transaction sees them. Not
- * thread-safe, and valid as long as the transaction.
+ * A snapshot of the heads (newest commits) of a collection's documents that hashes, splits and
+ * lists ranges of document IDs for set reconciliation with a peer. It contains all heads, or those
+ * that the peer may learn, as one transaction sees them. Not thread-safe, and valid as long as the
+ * transaction.
  */
 public final class HeadSet {
   private final SumIndex index;

@@ -21,9 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Provides the heads of collections with their sums. The first use of a collection reads all its
- * documents, later ones only those around changed ones. Long reads are divided, so that a small
- * collection does not wait for a large one. Thread-safe and non-blocking.
+ * Provides snapshots of each collection's document heads (newest commits) with incrementally
+ * updated range hashes, which nodes compare to find differing documents. The first use of a
+ * collection reads all its documents, later ones only those around changed ones. Long reads are
+ * divided, so that a small collection does not wait for a large one. Thread-safe and non-blocking.
  */
 public final class HeadSets implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("net");

@@ -8,11 +8,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The number of chains in a set, and the sum of their SHA-256 hashes. The sum does not depend on
- * the order, and the sum of a set is that of its parts. Sets with equal sums are equal, except if
- * an attacker searched for a collision: with millions of chosen documents, a generalized birthday
- * attack needs far less work than one on SHA-256. It would hide documents from a comparison and
- * change none. An exclusive or instead of a sum would allow the same with linear algebra.
+ * An additive hash of the heads (newest commits) of a set of documents, by which two nodes check
+ * whether they have the same commits. It holds the number of commit chains in the set and the sum
+ * of their SHA-256 hashes. The sum does not depend on the order, and the sum of a set is that of
+ * its parts. Sets with equal sums are equal, except if an attacker searched for a collision: with
+ * millions of chosen documents, a generalized birthday attack needs far less work than one on
+ * SHA-256. It would hide documents from a comparison and change none. An exclusive or instead of a
+ * sum would allow the same with linear algebra.
  *
  * @param total not reduced, so it is longer than a hash for large sets
  */

@@ -12,10 +12,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sums of consecutive ranges of a collection, at least 64 documents each. The sum of any range
- * is then computed from these and from the few documents at both ends. Ranges with changed
- * documents are read again when they are needed, or earlier by {@link #refresh}. Takes about four
- * bytes of memory a document, and at most 20 MiB. Not thread-safe.
+ * Caches additive hashes of a collection's documents by ID range, so that comparing any range with
+ * a peer reads only a few documents. It holds the sums of consecutive ranges, at least 64 documents
+ * each. The sum of any range is then computed from these and from the few documents at both ends.
+ * Ranges with changed documents are read again when they are needed, or earlier by {@link
+ * #refresh}. Takes about four bytes of memory a document, and at most 20 MiB. Not thread-safe.
  */
 final class SumIndex {
   private static final int RANGES_MAX = 65_536;

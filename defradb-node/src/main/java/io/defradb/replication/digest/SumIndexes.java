@@ -12,9 +12,9 @@ import java.util.Iterator;
 import java.util.Map;
 
 /**
- * The sums of all collections that were compared lately. They follow the log. Those of large
- * collections are also stored from time to time, so that a restarted node continues with them. Not
- * thread-safe.
+ * Caches the range hashes of the collections recently compared with peers, and keeps them current
+ * by reading the node's commit log. The hashes of large collections are also stored from time to
+ * time, so that a restarted node continues with them. Not thread-safe.
  */
 final class SumIndexes {
   private static final int INDEXES_MAX = 256;

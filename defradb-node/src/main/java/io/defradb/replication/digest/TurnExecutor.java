@@ -7,8 +7,9 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs tasks in turns: a task that is not done continues after all waiting ones. The tasks never
- * occupy more than one worker, and never run at the same time.
+ * A serial, round-robin executor that runs long tasks in short slices, so that one long task does
+ * not block the others. An unfinished task continues after all waiting ones. The tasks never occupy
+ * more than one worker, and never run at the same time.
  */
 final class TurnExecutor {
   private static final int WAITING_MAX = 1024;

@@ -1,6 +1,6 @@
 /**
- * Digests of the heads of collections: of whole ones, which people compare, and of ranges of
- * DocIDs, by which two nodes find the documents that differ. The entry point is {@link
+ * Computes hashes of the heads (newest commits) of documents: per collection, for users to compare,
+ * and per ID range, for two nodes to find differing documents. The entry point is {@link
  * io.defradb.replication.digest.HeadSets}.
  */
 @NullMarked

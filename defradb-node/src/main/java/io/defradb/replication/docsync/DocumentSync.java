@@ -18,8 +18,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * Requests documents from all connected peers, and responds to such requests. Thread-safe and
- * non-blocking.
+ * Synchronizes chosen documents on demand: requests their newest commits from all connected peers
+ * on a pub/sub topic, fetches them, and responds to such requests. Thread-safe and non-blocking.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures are sent to the caller
 public final class DocumentSync {

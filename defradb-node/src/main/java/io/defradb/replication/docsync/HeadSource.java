@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** Reads the heads of documents for a peer that requests them. Must not block. */
+/**
+ * Supplies the CIDs of documents' heads (newest commits) for the response to a peer's document sync
+ * request. Must not block.
+ */
 @FunctionalInterface
 public interface HeadSource {
   /** Returns the heads, without documents that are missing or that the peer may not read. */

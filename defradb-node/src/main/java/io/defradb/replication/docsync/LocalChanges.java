@@ -17,8 +17,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The documents and collections that this node itself has changed in a part of the log. Commits of
- * other nodes are left out, because those nodes announce them.
+ * The documents and collections that this node itself changed within a range of its commit log,
+ * used to find the changes that a subscribing peer missed. Commits of other nodes are left out,
+ * because those nodes announce them.
  *
  * @param names DocIDs and collection IDs
  * @param seq the last log entry of the part

@@ -28,8 +28,9 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches documents with known heads and their whole history from one peer. The caller becomes the
- * owner of a protected document that is new on this node before its first commit is applied.
+ * Fetches a list of documents from one peer, each from its given heads (newest commits) down
+ * through its whole history, and merges them. The caller becomes the owner of a protected document
+ * that is new on this node before its first commit is applied.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures are part of the result
 final class PeerFetch {

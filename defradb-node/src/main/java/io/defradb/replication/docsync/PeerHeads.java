@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Requests the heads of documents from one peer, with the protocol of document sync, to find out
- * what the peer has merged. Thread-safe and non-blocking.
+ * Requests the heads (newest commits) of documents from one peer, to find out which commits that
+ * peer has merged. It uses the protocol of document sync. Thread-safe and non-blocking.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // the caller handles the result
 public final class PeerHeads {

@@ -13,9 +13,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pages through the IDs of the documents to which this node subscribes, and restarts after the last
- * page. It covers either the individually subscribed documents, or those of all subscribed
- * collections that this node has. For one thread at a time.
+ * Pages cyclically through the IDs of the documents to which this node subscribes, so that peers
+ * can be polled for missed changes a page at a time. It covers either the individually subscribed
+ * documents, or those of all subscribed collections that this node has. For one thread at a time.
  */
 final class SubscribedDocumentPages {
   private final int max;

@@ -16,10 +16,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Fetches missed changes of subscribed documents from peers that do not support the head exchange.
- * Each call requests the heads of some documents, and the next call those of the following ones.
- * Documents subscribed one by one do not wait for those of large collections. For one thread at a
- * time.
+ * Polls peers for missed changes of the documents to which this node subscribes, as a fallback for
+ * peers without set reconciliation (the head exchange). Each call requests the heads of some
+ * documents, and the next call those of the following ones. Documents subscribed one by one do not
+ * wait for those of large collections. For one thread at a time.
  */
 public final class SubscribedDocumentSync {
   private static final int DOCUMENTS_MAX = 500;

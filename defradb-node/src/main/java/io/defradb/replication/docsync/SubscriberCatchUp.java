@@ -16,10 +16,11 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /**
- * Pushes missed changes to subscribers that do not support the head exchange. These are this node's
- * changes that were made while a subscriber was disconnected, or that were announced to it but not
- * merged. The progress of each subscriber is stored, so it continues after a restart of either
- * node. Thread-safe and non-blocking.
+ * Pushes the changes that subscribing peers have missed, as a fallback for peers without set
+ * reconciliation (the head exchange). These are this node's changes that were made while a
+ * subscriber was disconnected, or that were announced to it but not merged. The progress of each
+ * subscriber is stored, so it continues after a restart of either node. Thread-safe and
+ * non-blocking.
  */
 public final class SubscriberCatchUp
     implements PubSub.NewPeerListener, ConnectionListener, AutoCloseable {

@@ -15,7 +15,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a subscriber has received this node's changes. Stored in the node's local state.
+ * A checkpoint of how far a subscribing peer has received this node's changes, from which catching
+ * up resumes after a disconnection or restart. Stored in the node's local state.
  *
  * <pre>
  * 'f' | peer ID text -> 01 | seq varint | count varint, (DocID text or collection ID text)*

@@ -18,7 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One running sync operation: the documents that peers have reported, and the heads being fetched.
+ * Runs one request to synchronize documents from all connected peers: collects the heads (newest
+ * commits) that the peers report, and fetches and merges them.
  */
 final class SyncOperation implements RequestReplyTopics.Listener {
   /** Maximum number of heads in all responses together; a document usually has a few. */

@@ -16,7 +16,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * The heads of the documents that a peer has, encoded as a CBOR map with {@code results} and {@code
+ * A peer's response to a document sync request, with the CIDs of the heads (newest commits) of the
+ * requested documents that it has. It is encoded as a CBOR map with {@code results} and {@code
  * sender}. Empty results are encoded as null.
  *
  * @param heads heads of the composite chain, by document

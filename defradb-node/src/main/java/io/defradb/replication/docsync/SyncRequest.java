@@ -11,7 +11,10 @@ import io.defradb.replication.pushlog.CborFields;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A request for the heads of documents, encoded as a CBOR map with one list of texts. */
+/**
+ * The pub/sub message by which a node requests the heads (newest commits) of documents from its
+ * peers, in order to synchronize them. It is encoded as a CBOR map with one list of strings.
+ */
 record SyncRequest(List<DocId> docIds) {
   static final int DOCUMENTS_MAX = 10_000;
 

@@ -15,7 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes chains in messages.
+ * Encodes and decodes lists of document IDs with the CIDs of their heads (newest commits), for the
+ * messages of set reconciliation between two peers.
  *
  * <pre>
  * count varint, (UUID of the DocID bytes | count varint, CID 36 bytes*)*

@@ -11,7 +11,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Records which commits are being fetched, so that only one peer sends each. Thread-safe. */
+/**
+ * Records which commits this node is currently fetching, so that it does not download the same
+ * commit from several peers at once. Thread-safe.
+ */
 final class Claims {
   /** Commits beyond this number can be fetched from several peers at once. */
   private static final int COMMITS_MAX = 200_000;

@@ -9,7 +9,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Compares one collection with a peer, request by request, and reports the differences. */
+/**
+ * Compares one collection with a peer's replica by exchanging hashes of document ID ranges, and
+ * reports the documents that differ.
+ */
 final class CollectionComparison {
   private static final Duration RESPONSE_LIMIT = Duration.ofSeconds(60);
 

@@ -13,9 +13,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reconciles the collections of one peer in rounds, some collections at a time. A slow collection
- * continues in the background: the rest of the round proceeds, and later rounds skip it until it
- * has finished. Rounds run one after the other. Thread-safe.
+ * Schedules the reconciliation of all collections with one peer, a few collections at a time, so
+ * that a slow collection does not delay the others. Each round covers all collections. A slow
+ * collection continues in the background: the rest of the round proceeds, and later rounds skip it
+ * until it has finished. Rounds run one after the other. Thread-safe.
  */
 final class CollectionRounds {
   /** Number of collections that are compared at a time. */

@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The response to {@link ExchangeRequest.Compare}: one result for each of the first ranges.
+ * A peer's response in set reconciliation, which says for each requested range of document IDs
+ * whether it is equal, or else lists or subdivides it. It responds to {@link
+ * ExchangeRequest.Compare}, with one result for each of the first ranges.
  *
  * <pre>
  * count varint, (00: equal

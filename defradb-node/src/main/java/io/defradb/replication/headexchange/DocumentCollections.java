@@ -11,7 +11,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the collections of documents, and remembers those of the documents requested last.
+ * Looks up the collection to which each document ID belongs, with an LRU cache of the results.
  * Thread-safe.
  */
 final class DocumentCollections {

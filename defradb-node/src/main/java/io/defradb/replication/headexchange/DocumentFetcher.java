@@ -7,7 +7,10 @@ import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Fetches documents with known heads from a peer and applies them. Must not block. */
+/**
+ * Fetches the documents that set reconciliation found missing or outdated from a peer, given their
+ * heads (newest commits), and merges them. Must not block.
+ */
 @FunctionalInterface
 public interface DocumentFetcher {
   /** Returns the result for each document. Never fails. */

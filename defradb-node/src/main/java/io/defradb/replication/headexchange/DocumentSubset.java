@@ -9,7 +9,10 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Documents of a collection: all, some, or none. Immutable. */
+/**
+ * Selects which documents of a collection are reconciled with a peer: all, a set of document IDs,
+ * or none. Immutable.
+ */
 final class DocumentSubset {
   static final DocumentSubset ALL = new DocumentSubset(null);
 

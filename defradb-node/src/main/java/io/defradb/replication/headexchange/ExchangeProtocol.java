@@ -11,7 +11,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 /**
- * Sends requests to peers and serves theirs, each on a stream of its own: both sides write one
+ * Sends and serves the requests of the head exchange, the libp2p protocol by which two peers find
+ * the documents that differ between them. Each request has its own stream: both sides write one
  * message and close their direction. Thread-safe and non-blocking.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write fails the stream's reader, too

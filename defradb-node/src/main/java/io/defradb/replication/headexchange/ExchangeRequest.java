@@ -11,7 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A request of the protocol, about one collection.
+ * A request in the set reconciliation of one collection between two peers: either range hashes to
+ * compare, or commits that the receiver should fetch.
  *
  * <pre>
  * 01 | collection ID text | count varint, (from bytes, to bytes, fingerprint bytes)*

@@ -9,9 +9,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repeats the exchange with one peer: every minute, and soon after a failure. While the collections
- * differ in documents that neither side can use, such as those of a collection that only one node
- * follows, the pauses grow up to 15 minutes. Used on one event loop only.
+ * Schedules the periodic reconciliation of collections with one peer: every minute, and sooner
+ * after a failure. While the collections differ in documents that neither side can use, such as
+ * those of a collection that only one node follows, the pauses grow up to 15 minutes. Used on one
+ * event loop only.
  */
 final class ExchangeSchedule {
   private static final Logger LOG = LoggerFactory.getLogger("net");

@@ -4,7 +4,8 @@ import io.defradb.replication.digest.ChainHeads;
 import java.util.Set;
 
 /**
- * A collection that is reconciled with a peer.
+ * Describes a collection to reconcile with one peer: which of its documents this node fetches, and
+ * whether it offers its own to the peer.
  *
  * @param followed the documents to which this node subscribes, so that it fetches what it lacks of
  *     them

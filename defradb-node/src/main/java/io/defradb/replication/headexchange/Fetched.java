@@ -4,7 +4,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The result of fetching documents from a peer.
+ * The two-part result of fetching missing documents from a peer: those fetched immediately, and a
+ * future for those already being downloaded from other peers.
  *
  * @param now the documents that were fetched
  * @param later completes with the documents that other peers were sending at the same time. Those

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The documents to which this node subscribes, by collection, as one transaction sees them. */
+/**
+ * A snapshot of the documents to which this node subscribes, grouped by collection, which decides
+ * what it fetches when it reconciles with a peer. It reflects one transaction.
+ */
 final class FollowedDocuments {
   private final Set<String> collectionIds;
   private final Map<String, List<DocId>> documents = new HashMap<>();

@@ -5,7 +5,8 @@ import io.defradb.multiformats.Cid;
 import java.util.List;
 
 /**
- * A document whose heads differ between two nodes.
+ * A document whose heads (newest commits) differ between this node and a peer, with the head CIDs
+ * of both sides.
  *
  * @param docId see {@link io.defradb.replication.digest.ChainHeads#docId()}
  * @param here heads on this node; empty if it lacks the document

@@ -32,10 +32,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reconciles collections with the connected peers that support it: when a peer connects, and then
- * periodically. This node fetches what it lacks of the collections and documents to which it
- * subscribes, and peers fetch what they lack of the collections that a replicator pushes to them.
- * Thread-safe and non-blocking.
+ * Runs anti-entropy with connected peers: on connection and then periodically, compares the newest
+ * commits of collections' documents and transfers those that are missing. Only peers that support
+ * the protocol take part. This node fetches what it lacks of the collections and documents to which
+ * it subscribes, and peers fetch what they lack of the collections that a replicator pushes to
+ * them. Thread-safe and non-blocking.
  */
 public final class HeadExchange implements ConnectionListener, AutoCloseable {
   public static final String PROTOCOL = "/defradb-jvm/head-exchange/1.0.0";

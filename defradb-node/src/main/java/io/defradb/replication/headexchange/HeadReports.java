@@ -19,7 +19,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
-/** Reports to users which collections and documents are equal on two nodes. Thread-safe. */
+/**
+ * Produces the reports with which users check that replicas have converged: a digest of each
+ * collection, and the documents that differ from a peer's. Thread-safe.
+ */
 public final class HeadReports {
   private final HeadSets sets;
   private final HeadExchange exchange;

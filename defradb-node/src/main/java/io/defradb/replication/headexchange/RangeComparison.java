@@ -18,9 +18,10 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Finds the documents whose heads differ from those of a peer. It sends fingerprints of ranges; the
- * peer divides the differing ones until they are small enough to be listed. A state machine without
- * input and output. For one thread at a time.
+ * The initiating side of range-based set reconciliation, which finds the documents whose heads
+ * (newest commits) differ from those of a peer. It sends fingerprints of ranges; the peer divides
+ * the differing ones until they are small enough to be listed. A state machine without input and
+ * output. For one thread at a time.
  *
  * <p>Both sides may change meanwhile. Then a difference can be missed or reported although it no
  * longer exists; the next comparison finds what is left.

@@ -7,7 +7,10 @@ import io.defradb.replication.digest.HeadSum;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Responds to fingerprints of ranges. Keeps no state between requests. */
+/**
+ * The responding side of range-based set reconciliation, which checks a peer's hashes of document
+ * ID ranges and lists or subdivides the ranges that differ. Keeps no state between requests.
+ */
 final class RangeResponder {
   /** Number of chains up to which a differing range is listed instead of divided. */
   static final int LISTED_MAX = 32;

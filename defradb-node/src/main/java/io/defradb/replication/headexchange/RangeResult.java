@@ -5,7 +5,10 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.replication.digest.ChainHeads;
 import java.util.List;
 
-/** The response to the fingerprint of one range. */
+/**
+ * A peer's result for one range of document IDs in set reconciliation: equal, a list of its
+ * documents' newest commits, or subranges to compare next.
+ */
 sealed interface RangeResult {
   /** Both nodes have the same heads in the range. */
   record Equal() implements RangeResult {}

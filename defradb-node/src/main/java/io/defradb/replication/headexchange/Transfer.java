@@ -10,8 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Transfers differing documents of one collection: fetches those to which this node subscribes, and
- * offers them to the peer if a replicator pushes the collection there.
+ * Transfers the documents of one collection that differ between this node and a peer: fetches
+ * subscribed ones, and offers replicated ones for the peer to fetch. Documents are offered only if
+ * a replicator pushes the collection to that peer.
  */
 final class Transfer {
   /** Time for the peer to fetch the offered documents, which can have long histories. */

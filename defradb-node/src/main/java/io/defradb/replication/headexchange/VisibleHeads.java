@@ -19,9 +19,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Reads the heads that a peer may learn. A collection without a policy is open. Of a protected one,
- * a trusted replicator target may learn everything, other peers the documents that their identity
- * may read. A peer's identity is requested only when a decision needs it.
+ * Applies access control to set reconciliation, so that a peer learns only the heads (newest
+ * commits) of documents that it may read. A collection without a policy is open. In a protected
+ * one, a trusted replicator target may learn everything, other peers the documents that their
+ * identity may read. A peer's identity is requested only when a decision needs it.
  */
 final class VisibleHeads {
   private final HeadSets sets;

@@ -5,7 +5,7 @@ import io.defradb.db.CommitAccess;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 
-/** Decides who may receive the key of a document. */
+/** Decides whether an identity may receive the encryption key of a document from this node. */
 @FunctionalInterface
 public interface KeyAccess {
   /**

@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * The state of one key request: tracks the missing keys and verifies responses. Free of I/O.
- * Thread-safe.
+ * Tracks which document encryption keys are still missing during one request to peers, and decrypts
+ * and verifies their responses. Free of I/O. Thread-safe.
  */
 final class KeyFetchState {
   private final byte[] privateKey = new byte[X25519.KEY_BYTES];

@@ -6,8 +6,9 @@ import io.defradb.replication.pushlog.CborFields;
 import java.util.List;
 
 /**
- * The response to a {@link KeyRequest}: a CBOR map with {@code Links, Blocks, EphemeralPublicKey},
- * which are all null if no key may be sent.
+ * A peer's response to a request for document encryption keys, with the keys encrypted for the
+ * requester. It responds to a {@link KeyRequest} and is a CBOR map with {@code Links, Blocks,
+ * EphemeralPublicKey}, which are all null if no key may be sent.
  *
  * @param links all links of the request, whether their keys are included or not
  * @param blocks encrypted key blocks; decryption shows which links they belong to

@@ -12,7 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A request for keys: a CBOR map with {@code Identity, Links, EphemeralPublicKey}.
+ * The pub/sub message by which a node requests the keys of encrypted documents from its peers. It
+ * is a CBOR map with {@code Identity, Links, EphemeralPublicKey}.
  *
  * @param did unverified identity of the requesting node; may be empty
  * @param links CIDs of encryption blocks

@@ -14,9 +14,9 @@ import java.util.Arrays;
 import java.util.Base64;
 
 /**
- * Encrypts messages from one peer to another with AES-256-GCM under a shared key, followed by
- * HMAC-SHA256. The format is {@code nonce(12) | cipher text | tag(16) | hmac(32)}. Messages are
- * bound to both public keys and to the ID of the responder.
+ * Encrypts and decrypts document encryption keys in transit between two peers, with AES-256-GCM
+ * under a shared key, followed by HMAC-SHA256. The format is {@code nonce(12) | cipher text |
+ * tag(16) | hmac(32)}. Messages are bound to both public keys and to the ID of the responder.
  */
 final class KeySeal {
   private static final int AES_BYTES = 32;

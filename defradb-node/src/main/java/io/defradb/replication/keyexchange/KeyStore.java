@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/** Reads and writes encryption blocks in the store. */
+/**
+ * Reads the stored document encryption keys that a requesting peer may receive, and stores the keys
+ * received from peers. Each key is an encryption block.
+ */
 final class KeyStore {
   private final Database database;
 

@@ -5,7 +5,10 @@ import io.defradb.multiformats.Cid;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Announces and finds the peers that have a block. Thread-safe and non-blocking. */
+/**
+ * Publishes and looks up provider records in the Kademlia DHT, which name the peers that have a
+ * block. Thread-safe and non-blocking.
+ */
 public interface BlockProviders {
   /** Announces that this node has a block, and returns the number of peers informed. */
   CompletionStage<Integer> provide(Cid cid);

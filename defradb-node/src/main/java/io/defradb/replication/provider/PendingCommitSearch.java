@@ -21,8 +21,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects to peers that have what pending commits lack, after the present peers could not provide
- * it. The new connection then causes a retry. For one thread at a time.
+ * Searches the DHT for providers of the data that received commits still lack, and connects to
+ * them, after the connected peers could not supply it. The new connection then causes a retry. For
+ * one thread at a time.
  */
 public final class PendingCommitSearch {
   /** Maximum number of commits searched by one call. */

@@ -19,8 +19,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Announces the heads of the documents changed last, and repeats that before their providers are
- * forgotten. Documents of protected collections are left out. For one thread at a time.
+ * Announces this node in the DHT as a provider of the newest commits of recently changed documents,
+ * and renews these provider records before they expire. Documents of protected collections are left
+ * out. For one thread at a time.
  */
 public final class ProvidedHeads {
   private static final int DOCUMENTS_MAX = 256;

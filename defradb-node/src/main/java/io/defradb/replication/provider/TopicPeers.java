@@ -12,8 +12,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Connects to nodes that subscribe to the same topics. Each announces itself in the DHT as a
- * provider of the topic's name, and searches for the others. For one thread at a time.
+ * Discovers nodes that subscribe to the same pub/sub topics through the DHT, and connects to them.
+ * Each announces itself in the DHT as a provider of the topic's name, and searches for the others.
+ * For one thread at a time.
  */
 public final class TopicPeers {
   /** Maximum number of topics searched by one call. */

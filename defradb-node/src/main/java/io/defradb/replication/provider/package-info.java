@@ -1,6 +1,6 @@
 /**
- * Providers of commits in the DHT: nodes announce the heads of documents in use there, and find
- * nodes that have what their present peers lack.
+ * Content routing through the DHT: a node announces the newest commits of recently changed
+ * documents, and finds nodes that have what its connected peers lack.
  */
 @NullMarked
 package io.defradb.replication.provider;

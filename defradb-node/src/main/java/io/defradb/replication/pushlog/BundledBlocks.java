@@ -16,9 +16,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the blocks to send along with a commit, so that the receiver need not request them: its
- * signature and fields, and older commits with theirs, newest first, up to a size limit. Not
- * thread-safe.
+ * Selects the blocks to send to a peer along with a commit, so that the peer need not request them
+ * separately. These are its signature and fields, and older commits with theirs, newest first, up
+ * to a size limit. Not thread-safe.
  */
 public final class BundledBlocks {
   private static final int COMMITS_MAX = 16;

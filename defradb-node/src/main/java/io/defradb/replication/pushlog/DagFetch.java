@@ -34,8 +34,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches all missing blocks below a commit. It uses the blocks that were sent along with the
- * commit first. If older commits are missing and the sender supports {@link SubDags}, it then
+ * Fetches from peers all blocks that a received commit links to, directly or indirectly, and that
+ * this node lacks, so that the commit can be merged. It uses the blocks that were sent along with
+ * the commit first. If older commits are missing and the sender supports {@link SubDags}, it then
  * requests everything at once, and finally the remaining blocks individually. The links of each
  * received block are examined immediately. The fetch ends when no request is running; the merge
  * detects blocks that are still missing. Received blocks are kept in memory up to a limit, then in

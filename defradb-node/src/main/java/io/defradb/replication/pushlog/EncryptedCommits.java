@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Merges commits that are stored completely but wait for encryption keys, and requests these keys.
- * Thread-safe and non-blocking.
+ * Requests the missing keys of encrypted commits from peers, and merges those commits once the keys
+ * arrive. The commits are already stored completely. Thread-safe and non-blocking.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures are retried
 final class EncryptedCommits {

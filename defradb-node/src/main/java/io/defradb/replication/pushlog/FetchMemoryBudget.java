@@ -6,9 +6,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the memory of all fetches together: for blocks that are not stored yet and for CIDs
- * already examined. Above the limits, a fetch stores its blocks and examines no further ones.
- * Thread-safe.
+ * Limits the total memory that concurrent downloads of commit histories from peers use for blocks
+ * not yet stored and for sets of visited CIDs. Above the limits, a fetch stores its blocks and
+ * examines no further ones. Thread-safe.
  */
 final class FetchMemoryBudget {
   private static final long BYTES_MAX = 32L << 20;

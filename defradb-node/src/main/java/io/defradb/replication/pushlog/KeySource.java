@@ -5,7 +5,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Obtains missing encryption keys. */
+/**
+ * Obtains the missing encryption keys that this node needs to merge encrypted commits received from
+ * peers.
+ */
 @FunctionalInterface
 public interface KeySource {
   /** Obtains no keys; for nodes that do not request any. */

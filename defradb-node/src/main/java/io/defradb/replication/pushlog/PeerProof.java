@@ -4,7 +4,10 @@ import io.defradb.acp.Principal;
 import io.defradb.libp2p.peer.PeerId;
 import java.util.concurrent.CompletionStage;
 
-/** Requests proof of a peer's identity. */
+/**
+ * Authenticates a peer by requesting proof of its identity, so that its permission to send unsigned
+ * commits can be checked.
+ */
 @FunctionalInterface
 public interface PeerProof {
   /**

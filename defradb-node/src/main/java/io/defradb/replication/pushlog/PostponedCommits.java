@@ -8,8 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bounded queue of announced commits that this node was too busy to process. Unlike pushed ones
- * they are not sent again, so this node fetches them later. Thread-safe.
+ * A bounded queue of commits that peers announced by gossip while this node was too busy to process
+ * them. Unlike pushed ones they are not sent again, so this node fetches them later. Thread-safe.
  */
 final class PostponedCommits {
   /** Maximum number of commits; beyond it, the oldest ones are dropped. */

@@ -18,9 +18,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A commit as it is sent to peers, by call or by gossip. It is encoded as a CBOR map with {@code
- * DocID, CID, CollectionID, Creator, Block}, in this order, and {@code Blocks} between nodes of
- * this project.
+ * The replication message that carries one commit to a peer, by gRPC call or by gossip. It is
+ * encoded as a CBOR map with {@code DocID, CID, CollectionID, Creator, Block}, in this order, and
+ * {@code Blocks} between nodes of this project.
  *
  * @param docId {@code null} for a commit of a collection's own chain
  * @param cid CID of {@code block}; the hash is verified

@@ -37,10 +37,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Receives commits from peers: fetches everything below a commit, then merges it. Success means
- * that the commit is applied, or completely stored and waiting for its key. A commit whose blocks
- * are unavailable is stored as pending and retried by {@link #retryPendingCommits}. Thread-safe and
- * non-blocking.
+ * Handles a commit that a peer pushes or announces: fetches its missing ancestors and other linked
+ * blocks, then merges it into the database. Success means that the commit is applied, or completely
+ * stored and waiting for its key. A commit whose blocks are unavailable is stored as pending and
+ * retried by {@link #retryPendingCommits}. Thread-safe and non-blocking.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures are handled at the end of the chain
 public final class PushLogReceiver {

@@ -15,7 +15,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Pushes commits to peers by calls, and provides the handlers for such calls. */
+/**
+ * Pushes commits to peers with the gRPC method {@code PushLog}, and provides the server's handlers
+ * for such calls from peers.
+ */
 public final class PushLogSender {
   private static final String PUSH_LOG = "PushLog";
   private static final String GET_IDENTITY = "GetIdentity";

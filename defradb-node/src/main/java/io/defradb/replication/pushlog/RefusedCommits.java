@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts the commits rejected because their signers may not change the document, and logs the first
- * ones of each minute. Thread-safe.
+ * Counts the commits from peers that were rejected because their signers may not change the
+ * document, and logs the first ones of each minute. Thread-safe.
  */
 final class RefusedCommits {
   private static final Logger LOG = LoggerFactory.getLogger("net");

@@ -11,7 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies a commit to fetch and merge, and the peer that has it.
+ * Identifies a commit that a peer has reported and this node is to fetch and merge: its CID,
+ * document, collection and source peer.
  *
  * @param docId see {@link PushLog}
  * @param owner a peer that has the commit and everything below it, and need not be notified of it

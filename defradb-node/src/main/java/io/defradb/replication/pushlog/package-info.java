@@ -1,7 +1,8 @@
 /**
- * Commits sent to and received from peers. {@link PushLogReceiver} is the entry point for commits
- * that arrive by call or by gossip: it fetches what is below them and merges them. {@link
- * PushLogSender} pushes commits. Must not decide which commits are sent to which peer.
+ * Sends commits to peers, and fetches and merges the commits that peers send. {@link
+ * PushLogReceiver} is the entry point for commits that arrive by call or by gossip: it fetches what
+ * is below them and merges them. {@link PushLogSender} pushes commits. Must not decide which
+ * commits are sent to which peer.
  */
 @NullMarked
 package io.defradb.replication.pushlog;

@@ -33,9 +33,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the documents and commits that a replicator pushes next. It alternates between existing
- * documents and the log, so that new commits need not wait for a large number of existing
- * documents.
+ * Reads the next batch of documents and commits that this node pushes to a replication peer. It
+ * alternates between existing documents and the log, so that new commits need not wait for a large
+ * number of existing documents.
  */
 final class BatchReader {
   private static final int DOCUMENTS_MAX = 256;

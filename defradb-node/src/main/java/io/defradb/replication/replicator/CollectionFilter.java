@@ -1,8 +1,9 @@
 package io.defradb.replication.replicator;
 
 /**
- * The filter of one collection of a replicator. A removed one stays as {@link #NONE} until all
- * existing documents were pushed, so that it remains known until then which of them the peer has.
+ * The filter condition that limits which documents of one collection a replicator pushes to its
+ * peer. A removed one stays as {@link #NONE} until all existing documents were pushed, so that it
+ * remains known until then which of them the peer has.
  *
  * @param json conditions as in GraphQL
  * @param wasWhole whether the peer received the whole collection before it had a filter; false

@@ -18,8 +18,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pushes items to one peer, several concurrently, and reports which were not acknowledged. Stops
- * early if the peer is unreachable. Guarded by itself.
+ * Pushes one batch of documents' commits to a peer, several concurrently, and reports which
+ * documents the peer did not acknowledge. Stops early if the peer is unreachable. Guarded by
+ * itself.
  */
 final class Delivery {
   private static final int AT_ONCE = 32;

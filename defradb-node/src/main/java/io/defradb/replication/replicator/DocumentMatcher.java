@@ -11,8 +11,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tests documents with the filters of one replicator. A filter is compiled again when the
- * collections change. For one thread at a time.
+ * Tests whether a document matches the filter that limits what a replicator pushes to its peer, and
+ * caches the compiled filters. A filter is compiled again when the collections change. For one
+ * thread at a time.
  */
 final class DocumentMatcher {
   private final FilterCompiler compiler;

@@ -12,10 +12,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Selects the documents of filtered collections for one batch, and collects which of them the peer
- * then has. Selected are documents that match, those that have ceased to match since they were
- * pushed, and deleted ones that the peer has. All documents of other collections are selected. None
- * is selected of a collection that its filter does not fit; they are tested later.
+ * Decides which documents of one batch a filtered replicator pushes to its peer, and records which
+ * of them enter or leave the peer's replicated set. In a filtered collection it selects documents
+ * that match, those that have ceased to match since they were pushed, and deleted ones that the
+ * peer has. All documents of other collections are selected. If a filter does not fit its
+ * collection, no document of that collection is selected; they are tested later.
  */
 final class DocumentSelection {
   private final Transaction transaction;

@@ -6,7 +6,10 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionVersion;
 
-/** Compiles the filters of replicators into tests of documents. Thread-safe. */
+/**
+ * Compiles a replication filter, a JSON object with GraphQL filter conditions, into a predicate
+ * that selects the documents to push to a peer. Thread-safe.
+ */
 @FunctionalInterface
 public interface FilterCompiler {
   /** Refuses all filters. */

@@ -12,10 +12,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits a long history into segments that a peer can fetch in parallel. A peer without sub-DAG
- * requests fetches the blocks below a pushed commit one after the other, and needs 45 ms for each
- * commit. Therefore the newest commits of all segments are pushed first, at the same time, and the
- * head last.
+ * Splits a document's long commit history into segments that are pushed at the same time, so that
+ * the receiving peer fetches them in parallel. A peer without sub-DAG requests fetches the blocks
+ * below a pushed commit one after the other, and needs 45 ms for each commit. Therefore the newest
+ * commits of all segments are pushed first, at the same time, and the head last.
  *
  * <p>Such a peer also traverses everything below a pushed commit, whether it is stored already or
  * not, and the whole history of a field again for every commit: in total half the square of the

@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * The items that a replicator pushes next.
+ * A batch of commits that a replicator pushes to its peer next, with the progress to store
+ * afterwards.
  *
  * @param items empty if nothing in the processed part of the log concerns the peer
  * @param progress the state change to store once every item is acknowledged or pending

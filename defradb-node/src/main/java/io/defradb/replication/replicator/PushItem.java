@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The head commits of one document or collection, pushed as a unit.
+ * The heads (newest commits) of one document or collection, which are pushed to a peer and
+ * acknowledged as a unit.
  *
  * @param name the DocID or collection ID
  * @param stages segments of a long history, see {@link HistoryStages}; pushed first, and their

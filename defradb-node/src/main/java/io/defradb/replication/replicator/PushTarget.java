@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Pushes commits to peers. */
+/**
+ * The network interface through which replicators push commits to a peer and query the peer's
+ * identity and newest commits.
+ */
 public interface PushTarget {
   /**
    * Pushes a commit. Completes when the peer has stored it with everything below it. Fails with the

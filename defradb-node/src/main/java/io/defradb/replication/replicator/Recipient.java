@@ -16,9 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which documents may be pushed to one peer. A protected document requires that the peer's
- * identity may read it or that the administrator trusts the peer. Without any policies, no document
- * is checked and the peer's identity is not requested. Thread-safe.
+ * Applies access control to replication: decides which documents this node may push to one peer. A
+ * protected document requires that the peer's identity may read it or that the administrator trusts
+ * the peer. Without any policies, no document is checked and the peer's identity is not requested.
+ * Thread-safe.
  */
 final class Recipient {
   private static final Logger LOG = LoggerFactory.getLogger("net");

@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Stores the results of a replicator's pushes and reports them to users. Thread-safe. */
+/**
+ * Records which commits pushed to one replication peer were acknowledged, failed or were rejected,
+ * for retries and status reports. Thread-safe.
+ */
 final class ReplicatorProgress implements RetryQueue {
   private static final Logger LOG = LoggerFactory.getLogger("net");
 

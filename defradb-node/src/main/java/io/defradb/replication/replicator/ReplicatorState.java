@@ -17,7 +17,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored state of a replicator.
+ * The persistent state of a replicator, which pushes commits to one peer: the peer's addresses, the
+ * collections and filters, and the position reached in the commit log.
  *
  * <pre>
  * 01 | active u8 | seconds varint, nanoseconds varint | cursor varint

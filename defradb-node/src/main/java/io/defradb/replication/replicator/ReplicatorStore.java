@@ -20,8 +20,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores replicators and their pending documents in the node's local state. Every change reads and
- * writes in one transaction, which is retried after a conflict.
+ * Persists the state of each replicator, which pushes commits to one peer, and the documents that
+ * the peer has not acknowledged. Both are in the node's local state. Every change reads and writes
+ * in one transaction, which is retried after a conflict.
  *
  * <pre>
  * 'r' | peer ID text            -> state

@@ -9,7 +9,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Determines what replicators push, and which peers may read it regardless of their identity. */
+/**
+ * Looks up which collections and documents this node is configured to push to a peer, and whether
+ * that peer is trusted to read them regardless of its identity.
+ */
 public final class ReplicatorTargets {
   private ReplicatorTargets() {}
 

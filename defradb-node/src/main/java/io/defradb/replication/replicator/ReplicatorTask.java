@@ -16,10 +16,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pushes existing documents and the log to one peer until it is stopped, while an {@link RetryTask}
- * retries failures. It works in steps on worker threads; the result of each step is stored before
- * the next one starts. A document that fails or takes long becomes pending and does not delay
- * others. If the peer is unreachable, the delay between attempts grows.
+ * The background task that replicates to one peer: pushes the existing documents and each new
+ * commit of the node's log until it is stopped. Meanwhile a {@link RetryTask} retries failures. It
+ * works in steps on worker threads; the result of each step is stored before the next one starts. A
+ * document that fails or takes long becomes pending and does not delay others. If the peer is
+ * unreachable, the delay between attempts grows.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures are handled at the end of the chain
 final class ReplicatorTask {

@@ -32,9 +32,10 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages the peers to which this node pushes commits. Thread-safe; calls may block on storage, but
- * never on a peer. Replicators are changed one after the other, so that what is kept in memory and
- * for their filters agrees with the stored state.
+ * Adds, removes and runs this node's replicators, each of which pushes the commits of chosen
+ * collections or documents to one peer. Thread-safe; calls may block on storage, but never on a
+ * peer. Replicators are changed one after the other, so that what is kept in memory and for their
+ * filters agrees with the stored state.
  */
 public final class Replicators implements AutoCloseable {
   private final Database database;

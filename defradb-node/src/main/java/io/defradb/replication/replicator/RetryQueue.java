@@ -6,8 +6,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The documents and collection chains, by name, whose newest heads one peer has not acknowledged.
- * Thread-safe; calls may block on storage.
+ * A queue of the documents and collections whose newest commits one peer has not acknowledged, so
+ * that they are pushed again. Entries are identified by name. Thread-safe; calls may block on
+ * storage.
  */
 interface RetryQueue {
   /**

@@ -13,8 +13,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Retries failed pushes to one peer, in parallel to new ones. Each retry pushes the current state
- * of a document. Long histories are pushed only here.
+ * The background task that retries failed pushes of commits to one peer, in parallel with new
+ * pushes. Each retry pushes the current state of a document. Long histories are pushed only here.
  *
  * <p>Timeouts are long, because some peers fetch a long history commit by commit, which can take
  * minutes. They keep what they have received when they give up, so the next attempt gets further.

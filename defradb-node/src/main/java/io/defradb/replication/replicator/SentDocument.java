@@ -1,7 +1,8 @@
 package io.defradb.replication.replicator;
 
 /**
- * A document of a filtered collection that the peer has.
+ * Records that filtered replication has pushed a document to a peer, and whether the peer still
+ * receives its changes.
  *
  * @param isUpdated whether the peer receives its changes; false after it has ceased to match
  */

@@ -12,8 +12,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores which documents of filtered collections the peers have, in the node's local state. So a
- * peer learns that one of them has ceased to match or was deleted.
+ * Persists which documents filtered replication has pushed to each peer, so that the peer is
+ * notified when one stops matching the filter or is deleted. The entries are in the node's local
+ * state.
  *
  * <pre>
  * 'd' | peer ID text | 00 | collection ID | 00 | DocID -> 01: the peer receives its changes

@@ -25,9 +25,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pushes commits to connected subscribers by calls, like pending documents to the targets of
- * replicators. A failed push is repeated after growing pauses until the peer acknowledges it,
- * disconnects or no longer subscribes. Nothing is stored. Thread-safe and non-blocking.
+ * Pushes commits by gRPC to connected peers that subscribe to them, and retries with backoff. It
+ * works like the retries of a replicator's pending documents. A failed push is repeated until the
+ * peer acknowledges it, disconnects or no longer subscribes. Nothing is stored. Thread-safe and
+ * non-blocking.
  */
 public final class SubscriberPusher implements AutoCloseable {
   /** The delay combines several commits of a document into one call. */

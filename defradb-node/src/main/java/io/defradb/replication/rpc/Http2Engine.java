@@ -29,8 +29,9 @@ import io.netty.util.ReferenceCountUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs HTTP/2 over a libp2p stream, by passing its bytes through an in-memory Netty channel. Used
- * on the stream's event loop only. The flow control of HTTP/2 limits the unsent data.
+ * Runs HTTP/2 over a libp2p stream for gRPC calls between peers, by passing the stream's bytes
+ * through an in-memory Netty channel. Used on the stream's event loop only. The flow control of
+ * HTTP/2 limits the unsent data.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel
 final class Http2Engine implements StreamReader {

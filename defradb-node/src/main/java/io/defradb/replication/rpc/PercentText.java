@@ -4,8 +4,8 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Encodes texts for gRPC headers (gRPC over HTTP/2, "Percent-Encoded"): all but printable ASCII
- * becomes {@code %XX}.
+ * Percent-encodes and decodes the text of gRPC headers: everything except printable ASCII becomes
+ * {@code %XX}. See "Percent-Encoded" in the specification of gRPC over HTTP/2.
  */
 final class PercentText {
   private PercentText() {}

@@ -17,8 +17,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Calls methods of peers. All calls to a peer share a stream, which is opened by the first call and
- * reopened after a failure. Thread-safe and non-blocking.
+ * A gRPC client that makes unary calls to peers over libp2p streams. All calls to a peer share a
+ * stream, which is opened by the first call and reopened after a failure. Thread-safe and
+ * non-blocking.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures complete the returned stage
 public final class RpcClient {

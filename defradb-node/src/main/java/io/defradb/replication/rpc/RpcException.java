@@ -3,7 +3,7 @@ package io.defradb.replication.rpc;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 
-/** Thrown when the called peer responded with an error status. */
+/** Thrown when a peer responds to a gRPC call with an error status. */
 public final class RpcException extends DefraException {
   private static final long serialVersionUID = 1L;
 

@@ -4,7 +4,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import java.util.concurrent.CompletionStage;
 
-/** Handles the calls of one method. */
+/** Handles the incoming calls of one gRPC method from peers. */
 @FunctionalInterface
 public interface RpcHandler {
   /**

@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the calls of peers, each stream on its own event loop. */
+/**
+ * A gRPC server that accepts unary calls from peers over libp2p streams and dispatches them to
+ * handlers by method name. Each stream is served on its own event loop.
+ */
 public final class RpcServer {
   /** The libp2p protocol ID of rpc streams. */
   public static final String PROTOCOL = "/defra/0.0.1";

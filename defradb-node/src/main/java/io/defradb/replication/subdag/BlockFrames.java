@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes and decodes the blocks in one message of a response, each prefixed with its length as a
- * varint.
+ * Encodes and decodes the varint-length-prefixed blocks in one message of the response that streams
+ * a sub-DAG (a part of a commit history) to a peer.
  */
 final class BlockFrames {
   /** Size at which a message is full. A larger block gets a message of its own. */

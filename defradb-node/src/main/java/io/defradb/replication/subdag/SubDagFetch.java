@@ -12,8 +12,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests a sub-DAG from a peer and receives its blocks. Only missing blocks extend the timeout,
- * which is suspended while the sink processes blocks. Used on the connection's event loop only.
+ * Requests a sub-DAG (the missing part of a commit history) from a peer on one libp2p stream, and
+ * receives its blocks. Only missing blocks extend the timeout, which is suspended while the sink
+ * processes blocks. Used on the connection's event loop only.
  */
 final class SubDagFetch extends MessageReader {
   private static final Duration USELESS_MAX = Duration.ofSeconds(10);

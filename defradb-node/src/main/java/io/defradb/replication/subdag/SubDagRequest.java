@@ -10,7 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A request for blocks with everything below them.
+ * A request to a peer for given root blocks and all blocks reachable from them, except the history
+ * that the requester already has.
  *
  * <pre>
  * 01 | count varint, roots | count varint, known commits; a CID is 36 bytes

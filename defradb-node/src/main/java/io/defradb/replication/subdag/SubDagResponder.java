@@ -15,9 +15,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Responds to one request for a sub-DAG: traverses the blocks level by level from the roots, and
- * sends them no faster than the peer reads. If the peer sends and reads nothing for a long time,
- * the stream is reset so that others can use its slot.
+ * Serves a peer's request for a sub-DAG (a part of a commit history): streams the blocks
+ * breadth-first from the requested roots, no faster than the peer reads. If the peer sends and
+ * reads nothing for a long time, the stream is reset so that others can use its slot.
  */
 final class SubDagResponder extends MessageReader {
   private static final int CIDS_AT_A_TIME = 256;

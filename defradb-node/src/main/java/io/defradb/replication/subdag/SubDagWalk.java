@@ -18,11 +18,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Traverses a DAG to select the blocks of a response. It goes level by level from the roots down to
- * the commits that the requesting node knows, and returns each block after one that links to it.
- * The chains of fields are not followed, because a commit on the way links to each of their blocks.
- * Blocks beyond the memory limit are omitted; the requesting node fetches them individually.
- * Guarded by itself.
+ * Traverses the commit DAG breadth-first to select the blocks to send to a peer that has requested
+ * a missing part of a history. It goes level by level from the roots down to the commits that the
+ * requesting node knows, and returns each block after one that links to it. The chains of fields
+ * are not followed, because a commit on the way links to each of their blocks. Blocks beyond the
+ * memory limit are omitted; the requesting node fetches them individually. Guarded by itself.
  */
 final class SubDagWalk {
   private final PeerId requester;

@@ -20,8 +20,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Requests whole sub-DAGs from peers, and serves such requests. Thread-safe and non-blocking. Peers
- * that do not announce the protocol receive no requests.
+ * The client and server of the libp2p protocol that transfers a sub-DAG, the whole missing part of
+ * a commit history, in one round trip. Thread-safe and non-blocking. Peers that do not announce the
+ * protocol receive no requests.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures complete the waiting stage
 public final class SubDags {

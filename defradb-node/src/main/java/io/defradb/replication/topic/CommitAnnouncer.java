@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Announces this node's commits on the topics of their document and collection. It reads the log,
- * so only stored commits are announced; those of other nodes are not repeated. Best effort: commits
- * made while no peer is connected are skipped.
+ * Publishes this node's new commits to subscribing peers on the pub/sub topics of their document
+ * and collection. It reads the log, so only stored commits are announced; those of other nodes are
+ * not repeated. Best effort: commits made while no peer is connected are skipped.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // announcements are best effort
 public final class CommitAnnouncer implements AutoCloseable {

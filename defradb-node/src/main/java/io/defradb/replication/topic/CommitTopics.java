@@ -11,10 +11,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /**
- * The topics on which nodes announce commits: one for each collection, and one for each document
- * that a node subscribes to on its own. Nodes in a subnet use separate topics. They announce
- * commits on the common ones, too, but only to peers that do not know subnets: those of other
- * implementations and of version 0.1.0. Thread-safe and non-blocking.
+ * Names, joins and publishes to the pub/sub topics on which nodes announce commits: one for each
+ * collection, and one for each individually subscribed document. Nodes in a subnet use separate
+ * topics. They announce commits on the common ones, too, but only to peers that do not know
+ * subnets: those of other implementations and of version 0.1.0. Thread-safe and non-blocking.
  */
 public final class CommitTopics {
   private final RequestReplyTopics topics;

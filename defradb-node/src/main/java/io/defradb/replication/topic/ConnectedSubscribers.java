@@ -6,7 +6,10 @@ import io.defradb.replication.pushlog.PushLog;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 
-/** The connected peers that may subscribe to announced commits. Thread-safe and non-blocking. */
+/**
+ * Gives the code that announces commits by gossip access to the connected peers: their
+ * capabilities, the blocks they request, and direct pushes to them. Thread-safe and non-blocking.
+ */
 public interface ConnectedSubscribers {
   boolean isEmpty();
 

@@ -8,8 +8,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The subscriptions to topics of single documents. Only the documents used last have one, up to a
- * limit. Not thread-safe.
+ * Keeps this node subscribed to the pub/sub topics of a bounded number of individual documents, and
+ * leaves the least recently used ones. Only the documents used last have one, up to a limit. Not
+ * thread-safe.
  */
 final class DocumentTopics {
   private final CommitTopics topics;

@@ -22,9 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pushes recent commits to peers that have just connected. Two nodes that have just started need a
- * moment to connect, during which gossip reaches no peer. Later subscriptions of a peer receive new
- * commits only. Best effort. Thread-safe.
+ * Pushes recent commits to subscribing peers that have just connected and so missed their
+ * announcement by gossip. Two nodes that have just started need a moment to connect, during which
+ * gossip reaches no peer. Later subscriptions of a peer receive new commits only. Best effort.
+ * Thread-safe.
  */
 public final class NewPeerNotifier implements PubSub.NewPeerListener {
   private static final Logger LOG = LoggerFactory.getLogger("net");

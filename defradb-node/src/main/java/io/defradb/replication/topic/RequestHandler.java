@@ -4,7 +4,7 @@ import io.defradb.libp2p.protocol.gossipsub.TopicMessage;
 import io.defradb.multiformats.Bytes;
 import java.util.concurrent.CompletionStage;
 
-/** Handles the requests of a topic. */
+/** Handles a request that a peer has published on a pub/sub topic, and returns the response. */
 @FunctionalInterface
 public interface RequestHandler {
   /**

@@ -21,10 +21,10 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages the collections and documents to which this node subscribes. They are stored. While the
- * node runs, it is subscribed to a topic for each collection, and for each of the documents used
- * last. The head exchange fetches the changes of the others. Commits received on a topic are passed
- * to {@code receiver}. Thread-safe.
+ * Manages this node's persistent subscriptions to collections and documents, and joins the pub/sub
+ * topics on which peers announce their commits. While the node runs, it is subscribed to a topic
+ * for each collection, and for each of the documents used last. The head exchange fetches the
+ * changes of the others. Commits received on a topic are passed to {@code receiver}. Thread-safe.
  */
 public final class SubscribedTopics {
   /** Maximum number of log entries that are searched for documents in use. */

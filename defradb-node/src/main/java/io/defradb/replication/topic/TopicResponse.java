@@ -8,7 +8,8 @@ import io.defradb.multiformats.Cid;
 import io.defradb.replication.pushlog.CborFields;
 
 /**
- * A response to a request on a topic: the DAG-CBOR map {@code ID, Err, Data, From}, in this order.
+ * The message that carries a peer's response, data or an error, to a request published on a pub/sub
+ * topic. It is the DAG-CBOR map {@code ID, Err, Data, From}, in this order.
  *
  * @param id ID of the request, see {@link #id}
  * @param error empty on success

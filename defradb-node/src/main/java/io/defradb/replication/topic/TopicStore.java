@@ -6,7 +6,8 @@ import io.defradb.multiformats.Bytes;
 import java.util.List;
 
 /**
- * The stored subscriptions of this node, by kind.
+ * Persists the IDs of the collections and documents whose commits this node subscribes to from
+ * peers, so that the subscriptions survive a restart.
  *
  * <pre>
  * 'c' | collection ID text -> 01

@@ -1,7 +1,7 @@
 /**
- * Topics of collections and documents: requests and responses, this node's subscriptions, and the
- * announcement of its commits. Delivery by {@code libp2p.protocol.gossipsub} is best effort;
- * replicators provide reliable delivery.
+ * Replication over pub/sub topics of collections and documents: this node's subscriptions, the
+ * announcement of its commits, and requests with responses. Delivery by {@code
+ * libp2p.protocol.gossipsub} is best effort; replicators provide reliable delivery.
  */
 @NullMarked
 package io.defradb.replication.topic;
