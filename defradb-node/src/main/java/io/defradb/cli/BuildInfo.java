@@ -6,10 +6,11 @@ import java.io.UncheckedIOException;
 import java.util.Properties;
 
 /**
- * Says which source this program was built from. The build writes it into the jar.
+ * The release version and git commit that this program was built from, as {@code defradb version}
+ * prints them. The build writes them into the jar.
  *
  * @param release version of the release
- * @param commit abbreviated ID of the commit, empty if the source was no git repository
+ * @param commit abbreviated ID of the commit, empty if the source was not a git repository
  * @param date time of the commit, as ISO 8601 in UTC, empty without a commit
  */
 record BuildInfo(String release, String commit, String date) {

@@ -13,8 +13,9 @@ import java.util.StringJoiner;
 import java.util.function.Supplier;
 
 /**
- * {@code defradb completion}: scripts that complete commands and flags in a shell. Every script
- * contains one table, from the words typed so far to the words that may follow.
+ * The CLI commands {@code defradb completion}, which print tab-completion scripts for bash, zsh,
+ * fish and PowerShell. Every script contains one table, from the words typed so far to the words
+ * that may follow.
  */
 final class CompletionGroup {
   private static final String BASH =

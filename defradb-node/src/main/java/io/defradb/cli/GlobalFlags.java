@@ -5,7 +5,10 @@ import io.defradb.cli.config.Setting;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The flags that every command accepts. */
+/**
+ * Lists the command-line flags that every {@code defradb} command accepts, such as {@code --url},
+ * {@code --rootdir} and the log options.
+ */
 final class GlobalFlags {
   private static final List<Setting> SETTINGS =
       List.of(

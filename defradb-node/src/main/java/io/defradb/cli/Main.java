@@ -16,7 +16,10 @@ import io.defradb.cli.start.ServerDumpCommand;
 import io.defradb.cli.start.StartCommand;
 import java.util.List;
 
-/** Runs the command {@code defradb}. */
+/**
+ * The entry point of the {@code defradb} command-line program: builds the command tree, runs the
+ * requested command and exits with its code.
+ */
 public final class Main {
   private Main() {}
 

@@ -5,7 +5,11 @@ import io.defradb.cli.command.Command;
 import io.defradb.cli.command.Flag;
 import java.util.Locale;
 
-/** {@code defradb version}. The text formats go to standard error, as in the reference. */
+/**
+ * The CLI command {@code defradb version}, which prints the program's release, git commit and Java
+ * version as text or JSON. The text formats go to standard error, as in the Go implementation of
+ * DefraDB.
+ */
 final class VersionCommand {
   private VersionCommand() {}
 

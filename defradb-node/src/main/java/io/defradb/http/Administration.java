@@ -3,11 +3,14 @@ package io.defradb.http;
 import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.acp.Principal;
 
-/** Decides which callers may use operations that change the node or show its configuration. */
+/**
+ * Checks that the caller of an administrative HTTP endpoint, one that changes the node or shows its
+ * configuration, has the required permission.
+ */
 @FunctionalInterface
 public interface Administration {
   /**
-   * Returns if the principal has the permission.
+   * Throws unless the principal has the permission.
    *
    * @throws io.defradb.error.DefraException FORBIDDEN
    */

@@ -6,8 +6,8 @@ import io.defradb.error.DefraException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checks that every request passes before its endpoint runs: authentication, page policy,
- * permission.
+ * Decides whether an HTTP request may reach its endpoint, by checking browser origin, bearer token
+ * and permission, and holds the authenticated caller or the rejection.
  *
  * @param refusal the response to a rejected request; {@code null} = admitted
  * @param mayChange false for a web page that may only read

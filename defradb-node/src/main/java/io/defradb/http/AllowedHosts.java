@@ -12,10 +12,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The host names under which browsers may reach this node. Other names are rejected to prevent DNS
- * rebinding: the owner of a domain could point it at this machine, and its pages could read
- * responses as if they were the node's own. IP addresses are always allowed, since they cannot be
- * redirected.
+ * The allowlist of {@code Host} header values under which browsers may reach the node's HTTP
+ * server, a defence against DNS rebinding. Without it, the owner of a domain could point it at this
+ * machine, and its pages could read responses as if they were the node's own. IP addresses are
+ * always allowed, since they cannot be redirected.
  */
 final class AllowedHosts {
   private final Set<String> given = new TreeSet<>();

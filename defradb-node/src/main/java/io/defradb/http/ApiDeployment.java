@@ -4,7 +4,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** A deployed {@link HttpApi}; it counts running requests so that it can be drained. */
+/**
+ * Tracks the running requests and open streams of the endpoints that the HTTP server currently
+ * serves, so that they can be drained when the endpoints are replaced.
+ */
 final class ApiDeployment {
   private final HttpApi httpApi;
   private final Router router;

@@ -3,7 +3,10 @@ package io.defradb.http;
 import io.defradb.acp.Principal;
 import org.jspecify.annotations.Nullable;
 
-/** Authenticates a request and returns its principal. Safe for use by many threads. */
+/**
+ * Verifies the bearer token of an HTTP request and returns the caller's identity. Safe for use by
+ * many threads.
+ */
 @FunctionalInterface
 public interface Authenticator {
   /**

@@ -5,7 +5,10 @@ import io.defradb.heap.HeapShare;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 
-/** Collects a request body within its size limit and the memory budget of all requests. */
+/**
+ * Accumulates the chunks of an HTTP request body in memory, enforcing the body size limit and the
+ * memory budget that all requests share.
+ */
 final class BodyBuffer {
   private static final int FIRST_BYTES_MAX = 64 * 1024;
 

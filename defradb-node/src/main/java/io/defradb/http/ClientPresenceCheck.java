@@ -6,10 +6,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects whether a client that closed its side of the connection still waits for the response to a
- * query. Only a write can show this: the system of a disconnected client answers it with a reset,
- * the next write fails, and the channel closes. So an interim response is written in two parts,
- * repeatedly and at growing intervals. Runs on the event loop.
+ * Detects whether an HTTP client that half-closed its TCP connection still waits for its response,
+ * so that the query of a disconnected client can be cancelled. Only a write can show this: the
+ * system of a disconnected client responds with a reset, the next write fails, and the channel
+ * closes. So an interim response is written in two parts, repeatedly and at growing intervals. Runs
+ * on the event loop.
  */
 final class ClientPresenceCheck {
   private static final long FIRST_MILLIS = 500;

@@ -21,9 +21,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles one connection: collects requests, processes them in the order of arrival and enforces
- * the timeouts. This class runs on the connection's event loop; only endpoints and streams run
- * elsewhere.
+ * The Netty handler of one HTTP connection: assembles incoming requests, runs them one at a time in
+ * the order of arrival and sends their responses. It reports each phase to the handler that
+ * enforces the timeouts. This class runs on the connection's event loop; only endpoints and streams
+ * run elsewhere.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, seen there
 final class ConnectionHandler extends SimpleChannelInboundHandler<HttpObject> {

@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces the read, write and idle timeouts of a connection. It also closes a connection whose
- * headers exceed the memory budget. It precedes the HTTP codec, so that it sees the first byte.
- * Runs on the event loop.
+ * A Netty handler that enforces the read, write and idle timeouts of an HTTP connection. It also
+ * closes a connection whose headers exceed the memory budget. It precedes the HTTP codec, so that
+ * it sees the first byte. Runs on the event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, seen there
 final class ConnectionTimeoutHandler extends ChannelInboundHandlerAdapter {

@@ -7,7 +7,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which web pages may send requests to this node. */
+/**
+ * Decides which origins, methods and headers the HTTP server allows in cross-origin (CORS) requests
+ * from browsers.
+ */
 final class CorsPolicy {
   private static final Set<String> METHODS = Set.of("GET", "HEAD", "POST", "PATCH", "DELETE");
   private static final Set<String> HEADERS = Set.of("Content-Type", "Authorization", "Origin");

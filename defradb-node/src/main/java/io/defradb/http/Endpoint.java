@@ -1,6 +1,9 @@
 package io.defradb.http;
 
-/** One operation of the API: one method on one path. Safe for use by many threads. */
+/**
+ * The handler of one operation of the node's HTTP API, that is, of one HTTP method on one path.
+ * Safe for use by many threads.
+ */
 public interface Endpoint {
   /** Describes the operation; called once, when the server is assembled. */
   Operation operation();

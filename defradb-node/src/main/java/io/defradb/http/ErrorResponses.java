@@ -4,7 +4,10 @@ import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 
-/** Converts errors to responses. */
+/**
+ * Converts the node's exceptions and error codes to HTTP error responses with a status and a JSON
+ * body.
+ */
 final class ErrorResponses {
   private ErrorResponses() {}
 

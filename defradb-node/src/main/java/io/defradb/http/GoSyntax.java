@@ -3,7 +3,10 @@ package io.defradb.http;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 
-/** Parses boolean parameters by the rules and with the error texts of Go. */
+/**
+ * Parses boolean HTTP query parameters with the rules and error messages of Go's {@code
+ * strconv.ParseBool}.
+ */
 final class GoSyntax {
   private GoSyntax() {}
 

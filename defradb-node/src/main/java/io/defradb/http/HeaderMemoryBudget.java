@@ -3,8 +3,8 @@ package io.defradb.http;
 import io.defradb.heap.HeapBudget;
 
 /**
- * Limits the memory used by the request headers of a connection. The codec keeps a buffer for the
- * longest headers until the connection ends. The first {@link #FREE_BYTES} are not counted.
+ * Limits the memory used by the request headers of an HTTP connection. The codec keeps a buffer for
+ * the longest headers until the connection ends. The first {@link #FREE_BYTES} are not counted.
  */
 final class HeaderMemoryBudget {
   static final int FREE_BYTES = 64 * 1024;

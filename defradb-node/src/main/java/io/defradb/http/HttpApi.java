@@ -3,8 +3,9 @@ package io.defradb.http;
 import java.util.List;
 
 /**
- * The endpoints, transaction sessions and authenticator that the server uses. Replaced as a whole
- * when the node restarts in place.
+ * Bundles what the HTTP server needs to serve a node's API: the endpoints, the clients' open
+ * transactions, and the authentication and permission checks. Replaced as a whole when the node
+ * restarts in place.
  */
 public record HttpApi(
     List<Endpoint> endpoints,

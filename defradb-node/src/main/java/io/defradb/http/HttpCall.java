@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** One request as its endpoint sees it. For one thread. */
+/**
+ * An HTTP request as it is passed to an endpoint, giving access to its parameters, headers, body,
+ * authenticated caller and database transaction. For one thread.
+ */
 public final class HttpCall {
   private final Request request;
   private final Map<String, String> pathParameters;

@@ -33,8 +33,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HTTP server. Event loops transfer bytes, a bounded pool of workers runs the endpoints. {@link
- * #replaceApi} replaces the endpoints without closing connections.
+ * The node's Netty-based HTTP and HTTPS server, which accepts connections and dispatches requests
+ * to the API's endpoints. Event loops transfer bytes, a bounded pool of workers runs the endpoints.
+ * {@link #replaceApi} replaces the endpoints without closing connections.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, seen there
 public final class HttpServer implements AutoCloseable {

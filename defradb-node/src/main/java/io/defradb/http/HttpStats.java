@@ -3,7 +3,10 @@ package io.defradb.http;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
-/** The counters of the server, shown on the metrics page. Safe for use by many threads. */
+/**
+ * Counts the HTTP server's requests, errors, connections and streams for the Prometheus metrics.
+ * Safe for use by many threads.
+ */
 public final class HttpStats {
   final LongAdder requests = new LongAdder();
   final LongAdder failures = new LongAdder();

@@ -19,8 +19,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Parses JSON request bodies. Member names are case-insensitive, errors have the texts of Go's
- * {@code encoding/json}.
+ * Parses the JSON bodies of incoming HTTP requests. Member names are case-insensitive, errors have
+ * the texts of Go's {@code encoding/json}.
  */
 public final class JsonBody {
   /** Checks values in bodies. */

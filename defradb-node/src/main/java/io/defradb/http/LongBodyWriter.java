@@ -9,9 +9,10 @@ import io.netty.handler.codec.http.DefaultLastHttpContent;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Writes a long body in parts, each when the client has received most of the previous ones. The
- * channel copies what it is given: written at once, the body would be in memory twice. Runs on the
- * event loop, and lets it serve other connections after every few parts.
+ * Writes a large HTTP response body to a Netty channel in slices, with backpressure: each is
+ * written when the client has received most of the previous ones. The channel copies what it is
+ * given: written at once, the body would be in memory twice. Runs on the event loop, and lets it
+ * serve other connections after every few parts.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, seen there
 final class LongBodyWriter implements ChannelFutureListener {

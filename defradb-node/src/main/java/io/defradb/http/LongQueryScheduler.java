@@ -10,9 +10,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 /**
- * Limits how many long queries run at the same time. As many run at a time as there are cores, one
- * fewer while short requests arrive; the others wait for a turn in the order of arrival. Safe for
- * use by many threads.
+ * Limits how many long-running database queries execute at the same time and gives them time slices
+ * in turn, so that they do not starve short HTTP requests. As many run at a time as there are
+ * cores, one fewer while short requests arrive; the others wait for a turn in the order of arrival.
+ * Safe for use by many threads.
  */
 final class LongQueryScheduler {
   /** The longest time until a waiting query notices that it was cancelled, or could run. */

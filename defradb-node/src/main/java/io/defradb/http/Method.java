@@ -1,6 +1,9 @@
 package io.defradb.http;
 
-/** The request methods that endpoints support, in the order of the {@code Allow} header. */
+/**
+ * The HTTP request methods that the API's endpoints support, in the order of the {@code Allow}
+ * header.
+ */
 public enum Method {
   DELETE,
   GET,

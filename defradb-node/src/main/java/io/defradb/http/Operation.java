@@ -6,8 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes an endpoint to the router and the OpenAPI document. Immutable: static methods create a
- * description, the others return a refined copy.
+ * Describes an HTTP endpoint for routing and for the OpenAPI document: its method, path,
+ * parameters, body and response schemas, and required permission. Immutable: static methods create
+ * a description, the others return a refined copy.
  *
  * @param permission required while node access control is enabled; {@code null} = none
  * @param path with {@code {name}} for a parameter; below {@code /api/v0} if {@link #isApi}

@@ -4,8 +4,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what web pages may do through the browser of a user who can reach this node. Programs may
- * do everything; browsers are recognized by headers that only they send.
+ * Protects the HTTP API against cross-site request forgery and DNS rebinding by deciding whether a
+ * request from a web page is allowed, read-only or rejected. Other programs may do everything;
+ * browsers are recognized by headers that only they send.
  */
 final class PagePolicy {
   enum Verdict {

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Parses the query string of a request. Malformed pairs (an invalid escape, a semicolon) are
- * ignored.
+ * Parses the query string of an HTTP request's URL into percent-decoded parameters. Malformed pairs
+ * (an invalid escape, a semicolon) are ignored.
  */
 final class QueryText {
   private static final int PAIRS_MAX = 1024;

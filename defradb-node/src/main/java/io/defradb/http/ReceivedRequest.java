@@ -16,10 +16,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request with its complete body, or the reason why it has none.
+ * An HTTP request as read from the connection, before routing: its headers and either its complete
+ * body or the reason why the body was rejected.
  *
  * @param weight extra memory that is needed while the body is processed
- * @param memory what the request holds
+ * @param memory the request's share of the memory budget
  * @param startNanos when the request was complete
  */
 @SuppressWarnings("ArrayRecordComponent") // passed on, never compared

@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The rejection of a request by its headers, before routing. The connection ends, since the bytes
- * that follow cannot be parsed reliably.
+ * The error response to an HTTP request whose request line or headers are malformed, too large or
+ * unsupported, sent before routing. The connection ends, since the bytes that follow cannot be
+ * parsed reliably.
  *
  * @param reason reason phrase of the status line
  * @param text response body

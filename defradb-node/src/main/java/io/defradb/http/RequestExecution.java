@@ -11,8 +11,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes one request, from routing to its response. {@link #start} returns at once; a worker
- * delivers the response, or the calling thread if the node is overloaded.
+ * Executes one HTTP request: routes it, reserves its memory, checks access and runs its endpoint on
+ * a worker thread. {@link #start} returns at once; a worker delivers the response, or the calling
+ * thread if the node is overloaded.
  */
 final class RequestExecution {
   /** Receives the response, exactly once, on any thread. */
@@ -20,7 +21,7 @@ final class RequestExecution {
     void answer(Response response);
 
     /**
-     * Starts a stream of {@code served}.
+     * Starts a streamed response that belongs to {@code apiDeployment}.
      *
      * @param afterwards must run when the stream has ended
      */

@@ -3,7 +3,10 @@ package io.defradb.http;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs every request, and every internal error. */
+/**
+ * The access log of the HTTP server: logs and counts every completed request, and logs every
+ * internal error.
+ */
 final class RequestLog {
   private static final Logger LOG = LoggerFactory.getLogger("http");
 

@@ -6,7 +6,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** The response of an endpoint. */
+/**
+ * The HTTP response that an endpoint returns: empty, buffered, streamed or completed
+ * asynchronously.
+ */
 public sealed interface Response {
 
   /** The size above which a JSON body becomes a {@link LongJson}. */

@@ -21,7 +21,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** Writes responses as HTTP. Runs on the event loop. */
+/**
+ * Writes endpoint responses to a Netty channel as HTTP/1.x messages, adding the content, CORS and
+ * keep-alive headers. Runs on the event loop.
+ */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, seen there
 final class ResponseWriter {
   private static final AsciiString ACCESS_CONTROL_ALLOW_HEADERS =

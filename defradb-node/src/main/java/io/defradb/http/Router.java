@@ -15,8 +15,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the endpoint of a request in a tree of path segments. A literal segment takes precedence
- * over a parameter; if it does not support the method, the parameter is tried, too.
+ * Finds the endpoint for an HTTP request's method and path in a trie of path segments, and extracts
+ * the path parameters. A literal segment takes precedence over a parameter; if it does not support
+ * the method, the parameter is tried, too.
  */
 final class Router {
   /**

@@ -9,10 +9,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Controls a running query: cancels it when its client disconnects or its time is up, and makes
- * long queries take turns. Its transaction calls {@link #run} before every read. There the query is
- * aborted if its client has disconnected, its time is up or the node stops, and a long query waits
- * for its turn. Only {@link #cancel} and {@link #isRunning} may be called by other threads.
+ * Supervises the database query of an HTTP request: aborts it when the client disconnects or the
+ * timeout expires, and makes a long query share the CPU in time slices. Its transaction calls
+ * {@link #run} before every read. There the query is aborted if its client has disconnected, its
+ * time is up or the node stops, and a long query waits for its turn. Only {@link #cancel} and
+ * {@link #isRunning} may be called by other threads.
  */
 final class RunningQuery implements Runnable {
   /**

@@ -6,7 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * The state that all connections share.
+ * The objects that all connections of the HTTP server share: settings, current endpoints, worker
+ * pools, browser policies, counters, access log and memory budget.
  *
  * @param memory budget of running requests and long headers
  * @param workers bounded; rejects with {@link java.util.concurrent.RejectedExecutionException}

@@ -3,8 +3,8 @@ package io.defradb.http;
 import java.util.Locale;
 
 /**
- * JSON schemas that several operations use; described once, in the components of the OpenAPI
- * document.
+ * The JSON Schemas that several HTTP endpoints share, published once under {@code components} in
+ * the OpenAPI document.
  */
 public enum SharedSchema {
   /** A field of an index. */

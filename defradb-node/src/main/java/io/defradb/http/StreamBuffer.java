@@ -5,7 +5,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Collects the bytes that a {@link StreamSource} produces in one call. For one thread. */
+/**
+ * A growable byte buffer into which the producer of a streamed HTTP response, a {@link
+ * StreamSource}, writes its next chunk. For one thread.
+ */
 public final class StreamBuffer {
   /** The size from which a pull should end. */
   public static final int FULL_BYTES = 64 * 1024;

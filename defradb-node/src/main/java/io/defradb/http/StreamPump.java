@@ -12,8 +12,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a stream to its client. It pulls on a worker while the channel is writable, and otherwise
- * waits without a thread.
+ * Moves the chunks of a streamed HTTP response from their producer to the client's Netty channel,
+ * with backpressure. It pulls on a worker while the channel is writable, and otherwise waits
+ * without a thread.
  *
  * <p>{@code wakes} counts reasons to run. The caller that raises it from zero gives the pump to a
  * worker, and a worker leaves only after it brought the count back to zero. So pulls never overlap

@@ -1,13 +1,14 @@
 package io.defradb.http;
 
 /**
- * Produces the bytes of a stream. The server pulls at the client's pace, so a slow client costs one
- * buffer and no thread. Workers call it one at a time, with memory visible from one call to the
- * next; only {@code wake} may be called by any thread.
+ * Produces the body of a streamed HTTP response, such as server-sent events, one chunk each time
+ * the server pulls. The server pulls at the client's pace, so a slow client costs one buffer and no
+ * thread. Workers call it one at a time, with memory visible from one call to the next; only {@code
+ * wake} may be called by any thread.
  */
 public interface StreamSource extends AutoCloseable {
 
-  /** The time of the next pull. */
+  /** The result of a pull, which determines when the server pulls again. */
   record Progress(Kind kind, long waitMillisMax) {
     public enum Kind {
       /** Pull again when the client has received these bytes. */

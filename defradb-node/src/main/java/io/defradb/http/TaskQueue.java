@@ -8,10 +8,11 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bounded queue of a thread pool that gives a task to the thread that became idle last, whose
- * caches are warm; the JDK's queues rotate through all threads ({@code docs/decisions}, 0023).
- * Without an idle thread, tasks wait in the order of arrival. {@link #NEW_THREAD} never waits, so
- * that the pool starts a thread for it if allowed. Safe for use by many threads.
+ * The bounded task queue of the HTTP worker pool, which hands each task to the most recently idle
+ * thread because its CPU caches are warm. The JDK's queues rotate through all threads ({@code
+ * docs/decisions}, 0023). Without an idle thread, tasks wait in the order of arrival. {@link
+ * #NEW_THREAD} never waits, so that the pool starts a thread for it if allowed. Safe for use by
+ * many threads.
  */
 @SuppressWarnings("serial") // never serialized
 final class TaskQueue extends ArrayBlockingQueue<Runnable> {

@@ -10,8 +10,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction that a client opened and names in later requests. Its requests run one after the
- * other, in the order of arrival. Safe for use by many threads.
+ * A database transaction that an HTTP client opened explicitly and that stays open across requests,
+ * which refer to it by ID. Its requests run one after the other, in the order of arrival. Safe for
+ * use by many threads.
  */
 public final class TransactionSession {
   private static final int WAITING_MAX = 64;

@@ -16,10 +16,10 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages the transactions that clients opened. One that stays idle for too long is discarded, but
- * its ID is remembered: what a client sends in it later must not run outside of it. This also holds
- * for transactions of earlier runs, which are recognized by their IDs. Safe for use by many
- * threads.
+ * The registry of the database transactions that HTTP clients keep open across requests: assigns
+ * their IDs, looks them up and expires idle ones. The ID of an expired transaction is remembered:
+ * what a client sends in it later must not run outside of it. This also holds for transactions of
+ * earlier runs, which are recognized by their IDs. Safe for use by many threads.
  */
 public final class TransactionSessions implements AutoCloseable {
   /** The smallest ID. Smaller ones were never assigned, and are ignored. */

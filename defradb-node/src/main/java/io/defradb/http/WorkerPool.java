@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The threads that run endpoints: a fixed number, plus those of long queries. If other long work,
- * such as mutations, holds all of them, a waiting task gets an additional thread after a while.
- * Safe for use by many threads.
+ * The thread pool that runs HTTP endpoints: a fixed number of threads, plus one for each
+ * long-running query. If other long work, such as mutations, holds all of them, a waiting task gets
+ * an additional thread after a while. Safe for use by many threads.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // scheduled tasks do not throw
 final class WorkerPool {

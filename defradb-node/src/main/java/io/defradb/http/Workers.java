@@ -3,7 +3,10 @@ package io.defradb.http;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
-/** Submits work to a bounded executor. */
+/**
+ * Submits a task to a bounded thread pool of the HTTP server, and reports a rejection as {@code
+ * false} instead of throwing.
+ */
 final class Workers {
   private Workers() {}
 

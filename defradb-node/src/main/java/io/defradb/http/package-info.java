@@ -1,5 +1,6 @@
 /**
- * The HTTP server, based on Netty: routing, authentication, transactions by header, streaming.
+ * The node's HTTP server, based on Netty: routing, authentication, client transactions selected by
+ * a header, and streamed responses.
  *
  * <p>An {@link io.defradb.http.Endpoint} is one operation of the API. It holds its path, parameters
  * and OpenAPI text ({@link io.defradb.http.Operation}) and turns an {@link

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** {@code client acp}: manages access control. */
+/**
+ * The CLI commands {@code defradb client acp}, which manage access control: they add policies,
+ * grant and revoke permissions, and switch node access control off and on.
+ */
 final class AcpCommands {
   private static final Flag RELATION = Flag.text("relation", "The relation").withShorthand('r');
   private static final Flag ACTOR =

@@ -13,8 +13,9 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * {@code client backup}: exports and imports documents. The node reads and writes the file,
- * relative to its own working directory.
+ * The CLI commands {@code defradb client backup}, which make a running node export its documents to
+ * a backup file or import them from one. The node reads and writes the file, relative to its own
+ * working directory.
  */
 final class BackupCommands {
   private BackupCommands() {}

@@ -13,7 +13,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** {@code client block} and {@code client node-identity}: check signatures and show the signer. */
+/**
+ * The CLI commands {@code defradb client block verify-signature}, which checks the signature of a
+ * commit block, and {@code defradb client node-identity}, which prints the node's public signing
+ * identity.
+ */
 final class BlockCommands {
   private BlockCommands() {}
 

@@ -8,7 +8,10 @@ import io.defradb.cli.command.Group;
 import java.util.List;
 import java.util.Map;
 
-/** {@code defradb client}: queries and manages a running node. */
+/**
+ * Assembles the CLI command group {@code defradb client}, whose subcommands query and manage a
+ * running node over HTTP.
+ */
 public final class ClientGroup {
   private ClientGroup() {}
 

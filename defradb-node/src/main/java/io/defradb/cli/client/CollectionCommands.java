@@ -21,8 +21,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code client collection}: manages collections and their documents. The flags of the group select
- * the collection for its commands.
+ * The CLI commands {@code defradb client collection}, which create, read, update and delete
+ * documents, and describe, patch and drop collections. The flags of the group select the collection
+ * for its commands.
  */
 final class CollectionCommands {
   private static final String EVENT = "data: ";

@@ -17,8 +17,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The documents for a command, from a file, the standard input or an argument: one object, an array
- * of objects, or several objects that follow each other.
+ * Reads the JSON documents given to {@code defradb client collection create} from a file, the
+ * standard input or an argument. The input is one object, an array of objects, or several objects
+ * that follow each other.
  */
 final class DocumentArguments implements AutoCloseable {
   /** The limits of a single request, in documents and bytes. */

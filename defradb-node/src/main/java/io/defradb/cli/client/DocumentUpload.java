@@ -15,8 +15,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Sends many documents in batches, each of which the node stores completely or not at all. Existing
- * documents stay unchanged, so that an interrupted upload can be repeated.
+ * Uploads a large input of {@code defradb client collection create} to the node in batches,
+ * retrying with backoff while the node is unavailable. The node stores each batch completely or not
+ * at all. Existing documents stay unchanged, so that an interrupted upload can be repeated.
  */
 final class DocumentUpload {
   private static final int BATCH_DOCUMENTS_MAX = 1_000;
@@ -88,7 +89,7 @@ final class DocumentUpload {
     show();
   }
 
-  /** Counts a document that the node names by its place in the batch among all documents. */
+  /** Converts the document's position in an error message from the batch to the whole input. */
   private String withPlaceInAll(String error) {
     return PLACE
         .matcher(error)

@@ -10,8 +10,8 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Shows the progress of the import of a large backup file. The node sends no events for a small
- * one.
+ * Prints the progress of {@code defradb client backup import} from the server-sent events that the
+ * node sends while it imports a large file. The node sends no events for a small one.
  */
 final class ImportProgress {
   private static final String EVENT = "data: ";

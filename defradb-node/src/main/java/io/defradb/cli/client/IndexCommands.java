@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/** {@code client index}: manages secondary indexes. */
+/**
+ * The CLI commands {@code defradb client index}, which create, list and drop the secondary indexes
+ * of a collection.
+ */
 final class IndexCommands {
   private static final Flag COLLECTION =
       Flag.text("collection", "Name of the collection").withShorthand('c');

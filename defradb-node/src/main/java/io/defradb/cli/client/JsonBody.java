@@ -13,8 +13,8 @@ import java.util.Collection;
 import java.util.StringJoiner;
 
 /**
- * Builds the JSON object of a request. Members that are given as JSON are copied unchanged, so that
- * no number changes.
+ * Builds the JSON body of an HTTP request that a CLI command sends to a node. Members that are
+ * given as JSON are copied unchanged, so that no number changes.
  */
 final class JsonBody {
   private static final JsonDecoder DECODER = GoJsonWording.decoder(ErrorCode.INVALID_JSON);

@@ -6,7 +6,10 @@ import io.defradb.v019.json.JsonErrorExplainer;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Finds errors in JSON that a user typed. */
+/**
+ * Checks the syntax of JSON that a user passed to a CLI command, and returns a message that
+ * describes the error.
+ */
 final class JsonFaults {
   private JsonFaults() {}
 

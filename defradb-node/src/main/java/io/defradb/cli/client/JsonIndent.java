@@ -6,8 +6,8 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Indents JSON by two spaces per level and changes nothing else: keys, numbers and escapes stay as
- * the node wrote them.
+ * Pretty-prints a node's JSON response for the command line. It indents by two spaces per level and
+ * changes nothing else: keys, numbers and escapes stay as the node wrote them.
  */
 final class JsonIndent {
   private static final int PART_BYTES = 64 * 1024;

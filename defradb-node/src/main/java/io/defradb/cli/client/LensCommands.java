@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** {@code client lens}: manages migrations between collection versions. */
+/**
+ * The CLI commands {@code defradb client lens}, which set, reload and try out lenses: WebAssembly
+ * modules that migrate documents between schema versions.
+ */
 final class LensCommands {
   private static final Set<String> CONFIG_MEMBERS = Set.of("lenses");
   private static final Set<String> LENS_MEMBERS = Set.of("path", "inverse", "arguments");

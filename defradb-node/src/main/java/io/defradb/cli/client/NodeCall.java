@@ -23,7 +23,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Sends a command's requests to a node, with the identity and transaction given by its flags. */
+/**
+ * Sends the HTTP requests of a {@code defradb client} command to a node, with the bearer token and
+ * transaction ID that the command's flags select.
+ */
 final class NodeCall {
   private static final Duration CONNECT_MAX = Duration.ofSeconds(10);
   private static final Duration FOR_EVER = Duration.ZERO;

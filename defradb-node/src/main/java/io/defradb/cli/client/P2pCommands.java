@@ -16,7 +16,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** {@code client p2p}: manages subscriptions and replicators, and compares nodes. */
+/**
+ * The CLI commands {@code defradb client p2p}, which configure and inspect replication between
+ * peers: subscriptions, push targets (replicators), peer addresses and comparisons of two nodes'
+ * documents.
+ */
 final class P2pCommands {
   private static final int FORBIDDEN = 403;
 
@@ -131,8 +135,8 @@ final class P2pCommands {
   }
 
   /**
-   * Says on standard error, away from the JSON, how peers reach the node and by which way each one
-   * is connected. Prints nothing if the node does not report it.
+   * Prints to standard error, apart from the JSON, how peers reach the node and how each one is
+   * connected. Prints nothing if the node does not report it.
    */
   private static void explainReach(Call call, NodeCall node) throws IOException {
     NodeAnswer answer = node.answer("GET", "/p2p/reach", Map.of(), null);

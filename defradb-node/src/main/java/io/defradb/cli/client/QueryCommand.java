@@ -18,8 +18,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code client query}: runs a GraphQL request. Its errors are part of the result and do not change
- * the exit code 0, on which scripts rely.
+ * The CLI command {@code defradb client query}, which sends a GraphQL query, mutation or
+ * subscription to a node and prints the results. The request's errors are part of the result and do
+ * not change the exit code 0, on which scripts rely.
  */
 final class QueryCommand {
   private static final String EVENT = "data: ";

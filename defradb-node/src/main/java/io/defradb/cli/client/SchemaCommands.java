@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** {@code client schema}: manages types and their versions. */
+/**
+ * The CLI commands {@code defradb client schema}, which add GraphQL types to a node, patch and
+ * describe them, and activate a schema version.
+ */
 final class SchemaCommands {
   private SchemaCommands() {}
 

@@ -10,7 +10,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/** {@code client tx}: manages transactions. */
+/**
+ * The CLI commands {@code defradb client tx}, which open, commit and discard transactions on a
+ * running node.
+ */
 final class TransactionCommands {
   private TransactionCommands() {}
 

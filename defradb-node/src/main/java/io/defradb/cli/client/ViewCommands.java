@@ -9,7 +9,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code client view}: manages views. */
+/**
+ * The CLI commands {@code defradb client view}, which add database views and refresh materialized
+ * ones.
+ */
 final class ViewCommands {
   private ViewCommands() {}
 

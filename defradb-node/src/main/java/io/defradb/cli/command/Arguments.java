@@ -3,7 +3,8 @@ package io.defradb.cli.command;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The number of arguments that a command accepts.
+ * The minimum and maximum number of positional arguments that a CLI command accepts, with their
+ * description for the help text.
  *
  * @param text description of the arguments in help texts
  */

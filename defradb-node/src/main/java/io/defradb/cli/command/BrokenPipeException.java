@@ -4,8 +4,8 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 
 /**
- * Thrown when the reader of the results closes the pipe, as {@code head} does. The command then
- * ends without an error message.
+ * Thrown when the program that reads a CLI command's standard output closes the pipe, as {@code
+ * head} does. The command then ends without an error message.
  */
 final class BrokenPipeException extends DefraException {
   /** The exit code that shells report for this signal (SIGPIPE). */

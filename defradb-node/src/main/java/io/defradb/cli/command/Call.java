@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A command with its arguments, as given on the command line.
+ * One parsed invocation of a CLI command: its positional arguments, flag values and console
+ * streams, as passed to the command's action.
  *
  * @param words names of the groups and the command
  * @param arguments all that are not flags

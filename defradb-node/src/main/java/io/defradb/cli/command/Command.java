@@ -4,7 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A command of the command line.
+ * The definition of a CLI command: its name, help summary, flags, accepted arguments and the action
+ * that it runs.
  *
  * @param required names of mandatory flags
  */

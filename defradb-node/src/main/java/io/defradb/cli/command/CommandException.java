@@ -5,7 +5,7 @@ import io.defradb.error.ErrorCode;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown for a wrong command line or a failed command. The user sees only its message. */
+/** Thrown when a command line is invalid or a CLI command fails. The user sees only its message. */
 public final class CommandException extends DefraException {
   private static final long serialVersionUID = 1L;
 

@@ -16,7 +16,8 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * The streams and the environment of a command.
+ * The standard input, output and error streams, environment variables and working directory that a
+ * CLI command runs with.
  *
  * @param out only for results
  * @param err for everything else

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Finds and runs the requested command, and converts exceptions to error texts and exit codes. */
+/**
+ * Parses a command line, runs the CLI command that it names or prints help, and converts exceptions
+ * to error messages and exit codes.
+ */
 public final class Dispatcher {
   private final Group root;
 

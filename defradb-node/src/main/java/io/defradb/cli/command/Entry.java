@@ -2,7 +2,7 @@ package io.defradb.cli.command;
 
 import java.util.List;
 
-/** A word of the command line: a command, or a group of commands. */
+/** A node in the tree of CLI commands: either a runnable command or a group of subcommands. */
 public sealed interface Entry permits Command, Group {
   String name();
 

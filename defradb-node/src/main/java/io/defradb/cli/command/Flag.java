@@ -3,7 +3,8 @@ package io.defradb.cli.command;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A flag of a command.
+ * The definition of a command-line flag such as {@code --name}: its long and short name, value type
+ * and help text.
  *
  * @param letter short form; {@code null} = none
  * @param initial default value in the help text; empty = not shown

@@ -7,9 +7,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits a command line into flags and arguments, with the reference's error messages. Supports
- * {@code --name value}, {@code --name=value}, {@code -n value}, {@code -nvalue} and combined
- * switches such as {@code -ab}; after {@code --} there are only arguments.
+ * Splits a command line into flags and positional arguments, with the error messages of the Go
+ * implementation of DefraDB. Supports {@code --name value}, {@code --name=value}, {@code -n value},
+ * {@code -nvalue} and combined switches such as {@code -ab}; after {@code --} there are only
+ * arguments.
  */
 final class FlagParser {
   static final String HELP = "help";

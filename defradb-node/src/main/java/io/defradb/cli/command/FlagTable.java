@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Formats flags for help texts: names in one column, descriptions in the next, wrapped. */
+/**
+ * Formats the flags of a CLI command as the two-column table of its {@code --help} text: names,
+ * then wrapped descriptions.
+ */
 final class FlagTable {
   private static final int MEANING_AT = 29;
   private static final int WIDTH = 140;

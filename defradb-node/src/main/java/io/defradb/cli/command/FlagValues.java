@@ -4,7 +4,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Validates flag values, with the reference's error messages. */
+/**
+ * Validates the boolean, integer and duration values of command-line flags, with the error messages
+ * of the Go implementation of DefraDB.
+ */
 public final class FlagValues {
   private static final Pattern NUMBER = Pattern.compile("[+-]?[0-9]+");
   private static final Pattern PART = Pattern.compile("([0-9]+[.]?[0-9]*|[.][0-9]+)(\\D*)");

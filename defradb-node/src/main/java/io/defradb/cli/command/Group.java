@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * A word that is followed by another one, such as {@code client}.
+ * A named group of CLI subcommands with the flags that they share, such as {@code client} in {@code
+ * defradb client query}.
  *
  * @param flags flags of all commands in the group
  * @param entries created when first needed

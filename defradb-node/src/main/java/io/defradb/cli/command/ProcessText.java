@@ -87,7 +87,7 @@ public final class ProcessText {
     return environment;
   }
 
-  /** Decodes a variable. Those of other programs may be in any encoding. */
+  /** Decodes a variable. Variables of other programs may be in any encoding. */
   private static String variable(String name, byte @Nullable [] raw, String decoded) {
     try {
       return text("the variable " + name, raw, decoded);

@@ -6,9 +6,9 @@ import java.io.OutputStream;
 import java.util.Set;
 
 /**
- * The standard output of the process. A failed write ends the command, whereas a {@link
- * java.io.PrintStream} would silently continue: with {@link BrokenPipeException} if the reader
- * closed the pipe, otherwise with a {@link CommandException}.
+ * Wraps the standard output of the CLI so that a failed write, as to a closed pipe or a full disk,
+ * ends the command. It throws {@link BrokenPipeException} if the reader closed the pipe, otherwise
+ * a {@link CommandException}; a {@link java.io.PrintStream} would silently continue.
  */
 final class ResultStream extends OutputStream {
   /** The errors of Linux, macOS and Windows for a pipe without a reader. */

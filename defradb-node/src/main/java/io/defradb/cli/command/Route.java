@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The path from the root to the requested command.
+ * The result of looking up a command line in the tree of CLI commands: the enclosing groups, the
+ * command found and the remaining words.
  *
  * @param groups from the root down
  * @param end a command, or the last group if the next word is not one of its entries

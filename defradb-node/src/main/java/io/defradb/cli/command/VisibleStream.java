@@ -12,8 +12,9 @@ import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Makes UTF-8 text safe for terminals: control characters become escapes, so that a document or a
- * response cannot control the terminal. Line breaks and tabs stay. For one thread at a time.
+ * An output stream that escapes control characters in the CLI's UTF-8 output, so that a printed
+ * document or response cannot send escape sequences to the terminal. Line breaks and tabs stay. For
+ * one thread at a time.
  */
 final class VisibleStream extends FilterOutputStream {
   private final CharsetDecoder decoder =

@@ -29,8 +29,8 @@ import org.yaml.snakeyaml.reader.StreamReader;
 import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
- * Reads and writes {@code config.yaml}. It is read into lower-case keys with dots, and written
- * nested.
+ * Reads and writes the node's YAML configuration file, {@code config.yaml}. The file is read into
+ * lower-case keys with dots, and written nested.
  */
 final class ConfigFile {
   /** Matches texts that YAML 1.1 reads as a boolean, null, number, time or date. */

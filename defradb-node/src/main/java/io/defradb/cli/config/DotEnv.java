@@ -7,12 +7,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses the secret file: {@code KEY=value}, {@code export KEY=value} and {@code KEY: value};
- * {@code #} begins a comment. A value is plain, up to the end of its line; in single quotes, which
- * keep it unchanged; or in double quotes, with {@code \n} and {@code \"}. Quoted values may span
- * lines. Except in single quotes, {@code $NAME} and {@code ${NAME}} are replaced by variables
- * defined above, or by nothing. A file therefore gives the same secrets as with the reference.
- * Errors name the line, never its text, which may be a secret.
+ * Parses a {@code .env} file, which supplies secrets such as the keyring password as environment
+ * variables. It accepts {@code KEY=value}, {@code export KEY=value} and {@code KEY: value}; {@code
+ * #} begins a comment. A value is plain, up to the end of its line; in single quotes, which keep it
+ * unchanged; or in double quotes, with {@code \n} and {@code \"}. Quoted values may span lines.
+ * Except in single quotes, {@code $NAME} and {@code ${NAME}} are replaced by variables defined
+ * above, or by nothing. A file therefore gives the same secrets as with the Go implementation of
+ * DefraDB. Errors name the line, never its text, which may be a secret.
  */
 final class DotEnv {
   private static final String BLANKS = "\t\u000b\f\r \u0085\u00a0";

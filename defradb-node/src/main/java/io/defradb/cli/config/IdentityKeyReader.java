@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Reads a private key that a user names: a file written by {@code identity new} or containing hex
- * digits, or the digits themselves. Every program on the machine can see those in the process list.
+ * Reads the private key that a user passes to a CLI command, as with {@code --identity}, from a key
+ * file or from hex digits. The file was written by {@code identity new} or contains hex digits.
+ * Every program on the machine can see digits given as an argument in the process list.
  */
 public final class IdentityKeyReader {
   private static final Pattern DIGITS = Pattern.compile("\\p{XDigit}+");

@@ -7,7 +7,10 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** Reads the {@code log.*} settings. Unknown values mean the default. */
+/**
+ * Configures the logging of the process (level, format, output, colours) from the {@code log.*}
+ * settings. Unknown values mean the default.
+ */
 public final class LogSettingsReader {
   private LogSettingsReader() {}
 

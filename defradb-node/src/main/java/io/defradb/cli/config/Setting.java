@@ -7,7 +7,10 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** All settings, in the order of {@code config.yaml}. */
+/**
+ * Enumerates the configuration settings of a node and the CLI, each with its key in {@code
+ * config.yaml}, flag, default and help text. The constants are in the order of that file.
+ */
 public enum Setting {
   SOURCE_HUB_ADDRESS(
       "acp.document.sourcehub.address",

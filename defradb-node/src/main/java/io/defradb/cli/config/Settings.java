@@ -23,8 +23,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The effective settings of a command. Precedence: flag, environment (completed by the secret
- * file), {@code config.yaml}, default. The configuration file is read when first needed.
+ * Resolves the effective value of each configuration setting for a CLI command from its flags, the
+ * environment, {@code config.yaml} and the defaults. Precedence: flag, environment (completed by
+ * the secret file), {@code config.yaml}, default. The configuration file is read when first needed.
  */
 public final class Settings {
   private static final String ROOT_FLAG = "rootdir";

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Finds names that are written like settings, but have no effect, such as mistyped ones. */
+/**
+ * Finds {@code DEFRA_*} environment variables and {@code config.yaml} keys that match no known
+ * setting, such as mistyped ones, so that a starting node can warn about them.
+ */
 final class UnknownSettings {
   private static final String PREFIX = "DEFRA_";
 

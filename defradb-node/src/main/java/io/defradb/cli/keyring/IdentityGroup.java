@@ -18,7 +18,10 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 
-/** {@code defradb identity}: creates identities and tokens. */
+/**
+ * The CLI commands {@code defradb identity}, which generate a user's key pair with its DID and
+ * create bearer tokens for the HTTP API.
+ */
 public final class IdentityGroup {
   private static final Flag TYPE =
       Flag.text("type", "Type of its key: secp256k1 or ed25519").withDefault("\"secp256k1\"");

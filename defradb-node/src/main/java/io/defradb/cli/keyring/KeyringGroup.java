@@ -25,8 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code defradb keyring}: manages a node's keys. Names and keys go to standard error, as in the
- * reference.
+ * The CLI commands {@code defradb keyring}, which generate, import, export and list the private
+ * keys in a node's keyring. Names and keys go to standard error, as in the Go implementation of
+ * DefraDB.
  */
 public final class KeyringGroup {
   private static final int ENCRYPTION_KEY_BYTES = 32;

@@ -1,4 +1,7 @@
-/** Key management without a node: {@code defradb keyring} and {@code defradb identity}. */
+/**
+ * The CLI commands {@code defradb keyring} and {@code defradb identity}, which manage keys without
+ * a running node.
+ */
 @NullMarked
 package io.defradb.cli.keyring;
 

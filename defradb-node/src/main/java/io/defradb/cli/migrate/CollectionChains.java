@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Moves the commits that branchable collections have in addition to those of their documents, and
- * compares their heads.
+ * Copies collection-level commit histories from the old node to the new one in {@code defradb
+ * migrate}, if their heads differ. Branchable collections have these commits in addition to those
+ * of their documents.
  */
 record CollectionChains(
     NodeApi source,

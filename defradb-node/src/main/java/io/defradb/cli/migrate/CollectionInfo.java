@@ -5,7 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The properties of a collection version that a migration needs.
+ * Describes one collection version of the old node for {@code defradb migrate}: its name, IDs,
+ * fields, and whether it is active, a view or access-controlled.
  *
  * @param fields fields with values, including relation keys
  * @param lensPaths lens modules that migrate its documents from older versions

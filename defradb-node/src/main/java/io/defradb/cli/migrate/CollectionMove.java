@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Moves the documents of one collection in batches, and compares them afterwards. */
+/**
+ * Copies the documents of one collection from the old node to the new one in batches for {@code
+ * defradb migrate}, then verifies that both nodes have equal documents.
+ */
 final class CollectionMove {
   private static final int MOVED_AT_ONCE = 500;
 

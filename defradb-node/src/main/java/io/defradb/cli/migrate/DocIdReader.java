@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads the DocIDs of a collection from a node, including deleted documents. They are buffered in a
- * temporary file, because a migration takes longer than a node keeps a response open.
+ * Reads the IDs of all documents in a collection, including deleted ones, from the node that {@code
+ * defradb migrate} copies. They are buffered in a temporary file, because a migration takes longer
+ * than a node keeps a response open.
  */
 final class DocIdReader implements AutoCloseable {
   private static final String EVENT = "data:";

@@ -6,7 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads the heads and values of a collection's documents on a node. */
+/**
+ * Queries a node for the latest commits and field values of given documents, so that {@code defradb
+ * migrate} can compare the old node with the new one.
+ */
 record DocumentStates(NodeApi node, CollectionInfo collection) {
 
   /** Returns the newest commits; empty for a document that the node does not have. */

@@ -11,7 +11,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Makes the new node fetch documents with their history from the old one, peer to peer. */
+/**
+ * Makes the new node of {@code defradb migrate} fetch documents with their commit history from the
+ * old node, over a peer-to-peer connection.
+ */
 final class DocumentTransfer {
   private static final String PATH = "/p2p/documents/fetch";
 

@@ -6,7 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Collects differences and manual steps, with their reasons. */
+/**
+ * Collects and prints the final report of {@code defradb migrate}: the documents that differ
+ * between the old and the new node, with reasons, and the steps left for the user.
+ */
 final class Findings {
   private static final int EXAMPLES_MAX = 10;
 

@@ -6,7 +6,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The newest commit of a chain, or one of several that are not merged yet.
+ * The CID and height of a latest commit of a document or collection, which {@code defradb migrate}
+ * compares between the old and the new node. A history has several heads while concurrent commits
+ * are not merged.
  *
  * @param height one more than the largest height among the commits below
  */

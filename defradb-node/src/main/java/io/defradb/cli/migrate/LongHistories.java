@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Lists the commits of a long history, so that a peer can fetch them in parallel; otherwise each
- * commit costs a round trip.
+ * Lists the CIDs in a document's long commit history for {@code defradb migrate}, so that the new
+ * node can fetch the commits in parallel. Otherwise each commit costs a round trip.
  */
 record LongHistories(NodeApi source) {
   /** The length up to which commits are fetched one by one. */

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Finds what is not migrated automatically: settings, lens modules, inactive collections. */
+/**
+ * Finds what {@code defradb migrate} does not copy to the new node (replication settings, schema
+ * migration modules, inactive collections) and adds instructions for the user to the final report.
+ */
 record ManualSteps(
     NodeApi source, NodeApi target, List<CollectionInfo> collections, Findings findings) {
 

@@ -12,7 +12,10 @@ import io.defradb.identity.Identity;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** {@code defradb migrate}: moves the data of a running node to the node at {@code --url}. */
+/**
+ * The CLI command {@code defradb migrate}, which copies the collections and documents of a running
+ * node ({@code --from}) to another node ({@code --url}).
+ */
 public final class MigrateCommand {
   private MigrateCommand() {}
 

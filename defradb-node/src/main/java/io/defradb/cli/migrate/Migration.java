@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Copies all visible data of a node to another: collections with all versions, then documents with
- * their history; at the end it compares them. It stores no state: existing data is not fetched
- * again, so that another run continues an interrupted one.
+ * Runs {@code defradb migrate}: copies all collection versions and readable documents with their
+ * history from one node to another, then compares the two nodes. It stores no state: existing data
+ * is not fetched again, so that another run continues an interrupted one.
  */
 final class Migration {
   /** Advice for errors of the new node, by a part of their text. */

@@ -20,8 +20,8 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP client for the old or the new node of a migration. Exceptions contain the node's URL and
- * its own error text.
+ * An HTTP client with which {@code defradb migrate} sends JSON and GraphQL requests to the old or
+ * the new node. Exceptions contain the node's URL and its own error text.
  */
 final class NodeApi {
   static final ObjectMapper JSON =

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Adds the policies of protected collections from files, because nodes do not return their texts.
+ * Installs access control policies on the new node of {@code defradb migrate} from the files given
+ * with {@code --policy}, because the old node does not return their texts.
  */
 final class PolicyFiles {
   private final List<String> texts;

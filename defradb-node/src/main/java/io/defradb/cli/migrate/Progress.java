@@ -3,7 +3,10 @@ package io.defradb.cli.migrate;
 import java.io.PrintStream;
 import java.time.Duration;
 
-/** Prints the progress of a migration every few seconds and at the end of each step. */
+/**
+ * Prints the progress lines of the CLI command {@code defradb migrate}, every few seconds and at
+ * the end of each phase.
+ */
 final class Progress {
   private static final long PAUSE = Duration.ofSeconds(3).toNanos();
 

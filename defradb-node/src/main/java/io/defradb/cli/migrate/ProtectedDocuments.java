@@ -6,8 +6,9 @@ import io.defradb.client.NodeAnswer;
 import java.io.IOException;
 
 /**
- * Grants the new node temporary read access to protected documents of the old one. Only a
- * document's owner or manager can do so, which identifies the caller's documents.
+ * Sends the HTTP requests with which {@code defradb migrate} grants and revokes the new node's read
+ * access to access-controlled documents on the old node. Only a document's owner or manager can
+ * grant access, which identifies the caller's documents.
  *
  * @param relation relation that grants read access
  * @param reader DID of the new node

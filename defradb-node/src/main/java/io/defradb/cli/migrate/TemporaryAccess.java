@@ -8,9 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Grants the new node of a migration read access to protected documents of the old node, and
- * revokes it afterwards. The access is revoked when this object is closed or the process is
- * stopped. For use by one thread and the shutdown hook.
+ * Tracks the read permissions that {@code defradb migrate} grants the new node on the old node's
+ * access-controlled documents, and revokes them afterwards. The access is revoked when this object
+ * is closed or the process is stopped. For use by one thread and the shutdown hook.
  */
 final class TemporaryAccess implements AutoCloseable {
   private final ProtectedDocuments documents;

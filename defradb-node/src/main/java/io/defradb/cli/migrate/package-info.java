@@ -1,4 +1,7 @@
-/** {@code defradb migrate}: moves the collections and documents of another node to this one. */
+/**
+ * The CLI command {@code defradb migrate}, which copies the collections and documents of one
+ * running node to another and verifies the copy.
+ */
 @NullMarked
 package io.defradb.cli.migrate;
 

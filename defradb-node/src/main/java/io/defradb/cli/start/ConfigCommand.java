@@ -8,7 +8,10 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** {@code defradb config}: shows the limits of a node with the same heap size. */
+/**
+ * The CLI command {@code defradb config}, which prints the size limits for requests, queries and
+ * transactions that a node derives from the current JVM heap size.
+ */
 public final class ConfigCommand {
   private static final int MIB = 1 << 20;
 

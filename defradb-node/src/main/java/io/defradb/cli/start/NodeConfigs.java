@@ -16,7 +16,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Converts command line settings to a node's configuration, and reports invalid ones. */
+/**
+ * Validates the settings from flags, environment and {@code config.yaml}, and converts them to the
+ * {@code NodeConfig} that a node starts with.
+ */
 final class NodeConfigs {
   private static final Path DEFAULT_CERTIFICATE = Path.of("certs", "server.crt");
   private static final Path DEFAULT_KEY = Path.of("certs", "server.key");

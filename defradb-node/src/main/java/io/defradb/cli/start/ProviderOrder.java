@@ -4,8 +4,9 @@ import java.security.Security;
 import java.util.List;
 
 /**
- * Moves the JDK's provider of ciphers before those of RSA, elliptic curves and TLS. Java loads
- * providers in their order until one has the algorithm, and a start needs none of those three.
+ * Shortens a node's start by moving the JDK's cipher provider (SunJCE) before the security
+ * providers for RSA, elliptic curves and TLS. Java loads providers in their order until one has the
+ * algorithm, and a start needs none of those three.
  */
 final class ProviderOrder {
   private static final List<String> DEFAULT =

@@ -10,8 +10,8 @@ import io.defradb.node.FeedRenewal;
 import io.defradb.node.NodeConfig;
 
 /**
- * {@code defradb renew-feed}: starts a new feed in the store of a stopped node that was restored
- * from a backup.
+ * The CLI command {@code defradb renew-feed}, which starts a new change feed in the store of a
+ * stopped node after the store was restored from a backup.
  */
 public final class RenewFeedCommand {
   private RenewFeedCommand() {}

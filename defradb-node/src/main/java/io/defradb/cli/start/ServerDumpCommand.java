@@ -10,7 +10,10 @@ import io.defradb.node.StoreDump;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code defradb server-dump}: writes the content of a stopped node's store to its log. */
+/**
+ * The CLI command {@code defradb server-dump}, which prints the content of a stopped node's store
+ * to the log output for debugging.
+ */
 public final class ServerDumpCommand {
   private ServerDumpCommand() {}
 

@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code defradb start}: runs a node until a signal stops it. */
+/**
+ * The CLI command {@code defradb start}, which runs a database node in the foreground until a
+ * signal stops it.
+ */
 public final class StartCommand {
   /**
    * The system property, set by the launcher, for the directory where native libraries are unpacked

@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Warns at every start about settings that have no effect, and about data that is not stored or not
- * protected. The cause may be {@code config.yaml}, which an earlier start wrote without the user's
- * knowledge.
+ * Builds the warnings that {@code defradb start} logs about unknown settings and about risky ones,
+ * such as an in-memory store or disabled encryption or signing. The cause may be {@code
+ * config.yaml}, which an earlier start wrote without the user's knowledge.
  */
 final class StartWarnings {
   private StartWarnings() {}

@@ -11,7 +11,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A node of the package, in a folder of its own and on free ports of this machine. */
+/**
+ * A node started as a child process for the training run that records the JVM's class data archives
+ * (CDS or AOT cache). It has a folder of its own and listens on free local ports.
+ */
 final class RunningNode implements AutoCloseable {
   private static final Pattern ADDRESS =
       Pattern.compile("Providing GraphQL endpoint at (http://\\S+)/api/v0/graphql");

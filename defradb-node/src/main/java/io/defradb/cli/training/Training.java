@@ -9,9 +9,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Runs a node and a client command while Java records which classes they load and, since Java 25,
- * which methods they run often. From each recording it makes an archive, which later starts map
- * into memory.
+ * Produces the JVM archives (CDS or AOT cache) that speed up the start of {@code defradb}, by
+ * recording a node and a client command under a sample workload. Java records which classes they
+ * load and, since Java 25, which methods they run often. Each recording becomes an archive, which
+ * later starts map into memory.
  *
  * @param command the package's program
  * @param work empty folder for nodes and recordings

@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Makes the archives of loaded classes with which {@code bin/defradb} starts faster: one for nodes
- * and one for other commands. {@code bin/defradb --prepare} runs it.
+ * The program behind {@code bin/defradb --prepare}, which creates the JVM class data archives (CDS
+ * or AOT cache) that make {@code defradb} start faster. It creates one for nodes and one for other
+ * commands.
  */
 public final class TrainingCommand {
   private static final String USAGE =

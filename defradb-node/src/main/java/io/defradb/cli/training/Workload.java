@@ -10,9 +10,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Sends a node typical requests while Java records its work: they create, change, read and query
- * documents. Which requests are sent depends only on their number, so that every package is made
- * from the same ones.
+ * Sends typical GraphQL requests to a node during the training run in which the JVM records its
+ * class data archive (CDS or AOT cache). The requests create, change, read and query documents.
+ * They depend only on their number, so that every package is made from the same ones.
  */
 final class Workload {
   static final String COLLECTION = "Person";
@@ -40,7 +40,7 @@ final class Workload {
   private String lastCreated = "";
 
   /**
-   * @param names begin of the documents' names, different for nodes that replicate with each other
+   * @param names prefix of the documents' names, different for nodes that replicate with each other
    */
   Workload(URI node, String names) {
     this.node = node;

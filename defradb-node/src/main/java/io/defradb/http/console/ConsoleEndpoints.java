@@ -3,7 +3,7 @@ package io.defradb.http.console;
 import io.defradb.http.Endpoint;
 import java.util.List;
 
-/** The endpoints of the web console. */
+/** Lists the HTTP endpoints that serve the node's web console, a user interface for browsers. */
 public final class ConsoleEndpoints {
   private ConsoleEndpoints() {}
 

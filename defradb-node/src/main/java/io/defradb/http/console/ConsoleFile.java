@@ -6,7 +6,10 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Map;
 
-/** The files of the console by name; no other file can be requested. */
+/**
+ * Loads a static file (HTML, CSS, JavaScript) of the node's web console from the class path as an
+ * HTTP response. Only the listed files can be requested.
+ */
 final class ConsoleFile {
   private static final String WEB_JARS = "/META-INF/resources/webjars/";
   private static final Map<String, String> RESOURCES =

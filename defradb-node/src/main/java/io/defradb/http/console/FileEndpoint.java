@@ -5,7 +5,10 @@ import io.defradb.http.HttpCall;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 
-/** Serves the files that the console page loads. */
+/**
+ * The HTTP endpoint {@code GET /console/{file}}, which serves the scripts and style sheets of the
+ * node's web console.
+ */
 record FileEndpoint() implements Endpoint {
   @Override
   public Operation operation() {

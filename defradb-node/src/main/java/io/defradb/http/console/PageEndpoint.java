@@ -5,7 +5,10 @@ import io.defradb.http.HttpCall;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 
-/** Serves the console page to browsers. Clients that do not accept HTML get 404. */
+/**
+ * The HTTP endpoint {@code GET /}, which serves the HTML page of the node's web console to
+ * browsers. Clients that do not accept HTML get 404.
+ */
 record PageEndpoint() implements Endpoint {
   @Override
   public Operation operation() {

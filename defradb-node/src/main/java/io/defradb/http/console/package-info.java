@@ -1,6 +1,7 @@
 /**
- * The web console: a page, its scripts, and GraphiQL from its WebJar, all from the class path. It
- * uses only the public HTTP API. Entry point: {@link io.defradb.http.console.ConsoleEndpoints}.
+ * Serves the node's web console to browsers: a page, its scripts, and GraphiQL from its WebJar, all
+ * from the class path. It uses only the public HTTP API. Entry point: {@link
+ * io.defradb.http.console.ConsoleEndpoints}.
  */
 @NullMarked
 package io.defradb.http.console;

@@ -6,7 +6,10 @@ import io.defradb.http.HttpCall;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 
-/** An operation of a disabled part of the node; every request fails with {@code refusal}. */
+/**
+ * A placeholder HTTP endpoint for a disabled feature, such as peer-to-peer networking, which fails
+ * every request with a fixed error.
+ */
 public record RefusedEndpoint(Operation operation, DefraException refusal) implements Endpoint {
   @Override
   public Response handle(HttpCall call) {

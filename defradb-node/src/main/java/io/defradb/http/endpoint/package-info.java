@@ -1,7 +1,7 @@
 /**
- * HTTP endpoints: one package per resource, one class per operation. Each resource's {@code
- * <Noun>Endpoints} lists its endpoints. They translate between HTTP and the packages below, and
- * decide nothing themselves.
+ * The endpoints of the node's HTTP API, with one package per resource and one class per operation.
+ * Each resource's {@code <Noun>Endpoints} lists its endpoints. They translate between HTTP and the
+ * packages below, and decide nothing themselves.
  */
 @NullMarked
 package io.defradb.http.endpoint;

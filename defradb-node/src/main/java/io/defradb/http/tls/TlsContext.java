@@ -22,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The certificate and key of new connections. {@link #refresh} loads renewed files; unusable files
- * are ignored and logged once. Safe for use by many threads.
+ * Holds the server's TLS certificate and private key, sets up TLS for new connections with them,
+ * and reloads them after a renewal. {@link #refresh} loads renewed files; unusable files are
+ * ignored and logged once. Safe for use by many threads.
  */
 public final class TlsContext {
   private static final Logger LOG = LoggerFactory.getLogger("http");

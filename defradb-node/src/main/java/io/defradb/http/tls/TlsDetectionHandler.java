@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects whether a new connection uses TLS and rejects plain HTTP. It closes a connection whose
- * handshake does not end in time.
+ * A Netty handler that inspects the first bytes of a connection to the HTTPS port, and starts the
+ * TLS handshake or rejects plain HTTP. It closes a connection whose handshake does not end in time.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, seen there
 final class TlsDetectionHandler extends ByteToMessageDecoder {

@@ -10,7 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The text of the two PEM files at one moment, so that two readings can be compared.
+ * A snapshot of the contents of the server's TLS certificate and key files (PEM), compared with a
+ * later snapshot to detect a renewal.
  *
  * @param certificate the chain, leaf first, as Let's Encrypt's clients write {@code fullchain.pem}
  * @param key the leaf's private key

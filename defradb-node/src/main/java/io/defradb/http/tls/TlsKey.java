@@ -16,7 +16,8 @@ import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 
 /**
- * Reads private keys in the formats of key generators: PKCS #8 ({@code PRIVATE KEY}), SEC 1 ({@code
+ * Parses the server's TLS private key from a PEM section and checks that it matches the
+ * certificate. It reads the formats of key generators: PKCS #8 ({@code PRIVATE KEY}), SEC 1 ({@code
  * EC PRIVATE KEY}, RFC 5915) and PKCS #1 ({@code RSA PRIVATE KEY}, RFC 8017 A.1.2).
  */
 final class TlsKey {

@@ -2,5 +2,8 @@ package io.defradb.http.tls;
 
 import java.nio.file.Path;
 
-/** Two PEM files, a certificate chain and its key, in either order. */
+/**
+ * The paths of the two PEM files that hold the server's TLS certificate chain and private key, in
+ * either order.
+ */
 public record TlsSettings(Path first, Path second) {}

@@ -7,7 +7,10 @@ import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import java.util.List;
 
-/** Lists the endpoints for access control. */
+/**
+ * Lists the HTTP endpoints below {@code /api/v0/acp}, which manage access control policies and
+ * permissions on documents and on the node.
+ */
 public final class AcpEndpoints {
   static final String TAG = "acp";
   static final String EXISTED =

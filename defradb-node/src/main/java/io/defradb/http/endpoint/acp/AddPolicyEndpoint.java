@@ -10,7 +10,10 @@ import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 
-/** Adds a policy, under a new ID or the one that it has on another node. */
+/**
+ * The HTTP endpoint {@code POST /api/v0/acp/document/policy}, which adds an access control policy
+ * for documents. The policy gets a new ID, or the one that it has on another node.
+ */
 record AddPolicyEndpoint() implements Endpoint {
   @Override
   public Operation operation() {

@@ -15,7 +15,10 @@ import io.defradb.json.JsonMembers;
 import io.defradb.json.JsonShape;
 import io.defradb.schema.CollectionVersion;
 
-/** Grants or revokes an actor's relation to a document. */
+/**
+ * The HTTP endpoint {@code /api/v0/acp/document/relationship} (POST or DELETE), which grants or
+ * revokes a user's access to a document through a policy relation such as reader.
+ */
 record DocumentRelationshipEndpoint(Method method) implements Endpoint {
   private static final JsonShape ADDED = shape("add");
   private static final JsonShape REMOVED = shape("delete");

@@ -9,7 +9,10 @@ import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 
-/** Returns whether node access control is enabled. */
+/**
+ * The HTTP endpoint {@code GET /api/v0/acp/node/status}, which reports whether access control for
+ * the node's administrative operations is enabled.
+ */
 record NodeAccessStatusEndpoint() implements Endpoint {
   @Override
   public Operation operation() {

@@ -8,7 +8,10 @@ import io.defradb.http.Operation;
 import io.defradb.http.Response;
 import java.util.function.BiConsumer;
 
-/** Suspends or resumes node access control. */
+/**
+ * The HTTP endpoints {@code POST /api/v0/acp/node/disable} and {@code re-enable}, which suspend and
+ * resume access control for the node's administrative operations.
+ */
 record NodeAccessSwitchEndpoint(Operation operation, BiConsumer<NodeAccess, Principal> change)
     implements Endpoint {
   @Override

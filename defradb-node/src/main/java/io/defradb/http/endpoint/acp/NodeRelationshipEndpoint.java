@@ -11,7 +11,10 @@ import io.defradb.http.Response;
 import io.defradb.json.JsonMembers;
 import io.defradb.json.JsonShape;
 
-/** Grants or revokes an actor's relation to the node. */
+/**
+ * The HTTP endpoint {@code /api/v0/acp/node/relationship} (POST or DELETE), which grants or revokes
+ * a user's right to administer the node, expressed as an access control relation.
+ */
 record NodeRelationshipEndpoint(Method method) implements Endpoint {
   private static final JsonShape ADDED = shape("add");
   private static final JsonShape REMOVED = shape("delete");

@@ -1,4 +1,7 @@
-/** Endpoints for access control: policies, relations to documents, administration of the node. */
+/**
+ * HTTP endpoints for access control: policies, permissions on documents, and permissions to
+ * administer the node.
+ */
 @NullMarked
 package io.defradb.http.endpoint.acp;
 

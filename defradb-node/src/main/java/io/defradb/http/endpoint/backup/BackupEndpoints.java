@@ -3,7 +3,10 @@ package io.defradb.http.endpoint.backup;
 import io.defradb.http.Endpoint;
 import java.util.List;
 
-/** Lists the endpoints below {@code /backup}. */
+/**
+ * Lists the HTTP endpoints below {@code /api/v0/backup}, which export documents to a backup file
+ * and import them from one.
+ */
 public final class BackupEndpoints {
   private BackupEndpoints() {}
 

@@ -5,7 +5,10 @@ import io.defradb.error.ErrorCode;
 import io.defradb.json.JsonMembers;
 import io.defradb.json.JsonShape;
 
-/** Parses requests that name a backup file. */
+/**
+ * Defines the JSON request body of the HTTP endpoints for backup export and import, and extracts
+ * and validates its file path.
+ */
 final class BackupFiles {
   static final JsonShape SHAPE =
       JsonShape.of("client.BackupConfig")

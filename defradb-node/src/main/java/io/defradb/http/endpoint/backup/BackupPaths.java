@@ -12,7 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which files the node reads and writes as backups for HTTP requests.
+ * Restricts the file paths that HTTP clients may name for a backup export or import, so that they
+ * cannot overwrite other files or leave the configured backup folder.
  *
  * @param own folders of the node, in which no export is written
  * @param only the only folder for backups; {@code null} = any but the node's own

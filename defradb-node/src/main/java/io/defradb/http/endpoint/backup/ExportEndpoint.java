@@ -16,7 +16,9 @@ import io.defradb.schema.CollectionVersion;
 import java.util.List;
 
 /**
- * Writes a backup to a file of the node. An existing file is replaced when the new one is complete.
+ * The HTTP endpoint {@code POST /api/v0/backup/export}, which writes documents or their commit
+ * history to a backup file on the node's machine. An existing file is replaced when the new one is
+ * complete.
  */
 record ExportEndpoint(BackupPaths places) implements Endpoint {
   private static final String REQUEST =

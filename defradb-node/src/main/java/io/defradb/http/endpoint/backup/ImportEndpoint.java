@@ -20,7 +20,9 @@ import java.io.InputStream;
 import java.util.function.Function;
 
 /**
- * Creates the documents of a backup file of the node: all or none, or in batches if there are many.
+ * The HTTP endpoint {@code POST /api/v0/backup/import}, which loads documents or their commit
+ * history from a backup file on the node's machine. It creates all documents or none, or works in
+ * batches if there are many.
  */
 record ImportEndpoint(BackupPaths places) implements Endpoint {
   @Override

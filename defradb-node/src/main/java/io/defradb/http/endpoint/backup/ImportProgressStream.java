@@ -10,8 +10,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
- * Imports a batch each time the client has received the event of the previous one. The last event
- * has {@code done} or {@code error}; if the client disconnects, the import ends after a batch.
+ * Runs a large backup import batch by batch and streams its progress to the HTTP client as
+ * server-sent events. A batch is imported each time the client has received the event of the
+ * previous one. The last event has {@code done} or {@code error}; if the client disconnects, the
+ * import ends after a batch.
  */
 final class ImportProgressStream implements StreamSource {
   private final BatchedImport batches;

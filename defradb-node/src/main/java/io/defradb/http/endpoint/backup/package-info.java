@@ -1,4 +1,7 @@
-/** Endpoints that export and import documents as files of the node. */
+/**
+ * HTTP endpoints that export documents to backup files on the node's machine and import them from
+ * there.
+ */
 @NullMarked
 package io.defradb.http.endpoint.backup;
 

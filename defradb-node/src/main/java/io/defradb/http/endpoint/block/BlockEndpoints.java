@@ -3,7 +3,10 @@ package io.defradb.http.endpoint.block;
 import io.defradb.http.Endpoint;
 import java.util.List;
 
-/** Lists the endpoints below {@code /block}. */
+/**
+ * Lists the HTTP endpoints below {@code /api/v0/block}, whose one operation verifies the signature
+ * of a commit block.
+ */
 public final class BlockEndpoints {
   private BlockEndpoints() {}
 

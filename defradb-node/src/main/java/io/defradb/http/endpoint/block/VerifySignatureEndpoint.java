@@ -16,7 +16,11 @@ import io.defradb.http.Operation;
 import io.defradb.http.Response;
 import io.defradb.multiformats.Cid;
 
-/** Verifies the signature of a block with a key: returns null, or an error if it does not match. */
+/**
+ * The HTTP endpoint {@code GET /api/v0/block/verify-signature}, which checks that the commit block
+ * with a given CID was signed by a given public key. It returns null, or an error if the signature
+ * does not match.
+ */
 record VerifySignatureEndpoint() implements Endpoint {
   private static final String TEXT = "{\"type\":\"string\"}";
 

@@ -1,4 +1,4 @@
-/** Endpoints for blocks: checking a signature. */
+/** The HTTP endpoint that verifies the signature of a commit block. */
 @NullMarked
 package io.defradb.http.endpoint.block;
 

@@ -6,7 +6,10 @@ import io.defradb.http.Endpoint;
 import java.time.InstantSource;
 import java.util.List;
 
-/** Lists the endpoints of the change feed. */
+/**
+ * Lists the HTTP endpoints below {@code /api/v0/changes}, which serve the node's change feed,
+ * document snapshots and the registration of feed consumers.
+ */
 public final class ChangesEndpoints {
   private ChangesEndpoints() {}
 

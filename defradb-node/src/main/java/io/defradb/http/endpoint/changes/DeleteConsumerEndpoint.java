@@ -8,7 +8,10 @@ import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 
-/** Unregisters a consumer, which ends its retention of images. */
+/**
+ * The HTTP endpoint {@code DELETE /api/v0/changes/consumers/{name}}, which unregisters a change
+ * feed consumer, so that the node stops retaining before and after images of documents for it.
+ */
 final class DeleteConsumerEndpoint implements Endpoint {
   private final Feed feed;
 

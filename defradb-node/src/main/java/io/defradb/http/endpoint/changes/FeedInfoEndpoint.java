@@ -9,7 +9,10 @@ import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 
-/** Returns which entries the feed has. */
+/**
+ * The HTTP endpoint {@code GET /api/v0/changes/info}, which returns the ID of the node's change
+ * feed and its oldest and newest sequence numbers.
+ */
 final class FeedInfoEndpoint implements Endpoint {
   private static final String ANSWER_SCHEMA =
       """

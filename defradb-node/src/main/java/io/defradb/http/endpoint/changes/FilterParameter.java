@@ -13,7 +13,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Parses the query parameter for filters.
+ * Parses the {@code filter} query parameter of the change feed's HTTP endpoints and compiles its
+ * GraphQL filters into a document predicate for each collection.
  *
  * @param filters an object of query filters by collection name
  */

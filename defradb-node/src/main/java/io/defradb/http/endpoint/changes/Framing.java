@@ -4,7 +4,10 @@ import io.defradb.http.StreamBuffer;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** The framing of JSON values in a stream. */
+/**
+ * The formats that delimit JSON entries in a streamed HTTP response of the change feed:
+ * newline-delimited JSON or server-sent events.
+ */
 enum Framing {
   /** One value per line. */
   LINES {

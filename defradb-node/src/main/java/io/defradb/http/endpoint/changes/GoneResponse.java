@@ -4,7 +4,10 @@ import io.defradb.db.feed.FeedGoneException;
 import io.defradb.document.JsonWriter;
 import io.defradb.http.Response;
 
-/** The response for a position that is not in this feed: 410 and where the reader can continue. */
+/**
+ * Builds the HTTP 410 response for a client whose resume position is not in the node's change feed,
+ * with the sequence numbers that are available.
+ */
 final class GoneResponse {
   private static final int GONE = 410;
 

@@ -10,7 +10,10 @@ import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 
-/** Lists the consumers that retain images. */
+/**
+ * The HTTP endpoint {@code GET /api/v0/changes/consumers}, which lists the registered change feed
+ * consumers, for which the node retains before and after images of documents.
+ */
 final class ListConsumersEndpoint implements Endpoint {
   private static final String ANSWER_SCHEMA =
       """

@@ -11,7 +11,10 @@ import java.time.Instant;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
-/** Streams the feed without an end: entries as they are committed, and heartbeats in between. */
+/**
+ * Streams the node's change feed to an HTTP client indefinitely: entries as they are committed, and
+ * heartbeats in between.
+ */
 final class LiveStream implements StreamSource {
   private final Feed feed;
   private final FeedReader reader;

@@ -12,8 +12,8 @@ import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams one page of the feed while it is read, so that its size costs no memory. With a timeout
- * it waits for the first entry.
+ * Streams one page of change feed entries as a JSON response while reading them, so that the page
+ * is never held in memory. For long polling, it waits for the first entry until a timeout.
  */
 final class PageStream implements StreamSource {
   private final Feed feed;

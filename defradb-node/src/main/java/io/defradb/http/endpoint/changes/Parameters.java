@@ -11,8 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the query parameters of a request to the change feed; INVALID_ARGUMENT names an invalid
- * one.
+ * Parses and validates the URL query parameters (numbers, lists, enum constants) of an HTTP request
+ * to the change feed. An invalid parameter causes an INVALID_ARGUMENT that names it.
  */
 record Parameters(HttpCall call) {
 

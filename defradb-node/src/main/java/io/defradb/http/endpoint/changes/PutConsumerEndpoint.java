@@ -15,7 +15,11 @@ import io.defradb.json.JsonMembers;
 import io.defradb.json.JsonShape;
 import java.time.Duration;
 
-/** Registers a consumer, or changes its position. */
+/**
+ * The HTTP endpoint {@code PUT /api/v0/changes/consumers/{name}}, which registers a change feed
+ * consumer or updates its position, so that the node retains the document images it has yet to
+ * read.
+ */
 final class PutConsumerEndpoint implements Endpoint {
   private static final JsonShape SHAPE =
       JsonShape.of("http.consumerRequest").text("feedId").integer("seq").integer("ttlSeconds");

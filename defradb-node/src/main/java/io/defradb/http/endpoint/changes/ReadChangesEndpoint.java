@@ -18,7 +18,10 @@ import java.time.format.DateTimeParseException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the change feed from any position, as a page or as a stream. */
+/**
+ * The HTTP endpoint {@code GET /api/v0/changes}, which reads the node's change feed from a given
+ * sequence number, as a page, a long poll or a continuous stream.
+ */
 final class ReadChangesEndpoint implements Endpoint {
   static final String LINES = "application/x-ndjson";
 

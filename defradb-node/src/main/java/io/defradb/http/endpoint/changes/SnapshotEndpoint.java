@@ -17,7 +17,10 @@ import io.defradb.http.StreamSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Streams the documents of some collections as of one moment. */
+/**
+ * The HTTP endpoint {@code GET /api/v0/changes/snapshot}, which streams a consistent snapshot of
+ * the documents in given collections, with the change feed position at which it was taken.
+ */
 final class SnapshotEndpoint implements Endpoint {
   private static final String STRING = "{\"type\":\"string\"}";
   private static final String INTEGER = "{\"type\":\"integer\"}";
@@ -92,8 +95,8 @@ final class SnapshotEndpoint implements Endpoint {
   }
 
   /**
-   * Writes a first line with the moment, the documents, and a last line; without it the stream is
-   * truncated.
+   * Writes a first line with the snapshot's feed position, one line per document, and an end line.
+   * A stream without the end line is truncated.
    */
   private static final class DocumentLines implements StreamSource {
     private final SnapshotReader reader;

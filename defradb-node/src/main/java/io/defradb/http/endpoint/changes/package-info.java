@@ -1,5 +1,6 @@
 /**
- * Endpoints of the change feed ({@code docs/formats/changes.md}): entries, snapshots, consumers.
+ * HTTP endpoints that serve the node's change feed: its entries, snapshots of documents, and the
+ * registration of consumers. See {@code docs/formats/changes.md}.
  */
 @NullMarked
 package io.defradb.http.endpoint.changes;

@@ -6,7 +6,10 @@ import io.defradb.replication.Replication;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Lists the endpoints for collection definitions. */
+/**
+ * Lists the HTTP endpoints at {@code /api/v0/collections}, which describe, patch and delete
+ * collection definitions.
+ */
 public final class CollectionEndpoints {
   static final String TAG = "collection";
   static final String TEXT_SCHEMA = "{\"type\":\"string\"}";

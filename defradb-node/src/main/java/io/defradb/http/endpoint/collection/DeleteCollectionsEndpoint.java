@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Removes collections and views from this node. */
+/**
+ * The HTTP endpoint {@code DELETE /api/v0/collections}, which drops the named collections and views
+ * from this node.
+ */
 final class DeleteCollectionsEndpoint implements Endpoint {
   private final CollectionEditor editor;
   private final @Nullable Replication replication;

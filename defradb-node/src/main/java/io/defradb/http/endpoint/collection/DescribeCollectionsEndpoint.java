@@ -12,7 +12,10 @@ import io.defradb.http.SharedSchema;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.v019.schema.CollectionJson;
 
-/** Lists collections with their schemas. */
+/**
+ * The HTTP endpoint {@code GET /api/v0/collections}, which lists collection definitions with their
+ * schemas.
+ */
 final class DescribeCollectionsEndpoint implements Endpoint {
   private final CollectionEditor editor;
 

@@ -11,7 +11,10 @@ import io.defradb.http.Operation;
 import io.defradb.http.Response;
 import io.defradb.json.JsonType.Simple;
 
-/** Patches collection definitions; the body is a JSON string that holds a JSON Patch. */
+/**
+ * The HTTP endpoint {@code PATCH /api/v0/collections}, which applies a JSON Patch to collection
+ * definitions. The body is a JSON string that holds the patch.
+ */
 final class PatchCollectionsEndpoint implements Endpoint {
   private final CollectionEditor editor;
 

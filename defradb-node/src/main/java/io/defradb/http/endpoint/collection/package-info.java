@@ -1,4 +1,7 @@
-/** Endpoints for collection definitions. Documents have a package of their own. */
+/**
+ * HTTP endpoints that describe, patch and delete collection definitions. Documents have a package
+ * of their own.
+ */
 @NullMarked
 package io.defradb.http.endpoint.collection;
 

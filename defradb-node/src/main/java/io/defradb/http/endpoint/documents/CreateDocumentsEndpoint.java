@@ -27,7 +27,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Creates one document or a list of them, all or none. */
+/**
+ * The HTTP endpoint {@code POST /api/v0/collections/{name}}, which creates one document or a list
+ * of them atomically.
+ */
 record CreateDocumentsEndpoint() implements Endpoint {
   private static final String SKIP_EXISTING = "skipExisting";
   private static final int PARSED_TOGETHER_BYTES_MAX = 1 << 20;

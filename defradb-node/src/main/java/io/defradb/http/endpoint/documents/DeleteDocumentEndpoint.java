@@ -7,7 +7,10 @@ import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 
-/** Deletes one document. */
+/**
+ * The HTTP endpoint {@code DELETE /api/v0/collections/{name}/{docID}}, which deletes one document
+ * by its ID.
+ */
 record DeleteDocumentEndpoint() implements Endpoint {
   @Override
   public Operation operation() {

@@ -13,7 +13,10 @@ import io.defradb.json.JsonType.Simple;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
 
-/** Deletes every document that matches a filter. */
+/**
+ * The HTTP endpoint {@code DELETE /api/v0/collections/{name}}, which deletes every document of a
+ * collection that matches a filter.
+ */
 record DeleteMatchingEndpoint(DocumentFinder finder) implements Endpoint {
   private static final JsonShape SHAPE =
       JsonShape.of("http.CollectionDeleteRequest").with("filter", Simple.ANY);

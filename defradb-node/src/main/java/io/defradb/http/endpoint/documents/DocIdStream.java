@@ -7,7 +7,10 @@ import io.defradb.http.HttpCall;
 import io.defradb.http.StreamBuffer;
 import io.defradb.http.StreamSource;
 
-/** DocIDs as server-sent events, from one snapshot. */
+/**
+ * Streams the IDs of a collection's documents to an HTTP client as server-sent events, read from
+ * one database snapshot.
+ */
 final class DocIdStream implements StreamSource {
   private final HttpCall.Held transaction;
   private final DocumentCursor documents;

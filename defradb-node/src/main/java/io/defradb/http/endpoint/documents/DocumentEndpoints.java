@@ -3,7 +3,10 @@ package io.defradb.http.endpoint.documents;
 import io.defradb.http.Endpoint;
 import java.util.List;
 
-/** Lists the endpoints for documents below {@code /collections/{name}}. */
+/**
+ * Lists the HTTP endpoints below {@code /api/v0/collections/{name}}, which create, read, update and
+ * delete documents.
+ */
 public final class DocumentEndpoints {
   private DocumentEndpoints() {}
 

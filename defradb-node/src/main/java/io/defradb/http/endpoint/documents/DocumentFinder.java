@@ -7,7 +7,10 @@ import io.defradb.document.DocId;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
 
-/** Finds the documents that match a filter. Safe for use by many threads. */
+/**
+ * Finds the IDs of the documents that match a filter, for the HTTP endpoints that update or delete
+ * by filter. Safe for use by many threads.
+ */
 @FunctionalInterface
 public interface DocumentFinder {
   /**

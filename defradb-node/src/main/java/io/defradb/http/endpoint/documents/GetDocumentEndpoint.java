@@ -7,7 +7,10 @@ import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 
-/** Returns one document by its DocID. */
+/**
+ * The HTTP endpoint {@code GET /api/v0/collections/{name}/{docID}}, which returns one document by
+ * its ID.
+ */
 record GetDocumentEndpoint() implements Endpoint {
   @Override
   public Operation operation() {

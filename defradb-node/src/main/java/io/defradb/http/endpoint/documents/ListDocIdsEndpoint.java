@@ -8,7 +8,10 @@ import io.defradb.http.Response;
 import io.defradb.schema.CollectionVersion;
 import java.util.Optional;
 
-/** Streams the DocID of every document of a collection, in DocID order. */
+/**
+ * The HTTP endpoint {@code GET /api/v0/collections/{name}}, which streams the IDs of all documents
+ * of a collection in sorted order.
+ */
 record ListDocIdsEndpoint() implements Endpoint {
   @Override
   public Operation operation() {

@@ -11,7 +11,10 @@ import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.function.BiFunction;
 
-/** OpenAPI descriptions and responses that the document endpoints share. */
+/**
+ * Helpers shared by the HTTP endpoints for documents: they build OpenAPI descriptions, look up the
+ * collection named in the path, and write the list of changed documents.
+ */
 final class Operations {
   static final String OBJECT = "{\"type\":\"object\"}";
   static final String TEXT = "{\"type\":\"string\"}";

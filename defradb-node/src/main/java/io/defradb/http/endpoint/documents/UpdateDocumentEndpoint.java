@@ -7,7 +7,10 @@ import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 
-/** Updates the given fields of one document. */
+/**
+ * The HTTP endpoint {@code PATCH /api/v0/collections/{name}/{docID}}, which updates the given
+ * fields of one document.
+ */
 record UpdateDocumentEndpoint() implements Endpoint {
   @Override
   public Operation operation() {

@@ -22,7 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Updates every document that matches a filter. */
+/**
+ * The HTTP endpoint {@code PATCH /api/v0/collections/{name}}, which updates every document of a
+ * collection that matches a filter.
+ */
 record UpdateMatchingEndpoint(DocumentFinder finder) implements Endpoint {
   private static final JsonShape SHAPE =
       JsonShape.of("http.CollectionUpdateRequest").with("filter", Simple.ANY).text("updater");

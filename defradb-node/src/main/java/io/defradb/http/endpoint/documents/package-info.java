@@ -1,4 +1,4 @@
-/** Endpoints for the documents of a collection. */
+/** HTTP endpoints that create, read, update and delete the documents of a collection. */
 @NullMarked
 package io.defradb.http.endpoint.documents;
 

@@ -15,7 +15,10 @@ import io.defradb.json.JsonShape;
 import java.util.HexFormat;
 import java.util.Map;
 
-/** Runs a GraphQL request that a CCIP gateway (EIP-3668) wrapped: hex in, hex out. */
+/**
+ * The HTTP endpoint {@code /api/v0/ccip}, which runs a hex-encoded GraphQL request from an Ethereum
+ * CCIP Read gateway (EIP-3668) and returns the hex-encoded result.
+ */
 record CcipEndpoint(GraphqlService service, Method method) implements Endpoint {
   private static final JsonShape SHAPE =
       JsonShape.of("http.CCIPRequest").text("sender").text("data");

@@ -20,8 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds the documents that match a filter in an HTTP request, which has the form of a GraphQL
- * filter.
+ * Finds the IDs of the documents that match a GraphQL filter by running the query engine, for the
+ * HTTP endpoints that update or delete by filter.
  */
 public record FilteredDocuments(GraphqlParser graphqlParser, RequestRunner runner)
     implements DocumentFinder {

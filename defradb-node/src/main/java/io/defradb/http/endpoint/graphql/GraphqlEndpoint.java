@@ -6,7 +6,10 @@ import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 
-/** Runs GraphQL requests by POST and by GET; both read the query parameter first. */
+/**
+ * The HTTP endpoint {@code /api/v0/graphql} (GET or POST), which runs GraphQL queries, mutations
+ * and subscriptions. Both methods read the {@code query} parameter first.
+ */
 record GraphqlEndpoint(GraphqlService service, Method method) implements Endpoint {
   private static final String TEXT = "{\"type\":\"string\"}";
   private static final String REQUEST =

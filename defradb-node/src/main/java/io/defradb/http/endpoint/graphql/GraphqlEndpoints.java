@@ -4,7 +4,10 @@ import io.defradb.http.Endpoint;
 import io.defradb.http.Method;
 import java.util.List;
 
-/** Lists the endpoints {@code /graphql} and {@code /ccip}. */
+/**
+ * Lists the HTTP endpoints that run GraphQL requests: {@code /api/v0/graphql}, and {@code
+ * /api/v0/ccip} for Ethereum CCIP Read gateways.
+ */
 public final class GraphqlEndpoints {
   private GraphqlEndpoints() {}
 

@@ -12,8 +12,8 @@ import io.defradb.json.JsonType.Simple;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses GraphQL requests from HTTP calls. A non-empty {@code query} parameter takes precedence
- * over the body, on POST too.
+ * Extracts the GraphQL query, operation name and variables from the URL parameters or JSON body of
+ * an HTTP request. A non-empty {@code query} parameter takes precedence over the body, on POST too.
  */
 final class GraphqlRequestParser {
   static final JsonShape SHAPE =

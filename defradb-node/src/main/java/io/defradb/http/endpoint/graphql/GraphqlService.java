@@ -14,8 +14,8 @@ import io.defradb.http.StreamSource;
 import io.defradb.request.Select;
 
 /**
- * Runs GraphQL requests, each in one transaction, unless the client opened one. Safe for use by
- * many threads.
+ * Runs a GraphQL request for the HTTP endpoints, in the client's open transaction or a new one, and
+ * returns the JSON result or a subscription's event stream. Safe for use by many threads.
  *
  * @param database for subscriptions, which outlive their request
  */

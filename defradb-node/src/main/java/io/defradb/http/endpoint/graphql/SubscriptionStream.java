@@ -22,10 +22,11 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams the events of a subscription, read from the log: for every commit that created or changed
- * a document of the collection, the document as of that commit. A branchable collection has a
- * commit of its own after each, which is sent as an empty list. Unsent events stay in the log, so a
- * slow client holds no memory and misses nothing.
+ * Streams the results of a GraphQL subscription to an HTTP client as server-sent events, by reading
+ * the node's change log. For every commit that created or changed a document of the collection, it
+ * sends the document as of that commit. A branchable collection has a commit of its own after each,
+ * which is sent as an empty list. Unsent events stay in the log, so a slow client holds no memory
+ * and misses nothing.
  */
 final class SubscriptionStream implements StreamSource {
   /** Commits read in one pull, sent or not: a quiet subscription must not hold a worker. */

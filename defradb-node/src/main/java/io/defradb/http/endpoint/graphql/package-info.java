@@ -1,4 +1,7 @@
-/** Endpoints for GraphQL, also through CCIP gateways. */
+/**
+ * HTTP endpoints that run GraphQL requests, sent directly or through Ethereum CCIP Read gateways
+ * (EIP-3668).
+ */
 @NullMarked
 package io.defradb.http.endpoint.graphql;
 

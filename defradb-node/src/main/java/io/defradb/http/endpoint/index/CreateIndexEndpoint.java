@@ -18,7 +18,10 @@ import io.defradb.v019.schema.CollectionJson;
 import java.util.List;
 import java.util.Optional;
 
-/** Creates an index over the documents of a collection. */
+/**
+ * The HTTP endpoint {@code POST /api/v0/collections/{name}/indexes}, which creates a secondary
+ * index on a collection.
+ */
 final class CreateIndexEndpoint implements Endpoint {
   private static final JsonShape SHAPE =
       JsonShape.of("client.IndexDescription")

@@ -10,7 +10,10 @@ import io.defradb.http.Response;
 import io.defradb.schema.CollectionVersion;
 import java.util.Optional;
 
-/** Drops an index of a collection. */
+/**
+ * The HTTP endpoint {@code DELETE /api/v0/collections/{name}/indexes/{index}}, which drops a
+ * secondary index of a collection.
+ */
 final class DropIndexEndpoint implements Endpoint {
   private final CollectionEditor editor;
 

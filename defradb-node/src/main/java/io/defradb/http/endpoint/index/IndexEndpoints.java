@@ -5,7 +5,7 @@ import io.defradb.http.Endpoint;
 import io.defradb.http.SharedSchema;
 import java.util.List;
 
-/** Lists the endpoints for secondary indexes. */
+/** Lists the HTTP endpoints that create, list and drop secondary indexes. */
 public final class IndexEndpoints {
   static final String TAG = "index";
   static final String TEXT_SCHEMA = "{\"type\":\"string\"}";

@@ -13,7 +13,10 @@ import io.defradb.v019.schema.CollectionJson;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Lists the indexes of all collections that have some, by collection name. */
+/**
+ * The HTTP endpoint {@code GET /api/v0/collections/indexes}, which lists the secondary indexes of
+ * all collections, grouped by collection name. Collections without an index are omitted.
+ */
 final class ListAllIndexesEndpoint implements Endpoint {
   private static final CollectionFilter ACTIVE = new CollectionFilter(null, null, null, false);
 

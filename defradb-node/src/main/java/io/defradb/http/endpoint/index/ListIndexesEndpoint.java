@@ -11,7 +11,10 @@ import io.defradb.schema.CollectionVersion;
 import io.defradb.v019.schema.CollectionJson;
 import java.util.Optional;
 
-/** Lists the indexes of one collection. */
+/**
+ * The HTTP endpoint {@code GET /api/v0/collections/{name}/indexes}, which lists the secondary
+ * indexes of one collection.
+ */
 final class ListIndexesEndpoint implements Endpoint {
   private final CollectionEditor editor;
 

@@ -1,4 +1,4 @@
-/** Endpoints for secondary indexes. */
+/** HTTP endpoints that create, list and drop secondary indexes. */
 @NullMarked
 package io.defradb.http.endpoint.index;
 

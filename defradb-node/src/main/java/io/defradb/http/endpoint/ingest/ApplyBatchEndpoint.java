@@ -14,7 +14,11 @@ import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 
-/** Applies a batch of one source partition together with its position. */
+/**
+ * The HTTP endpoint {@code POST /api/v0/ingest}, which applies a batch of document writes from one
+ * Kafka partition exactly once, storing the partition's offset in the same transaction. Other
+ * partitioned sources can use it, too.
+ */
 final class ApplyBatchEndpoint implements Endpoint {
   private static final int BODY_BYTES_MAX = 16 * 1024 * 1024;
   private static final int CONFLICT = 409;

@@ -29,7 +29,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the body of a batch in one pass. Objects of field values are copied as bytes, because only
+ * Parses, in one pass, the JSON body of {@code POST /api/v0/ingest}: a batch of document writes,
+ * such as the Kafka sink connector sends. Objects of field values are copied as bytes, because only
  * their collection knows the types. For one body.
  */
 final class BatchParser {

@@ -10,7 +10,10 @@ import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 
-/** Deletes the position of one source partition, so that its records can be applied again. */
+/**
+ * The HTTP endpoint {@code DELETE /api/v0/ingest/positions}, which deletes the offset that the node
+ * stored for a Kafka partition, so that the partition's records can be ingested again.
+ */
 final class ForgetPositionEndpoint implements Endpoint {
   private static final String TEXT = "{\"type\":\"string\"}";
 

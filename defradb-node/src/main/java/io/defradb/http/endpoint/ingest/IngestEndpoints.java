@@ -4,7 +4,10 @@ import io.defradb.db.ingest.Ingest;
 import io.defradb.http.Endpoint;
 import java.util.List;
 
-/** Lists the endpoints for ingest. */
+/**
+ * Lists the HTTP endpoints below {@code /api/v0/ingest}, through which the Kafka sink connector and
+ * similar clients write records exactly once and manage their stored offsets.
+ */
 public final class IngestEndpoints {
   private IngestEndpoints() {}
 

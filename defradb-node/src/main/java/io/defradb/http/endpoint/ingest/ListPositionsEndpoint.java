@@ -10,7 +10,10 @@ import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 
-/** Lists the stored positions of one sink or of all. */
+/**
+ * The HTTP endpoint {@code GET /api/v0/ingest/positions}, which lists the offset that the node has
+ * stored for each ingested Kafka partition, for one sink connector or all.
+ */
 final class ListPositionsEndpoint implements Endpoint {
   private static final String ANSWER_SCHEMA =
       """

@@ -3,7 +3,10 @@ package io.defradb.http.endpoint.ingest;
 import io.defradb.db.ingest.SourcePartition;
 import io.defradb.document.JsonWriter;
 
-/** Writes a source partition as JSON. */
+/**
+ * Writes the identity of an ingested Kafka partition (sink, cluster, topic, partition number) as
+ * JSON for the responses of the HTTP ingest endpoints.
+ */
 final class PositionJson {
   private PositionJson() {}
 

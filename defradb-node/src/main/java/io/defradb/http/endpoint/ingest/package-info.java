@@ -1,6 +1,6 @@
 /**
- * Endpoints for ingest ({@code docs/formats/ingest.md}): batches of external sources and their
- * positions.
+ * HTTP endpoints that ingest batches of records from external sources such as Kafka exactly once,
+ * and manage the offsets stored for them. See {@code docs/formats/ingest.md}.
  */
 @NullMarked
 package io.defradb.http.endpoint.ingest;

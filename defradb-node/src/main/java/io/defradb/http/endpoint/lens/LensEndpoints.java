@@ -8,7 +8,10 @@ import io.defradb.http.Operation;
 import io.defradb.lens.Lenses;
 import java.util.List;
 
-/** Lists the endpoints for lenses. */
+/**
+ * Lists the HTTP endpoints below {@code /api/v0/lens}, which set, reload and try out lenses:
+ * WebAssembly modules that migrate documents between schema versions.
+ */
 public final class LensEndpoints {
   static final String OBJECT = "{\"type\":\"object\"}";
 

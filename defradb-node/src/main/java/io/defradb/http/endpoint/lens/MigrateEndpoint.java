@@ -22,8 +22,9 @@ import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts objects between two collection versions with the lens of a version, up or down, and
- * stores nothing.
+ * The HTTP endpoints {@code POST /api/v0/lens/registry/{version}/up} and {@code down}, which run
+ * the posted documents through a version's schema migration (lens) and return the results without
+ * storing them.
  */
 final class MigrateEndpoint implements Endpoint {
   private static final JsonShape SHAPE =

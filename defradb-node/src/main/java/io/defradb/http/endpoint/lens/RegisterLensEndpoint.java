@@ -11,8 +11,9 @@ import io.defradb.lens.Lenses;
 import io.defradb.v019.json.LensShapes;
 
 /**
- * Sets the lens of a version until lenses are reloaded; it does not appear in the collection
- * definition.
+ * The HTTP endpoint {@code POST /api/v0/lens/registry}, which registers a temporary WebAssembly
+ * schema migration (lens) for a collection version. It applies until lenses are reloaded, and does
+ * not appear in the collection definition.
  */
 final class RegisterLensEndpoint implements Endpoint {
   private static final JsonShape SHAPE =

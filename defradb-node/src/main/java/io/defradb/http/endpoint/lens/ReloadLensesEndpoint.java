@@ -6,7 +6,11 @@ import io.defradb.http.Operation;
 import io.defradb.http.Response;
 import io.defradb.lens.Lenses;
 
-/** Discards compiled modules and the lenses that are in no collection definition. */
+/**
+ * The HTTP endpoint {@code POST /api/v0/lens/registry/reload}, which discards the compiled
+ * WebAssembly modules of schema migrations (lenses) and all temporarily registered lenses. Lenses
+ * in collection definitions stay.
+ */
 final class ReloadLensesEndpoint implements Endpoint {
   private final Lenses lenses;
 

@@ -12,7 +12,11 @@ import io.defradb.lens.LensConfig;
 import io.defradb.lens.Lenses;
 import io.defradb.v019.json.LensShapes;
 
-/** Sets the lens between two versions of a collection, which may still be unknown. */
+/**
+ * The HTTP endpoint {@code POST /api/v0/lens}, which stores the WebAssembly migration (lens) that
+ * converts documents between two schema versions of a collection. The versions may still be unknown
+ * to the node.
+ */
 final class SetMigrationEndpoint implements Endpoint {
   private static final JsonShape SHAPE =
       JsonShape.of("client.LensConfig")

@@ -1,4 +1,7 @@
-/** Endpoints for schema migrations: set, try out, reload. */
+/**
+ * HTTP endpoints that set, try out and reload lenses: WebAssembly modules that migrate documents
+ * between schema versions.
+ */
 @NullMarked
 package io.defradb.http.endpoint.lens;
 

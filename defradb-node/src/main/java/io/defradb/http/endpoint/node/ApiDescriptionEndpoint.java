@@ -13,7 +13,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Returns the OpenAPI document, derived from the endpoints. */
+/**
+ * The HTTP endpoint {@code GET /openapi.json}, which returns the OpenAPI document generated from
+ * the descriptions of the API's endpoints.
+ */
 record ApiDescriptionEndpoint(List<Operation> described) implements Endpoint {
   private static final String ERROR =
       "{\"type\":\"object\",\"properties\":{\"error\":{\"type\":\"string\"}}}";

@@ -7,7 +7,10 @@ import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 
-/** Writes the content of the store to the log. */
+/**
+ * The HTTP endpoint {@code GET /api/v0/debug/dump}, which prints the content of the node's store to
+ * its log output for debugging.
+ */
 record DumpEndpoint(NodeControl node) implements Endpoint {
   @Override
   public Operation operation() {

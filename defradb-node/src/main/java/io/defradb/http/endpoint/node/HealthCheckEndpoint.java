@@ -6,7 +6,10 @@ import io.defradb.http.HttpCall;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 
-/** Confirms that the node responds. */
+/**
+ * The HTTP endpoint {@code GET /health-check}, a liveness probe that confirms that the node
+ * responds.
+ */
 record HealthCheckEndpoint() implements Endpoint {
   @Override
   public Operation operation() {

@@ -7,7 +7,10 @@ import io.defradb.http.Operation;
 import io.defradb.http.Response;
 import java.nio.charset.StandardCharsets;
 
-/** Returns the metrics page for Prometheus. */
+/**
+ * The HTTP endpoint {@code GET /metrics}, which returns the node's metrics in the Prometheus text
+ * format.
+ */
 record MetricsEndpoint(NodeControl node) implements Endpoint {
   private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 

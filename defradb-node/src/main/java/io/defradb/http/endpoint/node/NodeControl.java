@@ -2,7 +2,10 @@ package io.defradb.http.endpoint.node;
 
 import java.util.Optional;
 
-/** The functions of the running node that endpoints use. Safe for use by many threads. */
+/**
+ * The interface through which HTTP endpoints read the running node's identity and metrics, and make
+ * it purge or dump its data. Safe for use by many threads.
+ */
 public interface NodeControl {
   /** The node's public key in hex, and its DID. */
   record PublicIdentity(String publicKeyHex, String did) {}

@@ -4,7 +4,10 @@ import io.defradb.http.Endpoint;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Lists the endpoints of the node itself. */
+/**
+ * Lists the HTTP endpoints for operating the node itself: health check, identity, purge, debug
+ * dump, metrics and the OpenAPI document.
+ */
 public final class NodeEndpoints {
   private NodeEndpoints() {}
 

@@ -7,7 +7,10 @@ import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 
-/** Returns the public half of the identity that signs the node's commits; null without one. */
+/**
+ * The HTTP endpoint {@code GET /api/v0/node/identity}, which returns the public key and DID of the
+ * identity that signs the node's commits. It returns null if the node has none.
+ */
 record NodeIdentityEndpoint(NodeControl node) implements Endpoint {
   @Override
   public Operation operation() {

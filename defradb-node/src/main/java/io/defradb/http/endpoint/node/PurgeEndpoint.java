@@ -8,7 +8,10 @@ import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 
-/** Deletes all data on a development node. An error is a bare JSON string. */
+/**
+ * The HTTP endpoint {@code POST /api/v0/purge}, which deletes all data of a node that runs in
+ * development mode. An error is a bare JSON string.
+ */
 record PurgeEndpoint(NodeControl node) implements Endpoint {
   @Override
   public Operation operation() {

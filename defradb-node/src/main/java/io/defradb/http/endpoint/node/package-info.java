@@ -1,4 +1,7 @@
-/** Endpoints of the node itself: health, identity, purge, dump, metrics, API description. */
+/**
+ * HTTP endpoints for operating the node itself: health check, identity, purge, debug dump, metrics
+ * and the OpenAPI document.
+ */
 @NullMarked
 package io.defradb.http.endpoint.node;
 

@@ -14,7 +14,11 @@ import io.defradb.replication.Replication;
 import java.util.Arrays;
 import java.util.List;
 
-/** Routes that show whether two nodes have the same documents, and which documents differ. */
+/**
+ * Defines the HTTP endpoints {@code GET /api/v0/p2p/digest}, which hashes collections to show
+ * whether two nodes have the same documents, and {@code POST /api/v0/p2p/compare}, which lists the
+ * differing ones.
+ */
 final class DigestRoutes {
   private static final int DOCUMENTS = 1000;
   private static final int DOCUMENTS_MAX = 100_000;

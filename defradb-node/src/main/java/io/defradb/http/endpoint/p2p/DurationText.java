@@ -7,7 +7,10 @@ import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses durations such as {@code 5s}, {@code 1m30s}, {@code 9.99s}, {@code 250ms}. */
+/**
+ * Parses the duration strings in HTTP requests, such as {@code 5s}, {@code 1m30s}, {@code 9.99s} or
+ * {@code 250ms}, into a {@code Duration}.
+ */
 final class DurationText {
   private static final int LENGTH_MAX = 64;
   private static final Pattern PART = Pattern.compile("(\\d+\\.?\\d*|\\.\\d+)([^\\d.]*)");

@@ -14,8 +14,9 @@ import io.defradb.replication.Replication;
 import java.util.List;
 
 /**
- * Fetches documents with their history from one peer; the request names the heads that the peer
- * has.
+ * Defines the HTTP endpoint {@code POST /api/v0/p2p/documents/fetch}, which makes the node fetch
+ * documents with their commit history from one given peer. The request names the heads that the
+ * peer has.
  */
 final class FetchRoute {
   private static final int DOCUMENTS_MAX = 10_000;

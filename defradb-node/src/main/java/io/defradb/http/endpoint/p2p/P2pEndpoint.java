@@ -6,7 +6,10 @@ import io.defradb.http.Operation;
 import io.defradb.http.Response;
 import io.defradb.replication.Replication;
 
-/** The endpoint of a {@link Route} on a node with a network. */
+/**
+ * Adapts one route below {@code /api/v0/p2p} to an HTTP endpoint by binding its handler to the
+ * node's replication service.
+ */
 record P2pEndpoint(Route route, Replication replication) implements Endpoint {
   @Override
   public Operation operation() {

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Lists the endpoints below {@code /p2p}. */
+/**
+ * Lists the HTTP endpoints below {@code /api/v0/p2p}, which configure and inspect peer-to-peer
+ * replication.
+ */
 public final class P2pEndpoints {
   static final String NAMES = "{\"type\":\"array\",\"items\":{\"type\":\"string\"}}";
 

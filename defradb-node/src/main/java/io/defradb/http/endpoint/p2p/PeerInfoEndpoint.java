@@ -8,7 +8,10 @@ import io.defradb.http.Response;
 import io.defradb.replication.PeerInfo;
 import java.util.function.Supplier;
 
-/** Returns the peer information of a node that has peers but does not replicate. */
+/**
+ * The HTTP endpoint {@code GET /api/v0/p2p/info}, which returns the node's libp2p peer ID and
+ * addresses, in the variant for a node that has peers but does not replicate.
+ */
 record PeerInfoEndpoint(Operation operation, Supplier<PeerInfo> peer) implements Endpoint {
   @Override
   public Response handle(HttpCall call) {

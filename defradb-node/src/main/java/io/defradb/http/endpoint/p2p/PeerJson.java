@@ -12,7 +12,10 @@ import io.defradb.replication.PeerInfo;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads and writes peers and lists of names as JSON. */
+/**
+ * Reads and writes a libp2p peer's ID and addresses, and lists of names, as JSON for the HTTP
+ * endpoints below {@code /api/v0/p2p}.
+ */
 final class PeerJson {
   private static final JsonShape PEER = JsonShape.of("peer.addrInfoJson").text("ID").texts("Addrs");
 

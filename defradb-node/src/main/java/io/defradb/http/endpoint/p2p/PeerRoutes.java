@@ -11,7 +11,10 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Routes for the node's peer information and the progress of its replicators. */
+/**
+ * Defines the HTTP endpoints {@code GET /api/v0/p2p/info}, {@code reach} and {@code status}, which
+ * report the node's peer ID and addresses, its reachability and its replication lag per peer.
+ */
 final class PeerRoutes {
   private static final String STATUS =
       """

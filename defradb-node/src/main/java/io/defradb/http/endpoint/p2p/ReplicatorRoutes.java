@@ -17,7 +17,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Routes that list and change replicators, the peers to which commits are pushed. */
+/**
+ * Defines the HTTP endpoints at {@code /api/v0/p2p/replicators}, which list, add and remove
+ * replicators: the peers to which this node pushes its commits.
+ */
 final class ReplicatorRoutes {
   private static final String PATH = "/p2p/replicators";
   private static final String TARGET =

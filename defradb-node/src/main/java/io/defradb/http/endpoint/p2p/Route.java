@@ -5,7 +5,10 @@ import io.defradb.http.Operation;
 import io.defradb.http.Response;
 import io.defradb.replication.Replication;
 
-/** An HTTP operation for peer-to-peer functions, and its handler on a node with a network. */
+/**
+ * Pairs the description of one HTTP operation below {@code /api/v0/p2p} (method, path, schemas)
+ * with the handler that runs it on the node's replication service.
+ */
 record Route(Operation operation, Handler handler) {
   interface Handler {
     Response answer(Replication replication, HttpCall call);

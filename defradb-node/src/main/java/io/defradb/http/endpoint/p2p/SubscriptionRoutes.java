@@ -9,7 +9,11 @@ import io.defradb.replication.Subscriptions;
 import java.util.List;
 import java.util.function.Function;
 
-/** Routes that list and change the subscriptions to collections or documents. */
+/**
+ * Defines the HTTP endpoints at {@code /api/v0/p2p/collections} and {@code /api/v0/p2p/documents},
+ * which list, add and remove the node's subscriptions to peers' updates of collections or
+ * documents.
+ */
 final class SubscriptionRoutes {
   private SubscriptionRoutes() {}
 

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/** Fetches documents from any peer that has them. Errors after parsing get status 500. */
+/**
+ * Defines the HTTP endpoint {@code POST /api/v0/p2p/documents/sync}, which makes the node fetch the
+ * given documents from any peer that has them. Errors after parsing get status 500.
+ */
 final class SyncRoute {
   private static final String BODY =
       "{\"type\":\"object\",\"properties\":{\"collectionName\":{\"type\":\"string\"},\"docIDs\":"

@@ -8,7 +8,10 @@ import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 
-/** Activates the version named in the body. */
+/**
+ * The HTTP endpoint {@code POST /api/v0/schema/default}, which makes the schema version named in
+ * the request body the active version of its collection.
+ */
 final class ActivateSchemaEndpoint implements Endpoint {
   private final CollectionEditor editor;
 

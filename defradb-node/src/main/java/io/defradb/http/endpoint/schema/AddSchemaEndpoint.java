@@ -12,7 +12,10 @@ import io.defradb.http.SharedSchema;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.v019.schema.CollectionJson;
 
-/** Adds the collections of an SDL text. */
+/**
+ * The HTTP endpoint {@code POST /api/v0/schema}, which creates collections from type definitions in
+ * GraphQL SDL.
+ */
 final class AddSchemaEndpoint implements Endpoint {
   private final CollectionEditor editor;
 

@@ -19,7 +19,10 @@ import io.defradb.v019.schema.DefinitionJson;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Adds collection versions as another node describes them, with the same IDs. */
+/**
+ * The HTTP endpoint {@code POST /api/v0/schema/versions}, which imports collection versions from
+ * another node's definitions and preserves their IDs, as {@code defradb migrate} requires.
+ */
 record AddVersionsEndpoint(CollectionEditor editor) implements Endpoint {
   @Override
   public Operation operation() {

@@ -12,7 +12,10 @@ import io.defradb.http.SharedSchema;
 import io.defradb.schema.Schema;
 import io.defradb.v019.schema.SchemaJson;
 
-/** Lists schemas, every version of them. */
+/**
+ * The HTTP endpoint {@code GET /api/v0/schema}, which lists all versions of the collections'
+ * schemas, optionally filtered by name, root or version ID.
+ */
 final class DescribeSchemaEndpoint implements Endpoint {
   private final CollectionEditor editor;
 

@@ -15,7 +15,10 @@ import io.defradb.lens.LensConfig;
 import io.defradb.lens.Lenses;
 import io.defradb.v019.json.LensShapes;
 
-/** Patches schemas, and activates the new versions if requested. */
+/**
+ * The HTTP endpoint {@code PATCH /api/v0/schema}, which creates new schema versions by applying a
+ * JSON Patch, and activates them if requested.
+ */
 final class PatchSchemaEndpoint implements Endpoint {
   private static final JsonShape SHAPE =
       JsonShape.of("http.patchSchemaRequest")

@@ -5,7 +5,10 @@ import io.defradb.http.Endpoint;
 import io.defradb.lens.Lenses;
 import java.util.List;
 
-/** Lists the endpoints for schemas. */
+/**
+ * Lists the HTTP endpoints below {@code /api/v0/schema}, which add, patch and describe collection
+ * schemas and activate their versions.
+ */
 public final class SchemaEndpoints {
   static final String TAG = "schema";
   static final String TEXT_SCHEMA = "{\"type\":\"string\"}";

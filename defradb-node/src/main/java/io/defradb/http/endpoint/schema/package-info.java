@@ -1,4 +1,4 @@
-/** Endpoints for schemas: add, patch, describe, activate a version. */
+/** HTTP endpoints that add, patch and describe collection schemas and activate their versions. */
 @NullMarked
 package io.defradb.http.endpoint.schema;
 

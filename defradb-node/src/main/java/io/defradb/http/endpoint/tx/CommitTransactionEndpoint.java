@@ -6,7 +6,10 @@ import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 
-/** Commits a transaction. After a conflict it can only be discarded. */
+/**
+ * The HTTP endpoint {@code POST /api/v0/tx/{id}}, which commits a transaction that the client
+ * opened earlier. After a conflict it can only be discarded.
+ */
 record CommitTransactionEndpoint() implements Endpoint {
   @Override
   public Operation operation() {

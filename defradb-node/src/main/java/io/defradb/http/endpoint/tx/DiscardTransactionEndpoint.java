@@ -6,7 +6,10 @@ import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 
-/** Discards a transaction and all its changes. */
+/**
+ * The HTTP endpoint {@code DELETE /api/v0/tx/{id}}, which rolls back a transaction that the client
+ * opened earlier.
+ */
 record DiscardTransactionEndpoint() implements Endpoint {
   @Override
   public Operation operation() {

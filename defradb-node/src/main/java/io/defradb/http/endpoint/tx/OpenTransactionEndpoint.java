@@ -9,8 +9,9 @@ import io.defradb.http.Response;
 import io.defradb.http.TransactionSessions;
 
 /**
- * Opens a transaction. Both routes behave alike: requests of one transaction always run one after
- * the other.
+ * The HTTP endpoints {@code POST /api/v0/tx} and {@code POST /api/v0/tx/concurrent}, which open a
+ * transaction and return its ID for use in later requests. Both routes behave alike: requests of
+ * one transaction always run one after the other.
  */
 record OpenTransactionEndpoint(TransactionSessions sessions, String path, String id, String summary)
     implements Endpoint {

@@ -4,7 +4,9 @@ import io.defradb.http.Endpoint;
 import io.defradb.http.TransactionSessions;
 import java.util.List;
 
-/** Lists the endpoints below {@code /tx}. */
+/**
+ * Lists the HTTP endpoints below {@code /api/v0/tx}, which open, commit and discard transactions.
+ */
 public final class TxEndpoints {
   private TxEndpoints() {}
 

@@ -1,4 +1,6 @@
-/** Endpoints that open, commit and discard the transactions of clients. */
+/**
+ * HTTP endpoints that open, commit and discard database transactions that span several requests.
+ */
 @NullMarked
 package io.defradb.http.endpoint.tx;
 

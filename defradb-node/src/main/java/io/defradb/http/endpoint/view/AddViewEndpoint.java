@@ -20,7 +20,10 @@ import io.defradb.v019.json.LensShapes;
 import io.defradb.v019.schema.CollectionJson;
 import org.jspecify.annotations.Nullable;
 
-/** Adds views: a query, the types of its rows, and an optional transform. */
+/**
+ * The HTTP endpoint {@code POST /api/v0/view}, which creates database views from a GraphQL query,
+ * the types of its rows and an optional WebAssembly transform.
+ */
 final class AddViewEndpoint implements Endpoint {
   private static final JsonShape SHAPE =
       JsonShape.of("http.addViewRequest")

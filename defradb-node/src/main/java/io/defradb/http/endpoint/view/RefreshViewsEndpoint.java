@@ -11,7 +11,10 @@ import io.defradb.http.Response;
 import io.defradb.query.RequestRunner;
 import io.defradb.schema.CollectionVersion;
 
-/** Runs the queries of materialized views again. */
+/**
+ * The HTTP endpoint {@code POST /api/v0/view/refresh}, which recomputes materialized views by
+ * running their queries again.
+ */
 final class RefreshViewsEndpoint implements Endpoint {
   private final CollectionEditor editor;
   private final RequestRunner runner;

@@ -6,7 +6,10 @@ import io.defradb.http.Endpoint;
 import io.defradb.query.RequestRunner;
 import java.util.List;
 
-/** Lists the endpoints for views. */
+/**
+ * Lists the HTTP endpoints below {@code /api/v0/view}, which add database views and refresh
+ * materialized ones.
+ */
 public final class ViewEndpoints {
   static final String TAG = "view";
   static final String TEXT_SCHEMA = "{\"type\":\"string\"}";

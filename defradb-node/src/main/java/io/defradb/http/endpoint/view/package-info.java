@@ -1,4 +1,4 @@
-/** Endpoints for views: add views, refresh materialized ones. */
+/** HTTP endpoints that add database views and refresh materialized ones. */
 @NullMarked
 package io.defradb.http.endpoint.view;
 
