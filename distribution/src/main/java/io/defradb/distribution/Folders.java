@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** Deletes folders with their content. */
+/** Deletes directories recursively while a release package is built. */
 final class Folders {
   private Folders() {}
 

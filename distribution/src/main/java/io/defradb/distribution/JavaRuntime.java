@@ -11,7 +11,10 @@ import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Links a Java runtime that has only the modules of a node. */
+/**
+ * Uses {@code jlink} to build the minimal Java runtime of a release package, with only the modules
+ * that a DefraDB node needs.
+ */
 final class JavaRuntime {
   /**
    * The modules that the node and its libraries use, and those for an operator who looks into it.

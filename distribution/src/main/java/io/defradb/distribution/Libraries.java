@@ -14,8 +14,9 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Copies jars without their native libraries, which are most of their size. Those that the node
- * uses on this platform are unpacked into the folder {@code native}, so that no start has to.
+ * Copies the dependency jars into a release package, stripped of the native libraries that make up
+ * most of their size. The libraries that the node uses on this platform are unpacked into the
+ * folder {@code native}, so that no start has to.
  */
 final class Libraries {
   private static final Pattern NATIVE =

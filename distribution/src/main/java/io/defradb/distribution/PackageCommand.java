@@ -8,10 +8,10 @@ import java.time.Instant;
 import java.util.stream.Stream;
 
 /**
- * Makes a folder with DefraDB, a Java runtime, the native libraries of this platform, and archives
- * of loaded classes and method profiles. Everything has one time stamp, because Java uses an
- * archive only with the jars that it was made from, and because archives of equal folders are then
- * equal.
+ * The build tool that assembles a self-contained release folder with DefraDB, a Java runtime, this
+ * platform's native libraries, and JVM archives for a faster start. The archives contain loaded
+ * classes and method profiles. Everything has one time stamp, because Java uses an archive only
+ * with the jars that it was made from, and because archives of equal folders are then equal.
  *
  * <p>On Windows, Java makes archives of classes when users first run the program, because a ZIP
  * file does not keep time stamps: Windows unpacks them in the user's time zone.

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * An operating system and a processor for which packages are made.
+ * The operating system and CPU architecture for which a release package is built.
  *
  * @param isArm whether the processor is a 64-bit ARM; otherwise it is an x86-64
  */

@@ -7,7 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Writes the launcher script for Windows, the equivalent of {@code bin/defradb}. */
+/**
+ * Writes the script that launches DefraDB in the Windows release package, the equivalent of {@code
+ * bin/defradb}.
+ */
 final class WindowsLauncher {
   private static final String NAME = "defradb.cmd";
 

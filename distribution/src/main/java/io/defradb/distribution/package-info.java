@@ -1,5 +1,5 @@
 /**
- * Makes the packages that run without an installed Java. {@link
+ * Builds the self-contained DefraDB release packages, which run without an installed Java. {@link
  * io.defradb.distribution.PackageCommand} is the entry point; the module's {@code pom.xml} packs
  * what it makes as archives and as packages for Linux distributions.
  */

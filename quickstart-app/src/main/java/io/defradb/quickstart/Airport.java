@@ -1,6 +1,9 @@
 package io.defradb.quickstart;
 
-/** A record of the data set; {@code iata} is its business key. */
+/**
+ * One airport of the sample data set that the quickstart sends through Kafka and DefraDB. Its
+ * business key is {@code iata}.
+ */
 record Airport(
     String iata,
     String name,

@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads the data set from the CSV file beside this class. The README there names its source and
- * licence.
+ * Reads the quickstart's sample data set of airports from the CSV resource beside this class. The
+ * README there names its source and licence.
  */
 final class Airports {
   private static final String FILE = "/data/airports.csv";

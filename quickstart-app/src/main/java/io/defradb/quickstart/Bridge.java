@@ -14,7 +14,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A running node, broker, worker and both connectors. If there are several nodes, the sink writes
+ * Starts, restarts and stops the quickstart's whole pipeline: DefraDB nodes, a Kafka broker, and a
+ * Connect worker with the sink and source connectors. If there are several nodes, the sink writes
  * to the first edge, every edge replicates to the hub, and the source reads the hub. The edges
  * learn of each other only from the hub, so without it each is isolated.
  */

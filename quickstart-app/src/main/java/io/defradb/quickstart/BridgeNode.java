@@ -7,8 +7,8 @@ import io.defradb.quickstart.server.Servers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the nodes that the quickstart runs: its API and its current process, which a restart
- * replaces.
+ * One of the DefraDB nodes that the quickstart runs: a client of its HTTP API, and its child
+ * process, which a restart replaces.
  */
 final class BridgeNode implements AutoCloseable {
   private final LocalNode place;

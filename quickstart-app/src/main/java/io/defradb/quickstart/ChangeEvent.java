@@ -4,7 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event in the envelope format of the source connector, with the members that the checks need.
+ * A change event about an airport, which the quickstart parses from the source connector's Kafka
+ * topic to check its results. It has the members of the envelope that the checks need.
  */
 record ChangeEvent(
     String docId, String op, @Nullable Airport before, @Nullable Airport after, String text) {

@@ -3,7 +3,10 @@ package io.defradb.quickstart;
 import java.util.List;
 import java.util.Map;
 
-/** Runs one node, and kills worker and node while changes are being transferred. */
+/**
+ * The quickstart's crash recovery check: kills the Kafka Connect worker and the single DefraDB node
+ * during a transfer, and verifies that no change is lost or duplicated.
+ */
 final class CrashScenario extends Scenario {
   CrashScenario(DataRun data, Bridge bridge, Terminal terminal) {
     super(data, bridge, terminal);

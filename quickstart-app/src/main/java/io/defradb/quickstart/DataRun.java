@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Loads the data set into Kafka and waits until the sink has written it to documents and the source
- * has published their events.
+ * Writes the quickstart's sample data to Kafka, and waits until the sink connector has stored them
+ * as documents and the source connector has published their change events.
  */
 final class DataRun {
   /** A count that grows while it is watched. */

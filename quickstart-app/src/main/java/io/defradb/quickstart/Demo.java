@@ -5,8 +5,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The interactive demo: loads the data, suggests commands to try and prints their effects. Data of
- * an earlier run are kept, because loading them again would revert the user's changes.
+ * The quickstart's interactive mode: loads the sample data, suggests commands for the user to try,
+ * and prints the change events that they cause. Data of an earlier run are kept, because loading
+ * them again would revert the user's changes.
  */
 record Demo(
     ServerSettings settings, Bridge bridge, DataRun data, EventsTopic events, Terminal terminal) {

@@ -3,7 +3,10 @@ package io.defradb.quickstart;
 import java.util.List;
 import java.util.Map;
 
-/** The changes that a check makes to loaded airports: some are renamed, others deleted. */
+/**
+ * The updates and deletes that a quickstart check applies to the sample airports after loading
+ * them. An update renames an airport.
+ */
 record Edits(List<Airport> updated, List<Airport> deleted) {
   private static final int UPDATED = 500;
   private static final int DELETED = 200;

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Records all events, and the table that results from them. */
+/**
+ * Records the change events that the quickstart reads from Kafka and replays them into a table, so
+ * that checks can find missing or duplicate events.
+ */
 final class EventLedger {
   private final List<ChangeEvent> events = new ArrayList<>();
   private final Map<String, Airport> table = new HashMap<>();

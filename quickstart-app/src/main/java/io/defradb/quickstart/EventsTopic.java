@@ -14,7 +14,10 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-/** Reads the committed events of the source connector from the beginning. */
+/**
+ * The quickstart's Kafka consumer, which reads the source connector's committed change events from
+ * the beginning of their topic.
+ */
 final class EventsTopic implements AutoCloseable {
   private final ObjectMapper json = new ObjectMapper();
   private final KafkaConsumer<String, String> consumer;

@@ -5,7 +5,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Collects the results of a check, and prints each figure when it is asserted. */
+/**
+ * Collects the passed and failed assertions of a quickstart check, and prints each result and a
+ * final summary.
+ */
 final class Findings {
   private final Terminal terminal;
   private final List<String> faults = new ArrayList<>();

@@ -5,9 +5,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Handles Ctrl-C: ends the work of one thread before the resources it uses are closed. The working
- * thread creates the instance and calls {@link #leave} at the end; {@link #end} may be called by
- * any thread.
+ * Handles Ctrl-C in the quickstart: stops the working thread before the resources that it uses are
+ * closed. The working thread creates the instance and calls {@link #leave} at the end; {@link #end}
+ * may be called by any thread.
  */
 final class Interruption {
   private static final Duration LEAVE_WAIT = Duration.ofSeconds(10);

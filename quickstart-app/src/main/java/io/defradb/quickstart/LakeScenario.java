@@ -14,10 +14,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Runs two edges, a hub and a lake, and compares the lake's current rows with the collection of
- * every node, value by value. It makes changes that often cause differences: updates, deletes,
- * reused keys, concurrent edits on separated nodes, late updates of deleted documents, a new field,
- * and a killed writer.
+ * The quickstart's data lake check: verifies that the rows in the lake's Parquet files equal the
+ * documents on two edge nodes and a hub node, value by value. It makes changes that often cause
+ * differences: updates, deletes, reused keys, concurrent edits on separated nodes, late updates of
+ * deleted documents, a new field, and a killed writer.
  */
 final class LakeScenario extends Scenario {
   private static final int REUSED = 50;

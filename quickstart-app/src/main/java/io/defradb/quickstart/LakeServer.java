@@ -13,7 +13,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Runs the lake example as processes: one that writes, and short ones for queries. */
+/**
+ * Runs the Parquet data lake example as child processes of the quickstart: one long-running writer,
+ * and a short process for each SQL query.
+ */
 final class LakeServer implements AutoCloseable {
   private static final Duration START_WAIT = Duration.ofSeconds(30);
 

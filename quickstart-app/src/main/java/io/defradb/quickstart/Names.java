@@ -1,6 +1,9 @@
 package io.defradb.quickstart;
 
-/** Names of topics and connectors that the program shares with the files in {@code config}. */
+/**
+ * Constants for the names of the quickstart's Kafka topics, consumer group and connectors. The
+ * files in {@code config} use the same names.
+ */
 final class Names {
   static final String RECORDS_TOPIC = "airports";
   static final String EVENTS_TOPIC = "defradb.Airport";

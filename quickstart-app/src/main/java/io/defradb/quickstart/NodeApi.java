@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The requests that the quickstart sends to a node. */
+/**
+ * The quickstart's client of a DefraDB node's HTTP API: adds the schema, reads and changes sample
+ * documents, and sets up replication.
+ */
 final class NodeApi {
   private static final String AIRPORTS =
       "{ Airport { _docID iata name city state country latitude longitude } }";

@@ -4,8 +4,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Runs two nodes: the sink writes to the edge, the source reads the hub. They are separated for a
- * while, and each one crashes.
+ * The quickstart's network partition check: separates and crashes two replicating DefraDB nodes,
+ * and verifies that no change is lost or duplicated. The sink writes to the edge, the source reads
+ * the hub. The nodes are separated for a while, and each one crashes.
  */
 final class PartitionScenario extends Scenario {
   PartitionScenario(DataRun data, Bridge bridge, Terminal terminal) {

@@ -15,7 +15,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The command: reads the options, runs the demo or a check, and stops all servers at the end. */
+/**
+ * The main class of the {@code quickstart} command, which starts DefraDB, Kafka and both connectors
+ * locally and runs a demo or an end-to-end check. It stops all servers at the end.
+ */
 @Command(
     name = "quickstart",
     mixinStandardHelpOptions = true,

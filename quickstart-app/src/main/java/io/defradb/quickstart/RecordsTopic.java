@@ -13,8 +13,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes airports to the topic that the sink reads, with the key {@code {"iata":…}} and the record
- * as JSON value.
+ * The quickstart's Kafka producer, which writes sample airports to the topic that the sink
+ * connector reads. The key is {@code {"iata":…}}, and the value is the airport as JSON.
  */
 final class RecordsTopic implements AutoCloseable {
   private final ObjectMapper json = new ObjectMapper();

@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The folder of one run, locked while it is open, because a second run would stop the servers of
- * the first and delete its data. Only a folder that an earlier run created is emptied, so that
- * {@code --dir ~} deletes no personal files.
+ * The working directory for the data and logs of one quickstart run, locked against concurrent
+ * runs. A second run would stop the servers of the first and delete its data. Only a folder that an
+ * earlier run created is emptied, so that {@code --dir ~} deletes no personal files.
  */
 final class RunFolder implements AutoCloseable {
   private static final long FREE_BYTES_MIN = 1L << 30;

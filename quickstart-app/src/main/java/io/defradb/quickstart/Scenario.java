@@ -3,7 +3,8 @@ package io.defradb.quickstart;
 import java.util.List;
 
 /**
- * A check that changes running servers step by step. After each step no change may be missing,
+ * The base class of the quickstart's end-to-end checks, which change data and inject failures step
+ * by step in running DefraDB and Kafka servers. After each step no change may be missing,
  * duplicated or altered.
  */
 abstract class Scenario {

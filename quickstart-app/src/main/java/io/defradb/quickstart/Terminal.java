@@ -5,8 +5,8 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Prints the output for the user. On a terminal progress lines are overwritten, elsewhere one line
- * is printed for each step.
+ * Prints the quickstart's messages and progress lines to the console. On a terminal progress lines
+ * are overwritten, elsewhere one line is printed for each step.
  */
 final class Terminal {
   private static final long REPAINT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);

@@ -1,7 +1,8 @@
 /**
- * The command of the README's first example: starts a node, a Kafka broker and a Connect worker as
- * processes, transfers a real data set through both connectors, and on request checks that no
- * change is missing or duplicated. It uses only their network interfaces.
+ * The {@code quickstart} command, which starts a DefraDB node, a Kafka broker and a Connect worker
+ * as processes, and transfers a real data set through both connectors. On request it checks that no
+ * change is missing or duplicated. It is the README's first example, and uses only the servers'
+ * network interfaces.
  */
 @NullMarked
 package io.defradb.quickstart;

@@ -11,7 +11,10 @@ import java.util.Locale;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The command line, with one subcommand for each example. */
+/**
+ * The main class of the {@code streams-examples/run} command line, with one subcommand for each
+ * Kafka Streams example application.
+ */
 @Command(
     name = "streams-examples/run",
     mixinStandardHelpOptions = true,

@@ -1,4 +1,6 @@
-/** The command line of the examples, with one subcommand for each. */
+/**
+ * The command line that runs the Kafka Streams example applications, with one subcommand for each.
+ */
 @NullMarked
 package io.defradb.streams;
 

@@ -6,8 +6,9 @@ import org.apache.kafka.common.config.ConfigDef.Validator;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * The allowed values of a setting, which match in upper and lower case. For a list, each element
- * must match exactly. Immutable.
+ * A Kafka {@code ConfigDef} validator that restricts a connector setting to a fixed list of values.
+ * A single value matches in upper and lower case. For a list, each element must match exactly.
+ * Immutable.
  */
 public record AllowedValues(List<String> all) implements Validator {
   public static AllowedValues of(String... words) {

@@ -8,8 +8,8 @@ import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigValue;
 
 /**
- * Reports errors in a connector's settings. Each error is added to its setting, so that all are
- * reported at once.
+ * Collects the errors found while a Kafka connector's configuration is validated. Each error is
+ * added to its setting, so that all are reported at once.
  */
 public final class ConfigErrors {
   private ConfigErrors() {}

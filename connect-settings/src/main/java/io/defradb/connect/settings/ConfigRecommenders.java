@@ -8,8 +8,9 @@ import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.common.config.ConfigDef.Recommender;
 
 /**
- * Describes a connector's settings to user interfaces: allowed values, and which settings are
- * relevant for the values of others. It never rejects a setting.
+ * Creates the Kafka {@code ConfigDef} recommenders that give user interfaces the allowed values of
+ * a connector setting, and hide the setting when other settings make it irrelevant. It never
+ * rejects a setting.
  */
 public final class ConfigRecommenders {
   private ConfigRecommenders() {}

@@ -4,9 +4,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Maps settings of SQL and MongoDB connectors to their DefraDB equivalents, which errors about
- * unknown settings suggest. For these names, {@link NearestName} would find no setting or a wrong
- * one.
+ * Maps setting names of SQL and MongoDB Kafka connectors to their DefraDB equivalents, so that the
+ * error for an unknown setting can suggest the right one. For these names, {@link NearestName}
+ * would find no setting or a wrong one.
  */
 final class EquivalentSettings {
   private static final Map<String, String> EQUIVALENTS =

@@ -4,7 +4,10 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Finds the name that was most likely meant by a mistyped one. */
+/**
+ * Finds the known name with the smallest edit distance to a mistyped one, for "did you mean" hints
+ * about connector settings.
+ */
 final class NearestName {
   private NearestName() {}
 

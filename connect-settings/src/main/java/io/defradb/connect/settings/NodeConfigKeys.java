@@ -17,8 +17,8 @@ import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds the settings of the connection to the node to a connector's {@link ConfigDef}, and reads
- * them.
+ * Defines and reads the settings with which both Kafka connectors connect to a DefraDB node. They
+ * are added to the connector's {@link ConfigDef}.
  */
 public final class NodeConfigKeys {
   private static final String GROUP = "Node";

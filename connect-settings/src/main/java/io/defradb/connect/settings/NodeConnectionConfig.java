@@ -16,7 +16,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The validated settings of a connector's connection to its node.
+ * The validated settings of a Kafka connector's HTTP connection to its DefraDB node: URL, timeout,
+ * identity and trusted certificates.
  *
  * @param identity identity of the requests; empty = anonymous
  * @param tokenLifetime validity of the token in each request

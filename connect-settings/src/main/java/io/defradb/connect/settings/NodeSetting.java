@@ -12,8 +12,8 @@ import java.util.Locale;
 import org.apache.kafka.common.config.ConfigDef.Type;
 
 /**
- * The settings of the connection to the node, each with its name, default, description and
- * validation.
+ * The settings of a Kafka connector's HTTP connection to a DefraDB node, each with its name,
+ * default, description and validation.
  */
 public enum NodeSetting {
   URL(

@@ -5,7 +5,10 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Properties;
 
-/** The version of both connectors, written into the jar by the build. */
+/**
+ * The release version that the Kafka source and sink connectors report to Kafka Connect. The build
+ * writes it into the jar.
+ */
 public final class Version {
   public static final String TEXT = read();
 

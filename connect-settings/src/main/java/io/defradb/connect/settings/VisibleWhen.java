@@ -6,8 +6,9 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.config.ConfigDef.Recommender;
 
 /**
- * A condition on another setting that makes a setting relevant. It counts as met if the other value
- * cannot be read.
+ * A Kafka {@code ConfigDef} recommender that shows a connector setting in user interfaces only
+ * while another setting's value meets a condition. It counts as met if the other value cannot be
+ * read.
  *
  * @param key name of the other setting
  */

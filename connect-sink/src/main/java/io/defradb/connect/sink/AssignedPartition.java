@@ -6,8 +6,9 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The state of one partition, from its assignment to the task until its revocation. It determines
- * where delivery begins and which records are accepted. For one thread.
+ * The sink task's state for one Kafka topic partition, which determines the offset where
+ * consumption resumes and which records are accepted. It lasts from the partition's assignment
+ * until its revocation. For one thread.
  *
  * <p>A node without a position is either new to the partition, or has replaced the node that has
  * its records. In the second case delivery starts after the first record that the topic still has;

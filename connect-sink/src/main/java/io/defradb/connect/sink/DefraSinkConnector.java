@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sink connector: writes records of Kafka topics as documents of a DefraDB node. Every task
- * gets the same settings and its own number.
+ * The Kafka Connect sink connector that writes records of Kafka topics as documents to a DefraDB
+ * node. Every task gets the same settings and its own number.
  */
 public final class DefraSinkConnector extends SinkConnector {
   private static final Logger LOG = LoggerFactory.getLogger(DefraSinkConnector.class);

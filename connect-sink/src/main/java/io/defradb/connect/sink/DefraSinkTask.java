@@ -13,8 +13,8 @@ import org.apache.kafka.connect.sink.SinkTask;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sink task that Connect runs. It only opens, fills and closes its {@link StartedSink}. One
- * thread calls it.
+ * The Kafka Connect {@code SinkTask} that writes the records of its assigned partitions to a
+ * DefraDB node. It only opens, fills and closes its {@link StartedSink}. One thread calls it.
  */
 public final class DefraSinkTask extends SinkTask {
   private @Nullable StartedSink started;

@@ -16,9 +16,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /**
- * Rejects increments that another sink has already counted in the same collection. The node stores
- * positions by sink name, so a connector that was deleted and created again under another name
- * starts with the first record. For one thread.
+ * Prevents double counting by rejecting Kafka records whose counter increments another sink
+ * connector has already applied to the same collection. The node stores positions by sink name, so
+ * a connector that was deleted and created again under another name starts with the first record.
+ * For one thread.
  */
 final class DuplicateIncrementGuard {
   /** A sink that may have written counters of a collection. */

@@ -28,7 +28,10 @@ import java.util.stream.StreamSupport;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** Writes batches and reads positions and collections through the node's HTTP API. */
+/**
+ * The Kafka sink's HTTP client for a DefraDB node: writes batches of document operations, and reads
+ * stored Kafka offsets and collection schemas.
+ */
 final class HttpIngestClient implements IngestClient {
   private static final int CHANGES = 10_000;
   private static final int CHANGE_PAGES_MAX = 100;

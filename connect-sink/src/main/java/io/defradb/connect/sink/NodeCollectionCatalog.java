@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads, creates and extends the node's collections, and caches their schemas. For one thread. */
+/**
+ * Reads, creates and extends the collections of a DefraDB node for the Kafka sink, and caches their
+ * schemas. For one thread.
+ */
 final class NodeCollectionCatalog implements CollectionCatalog {
   private static final Logger LOG = LoggerFactory.getLogger(NodeCollectionCatalog.class);
   private static final long REFRESH_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();

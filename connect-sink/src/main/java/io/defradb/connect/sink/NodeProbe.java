@@ -20,8 +20,8 @@ import org.apache.kafka.common.config.Config;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /**
- * Checks the node while a configuration is validated: whether it responds and has the collections
- * and their fields.
+ * Checks, during validation of the Kafka sink's configuration, that the DefraDB node responds and
+ * has the configured collections and fields.
  */
 final class NodeProbe {
   private NodeProbe() {}

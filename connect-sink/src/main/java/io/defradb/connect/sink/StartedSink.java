@@ -38,8 +38,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running sink task. All its resources are created together, so that no field is missing. For the
- * task's thread.
+ * The implementation of a running Kafka sink task: converts consumed records to document
+ * operations, queues them for the DefraDB node, and reports the offsets to commit. All its
+ * resources are created together, so that no field is missing. For the task's thread.
  */
 final class StartedSink implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StartedSink.class);

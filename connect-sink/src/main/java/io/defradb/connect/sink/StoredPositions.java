@@ -15,8 +15,8 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the sink's positions, which the node stores, and checks that they belong to the topics of
- * this cluster.
+ * Reads the Kafka offsets that the DefraDB node has stored for the sink connector, and checks that
+ * they belong to the current cluster and topics.
  */
 final class StoredPositions {
   private final SinkSettings settings;

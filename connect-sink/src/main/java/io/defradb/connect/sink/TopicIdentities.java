@@ -16,8 +16,9 @@ import org.apache.kafka.connect.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the cluster ID and topic IDs from Kafka, using the optional {@code admin.*} settings. A
- * recreated topic has a new ID.
+ * Reads the cluster ID and topic IDs from Kafka, so that the sink connector can detect a recreated
+ * topic or another cluster. It uses the optional {@code admin.*} settings. A recreated topic has a
+ * new ID.
  */
 final class TopicIdentities implements AutoCloseable {
   private static final Duration WAIT = Duration.ofSeconds(30);

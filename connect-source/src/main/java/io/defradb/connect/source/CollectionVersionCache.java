@@ -10,8 +10,9 @@ import java.util.Map;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /**
- * A cache of collection versions by ID. Versions never change, so the node is queried once for
- * each. Safe for use by many threads; concurrent callers share one request.
+ * The Kafka source connector's cache of collection schema versions, which it fetches from the
+ * DefraDB node by ID. Versions never change, so the node is queried once for each. Safe for use by
+ * many threads; concurrent callers share one request.
  */
 final class CollectionVersionCache {
   private static final int VERSIONS_MAX = 10_000;

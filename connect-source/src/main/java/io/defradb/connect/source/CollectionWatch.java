@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the collections of a connector that selects them by expressions, and reports when they
- * change. It runs on its own thread until it is closed.
+ * Polls the DefraDB node for the collections that match the Kafka source connector's regular
+ * expressions, and reports when that set changes. It runs on its own thread until it is closed.
  */
 final class CollectionWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CollectionWatch.class);

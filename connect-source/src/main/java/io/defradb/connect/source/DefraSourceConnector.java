@@ -31,7 +31,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The source connector: converts commits of a DefraDB node to change events. */
+/**
+ * The Kafka Connect source connector that publishes the commits of a DefraDB node as change events
+ * (change data capture).
+ */
 public final class DefraSourceConnector extends SourceConnector {
   private static final Logger LOG = LoggerFactory.getLogger(DefraSourceConnector.class);
 

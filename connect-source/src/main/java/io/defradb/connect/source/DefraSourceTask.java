@@ -9,7 +9,8 @@ import org.apache.kafka.connect.source.SourceTask;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The source task that Connect runs. It only opens, polls and closes its {@link StartedSource}. One
+ * The Kafka Connect {@code SourceTask} that reads snapshots and the change feed of a DefraDB node
+ * and returns them as change events. It only opens, polls and closes its {@link StartedSource}. One
  * thread calls it.
  */
 public final class DefraSourceTask extends SourceTask {

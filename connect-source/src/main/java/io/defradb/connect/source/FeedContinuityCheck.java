@@ -16,9 +16,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that the feed was not replaced by an older copy. A node that was restored from a backup
- * keeps its feed ID and assigns the same numbers again, so existing readers would skip the new
- * commits.
+ * Checks, before the Kafka source resumes, that the DefraDB node's change feed was not rolled back
+ * by a restore from a backup. A node that was restored from a backup keeps its feed ID and assigns
+ * the same numbers again, so existing readers would skip the new commits.
  */
 final class FeedContinuityCheck {
   private FeedContinuityCheck() {}

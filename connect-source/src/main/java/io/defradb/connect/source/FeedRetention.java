@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodically renews the node's retention of the images this task still needs, which are those
- * after the offsets that Connect has stored. For one thread.
+ * Periodically renews the Kafka source task's lease on the node's change feed, so that the node
+ * retains the before and after images that the task still needs. The task needs the images after
+ * the offsets that Connect has stored. For one thread.
  */
 final class FeedRetention {
   private static final Logger LOG = LoggerFactory.getLogger(FeedRetention.class);

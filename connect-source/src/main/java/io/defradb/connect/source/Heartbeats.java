@@ -15,8 +15,9 @@ import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
- * Creates records that contain only a source partition's offset, so that the position of a quiet
- * collection does not expire.
+ * Creates the Kafka source's heartbeat records, which advance the stored offset of an idle
+ * collection so that its change feed position does not expire. They contain only the source
+ * partition's offset.
  */
 final class Heartbeats {
   private static final Schema KEY =

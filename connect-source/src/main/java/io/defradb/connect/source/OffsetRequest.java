@@ -14,8 +14,8 @@ import java.util.Set;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /**
- * Validates the offsets that an operator sets in Kafka Connect. Offsets at which no task could
- * resume are rejected with a reason.
+ * Validates an operator's request to alter the source connector's offsets in Kafka Connect. Offsets
+ * at which no task could resume are rejected with a reason.
  */
 final class OffsetRequest {
   private static final List<String> ORDER =

@@ -14,8 +14,8 @@ import java.util.Map;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /**
- * Decides for each source partition whether to resume or to take a snapshot, based on its stored
- * offset, the node's feed and the snapshot mode. For one thread.
+ * Decides for each Kafka Connect source partition whether to resume streaming or to take a
+ * snapshot, from its stored offset, the node's change feed and the snapshot mode. For one thread.
  */
 final class ResumePlan {
   private static final long ALL_DELETED = 0;

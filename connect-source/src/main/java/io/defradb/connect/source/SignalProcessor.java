@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes the requests that operators send as signals, such as those for incremental snapshots.
- * For the task's thread.
+ * Executes the Debezium-style signals that operators send to a running Kafka source task, such as a
+ * request for an incremental snapshot. For the task's thread.
  */
 final class SignalProcessor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SignalProcessor.class);

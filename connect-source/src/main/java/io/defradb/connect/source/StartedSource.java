@@ -42,9 +42,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running source task. It decides where each partition resumes, takes the necessary snapshots
- * while it streams the other partitions, and then streams all. In every state it waits for an
- * unavailable node. For the task's thread.
+ * The implementation of a running Kafka source task: takes snapshots of DefraDB collections and
+ * streams the node's change feed as Connect records. It decides where each partition resumes, takes
+ * the necessary snapshots while it streams the other partitions, and then streams all. In every
+ * state it waits for an unavailable node. For the task's thread.
  */
 final class StartedSource implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StartedSource.class);

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the offsets of a task's partitions, including those stored with another value of {@code
- * defradb.shards}. For one thread.
+ * Reads a source task's offsets from Kafka Connect's offset store, including those stored with
+ * another shard count ({@code defradb.shards}). For one thread.
  */
 final class StoredOffsets {
   private static final Logger LOG = LoggerFactory.getLogger(StoredOffsets.class);

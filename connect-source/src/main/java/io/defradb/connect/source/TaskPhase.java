@@ -1,8 +1,9 @@
 package io.defradb.connect.source;
 
 /**
- * A phase of a source task: the next step, with the data that only this step needs. Times are in
- * terms of {@link System#nanoTime}.
+ * A state of the Kafka source task's state machine: planning where to resume, waiting for
+ * snapshots, taking snapshots, or streaming. Each state has the data that only it needs. Times are
+ * in terms of {@link System#nanoTime}.
  */
 sealed interface TaskPhase {
   /**

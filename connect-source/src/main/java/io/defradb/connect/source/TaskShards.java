@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Distributes shards to tasks. The connector passes them in a setting that users never write. */
+/**
+ * Assigns shards (hash partitions of each collection's documents) to the tasks of the Kafka source
+ * connector. The connector passes them in a setting that users never write.
+ */
 final class TaskShards {
   static final String KEY = "defradb.task.shards";
 

@@ -5,8 +5,8 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Draws the samples of a run as an SVG: throughput, delay of the events and the lake's lag. It
- * consists of text and lines only; equal samples produce equal bytes.
+ * Draws an SVG chart of a quickstart run over time: throughput, latency of the change events, and
+ * the data lake's lag. It consists of text and lines only; equal samples produce equal bytes.
  */
 final class RunChart {
   private static final int WIDTH = 960;

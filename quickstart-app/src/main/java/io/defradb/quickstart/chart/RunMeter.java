@@ -23,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Samples a run twice a second by reading its topics, which must be empty at the start. It uses its
- * own thread. Thread-safe.
+ * Samples the throughput and lag of a quickstart run twice a second, for a chart, by reading its
+ * Kafka topics. The topics must be empty at the start. Sampling runs on its own thread.
+ * Thread-safe.
  */
 public final class RunMeter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RunMeter.class);

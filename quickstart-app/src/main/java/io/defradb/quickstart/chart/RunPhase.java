@@ -1,4 +1,7 @@
 package io.defradb.quickstart.chart;
 
-/** A phase of the run, which began after {@code seconds}. */
+/**
+ * A named phase of a quickstart run with its start time in seconds, shown as a label in the run's
+ * throughput chart.
+ */
 record RunPhase(double seconds, String name) {}

@@ -1,7 +1,8 @@
 package io.defradb.quickstart.chart;
 
 /**
- * The state of a run at one moment.
+ * One data point in the chart of a quickstart run: Kafka offsets, the data lake's progress and
+ * change event latency at one moment.
  *
  * @param seconds time since the start
  * @param in number of records in the topic that the sink reads

@@ -13,7 +13,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 
-/** A client of the Connect worker's REST interface, with the requests that the quickstart needs. */
+/**
+ * A client of the Kafka Connect REST API, with which the quickstart configures connectors and
+ * checks their status.
+ */
 public final class ConnectApi {
   private static final Duration REQUEST_WAIT = Duration.ofSeconds(90);
   private static final Duration CONFLICT_PAUSE = Duration.ofMillis(200);

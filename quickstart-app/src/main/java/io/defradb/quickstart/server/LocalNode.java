@@ -1,7 +1,8 @@
 package io.defradb.quickstart.server;
 
 /**
- * The address of a node on the loopback interface.
+ * The name and loopback ports of a DefraDB node that the quickstart or a system test runs as a
+ * local process.
  *
  * @param name of its folder and its log file
  * @param port of its HTTP API

@@ -11,7 +11,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server as a child process. Its output goes to a log file, and its identity to another file, so
+ * Starts, monitors and stops a server (DefraDB node, Kafka broker or Connect worker) as a child
+ * process of the quickstart. Its output goes to a log file, and its identity to another file, so
  * that a later run finds the process if this one is killed.
  */
 public final class ManagedProcess implements AutoCloseable {

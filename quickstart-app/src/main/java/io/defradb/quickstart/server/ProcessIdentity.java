@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Identifies a process by ID and start time, because process IDs are reused. */
+/**
+ * Identifies an operating system process by PID and start time, so that the quickstart can safely
+ * stop servers left over from an earlier run. A PID alone may have been reused.
+ */
 public record ProcessIdentity(long pid, String startedAt) {
 
   public static ProcessIdentity of(ProcessHandle handle) {

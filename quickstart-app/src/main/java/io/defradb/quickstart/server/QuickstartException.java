@@ -4,7 +4,10 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
-/** Ends the run with a message that tells the user the problem and the solution. */
+/**
+ * Thrown to abort the quickstart with a message that explains the problem and its solution to the
+ * user.
+ */
 public final class QuickstartException extends DefraException {
   private static final long serialVersionUID = 1L;
 

@@ -5,7 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Folders and ports of the servers, which all use the loopback interface.
+ * The folders and ports of the DefraDB nodes, Kafka broker and Connect worker that the quickstart
+ * runs on the loopback interface.
  *
  * @param home the checkout or the unpacked distribution, which contains {@code bin}, {@code config}
  *     and the built plugins

@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Properties;
 
 /**
- * Starts node, broker and worker: builds their commands, and writes their settings to files in the
- * run's folder.
+ * Launches the quickstart's DefraDB nodes, Kafka broker and Connect worker: builds their command
+ * lines, and writes their configuration files to the run's folder.
  */
 public final class Servers {
   private static final Duration BROKER_WAIT = Duration.ofSeconds(120);

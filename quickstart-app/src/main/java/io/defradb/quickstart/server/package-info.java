@@ -1,6 +1,6 @@
 /**
- * Starts, queries and stops broker, worker and node as processes. Used by the quickstart and by the
- * system tests. Independent of the transferred data.
+ * Starts, queries and stops a Kafka broker, a Connect worker and DefraDB nodes as local child
+ * processes. Used by the quickstart and by the system tests. Independent of the transferred data.
  */
 @NullMarked
 package io.defradb.quickstart.server;

@@ -10,8 +10,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes in a range of the topic, with the last change of each document by {@code seq}. A node
- * that starts with a new store reports all its documents again, so the first change of a newer feed
+ * Collects the change events from a range of Kafka offsets for one Iceberg table commit, keeping
+ * only the last change of each document. The last change is determined by {@code seq}. A node that
+ * starts with a new store reports all its documents again, so the first change of a newer feed
  * discards those of older feeds. The newer feed is the one whose events were written later, not the
  * one read later, because partitions are read in any order.
  */

@@ -8,7 +8,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change event.
+ * A DefraDB change event that was parsed from a Kafka record, to be applied to an Iceberg table.
  *
  * @param feed the feed that {@code seq} belongs to; changes if the node starts with a new store
  * @param millis time at which the connector wrote it

@@ -13,7 +13,8 @@ import org.apache.iceberg.types.Types;
 import org.apache.iceberg.types.Types.NestedField;
 
 /**
- * The columns of a table: the DocID, the change that wrote the row (in columns that begin with two
+ * Derives the columns of an Iceberg table from the Kafka Connect schema of a collection's change
+ * events. They are the DocID, the change that wrote the row (in columns that begin with two
  * underscores), and the document's fields with the types of the events' schema.
  */
 final class Columns {

@@ -18,7 +18,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command line: writes and reads the table. */
+/**
+ * The {@code iceberg} command line, which writes a collection's change events from Kafka to an
+ * Iceberg table, and prints the table's documents.
+ */
 @Command(
     name = "iceberg",
     mixinStandardHelpOptions = true,

@@ -9,8 +9,8 @@ import org.apache.iceberg.Table;
 import org.apache.iceberg.util.SnapshotUtil;
 
 /**
- * The position up to which a table contains the topic. It is stored in the summary of the snapshot
- * that contains the rows, so both change together.
+ * The Kafka offsets up to which a topic's change events have been written to an Iceberg table. It
+ * is stored in the summary of the snapshot that contains the rows, so both change together.
  *
  * @param offsets the next offset of each partition of the topic
  * @param feed the feed of the table's changes, empty = none yet

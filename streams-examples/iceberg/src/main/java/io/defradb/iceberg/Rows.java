@@ -16,7 +16,7 @@ import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types.NestedField;
 import org.jspecify.annotations.Nullable;
 
-/** Converts documents to rows and rows to documents. */
+/** Converts JSON documents to Iceberg table records, and records back to documents. */
 final class Rows {
   private Rows() {}
 

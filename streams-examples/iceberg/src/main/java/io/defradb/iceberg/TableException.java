@@ -2,7 +2,10 @@ package io.defradb.iceberg;
 
 import org.jspecify.annotations.Nullable;
 
-/** Thrown when the table cannot be written. The message tells the user the reason. */
+/**
+ * Thrown when change events cannot be written to the Iceberg table. The message explains the reason
+ * to the user.
+ */
 public final class TableException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

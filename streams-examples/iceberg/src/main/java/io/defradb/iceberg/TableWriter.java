@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the events of one topic to a table, each exactly once, because it resumes at the table's
- * position. Uses one thread. Its memory is limited by the documents of one batch.
+ * Consumes the change events of one Kafka topic and writes each exactly once to an Iceberg table,
+ * by resuming at the offsets stored in the table. Uses one thread. Its memory is limited by the
+ * documents of one batch.
  */
 final class TableWriter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TableWriter.class);

@@ -32,10 +32,10 @@ import org.apache.iceberg.io.OutputFileFactory;
 import org.apache.iceberg.parquet.Parquet;
 
 /**
- * An Iceberg table whose rows are the documents of a collection. Each batch creates one snapshot
- * with a delete by DocID for every changed document, which affects the rows of older snapshots, the
- * rows of the documents that still exist, and the position. Writing reads no data of the table. Not
- * thread-safe.
+ * An Iceberg table that mirrors the documents of a DefraDB collection, and applies batches of
+ * changes as upserts and deletes. Each batch creates one snapshot with a delete by DocID for every
+ * changed document, which affects the rows of older snapshots, the rows of the documents that still
+ * exist, and the position. Writing reads no data of the table. Not thread-safe.
  */
 final class UpsertTable {
   private final Table table;

@@ -10,8 +10,9 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change event as a row of the changelog: first the event's own data, in columns that begin with
- * two underscores, then the document's fields. The row of a delete contains the deleted document.
+ * A DefraDB change event from Kafka, flattened to a row for the data lake's Parquet files. The
+ * event's own data come first, in columns that begin with two underscores, then the document's
+ * fields. The row of a delete contains the deleted document.
  */
 record Change(ObjectNode row, Columns columns) {
   static final String DOC_ID = "_docID";

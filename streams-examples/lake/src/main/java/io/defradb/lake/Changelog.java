@@ -22,10 +22,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Parquet files of one partition. Rows are collected in a text file, which DuckDB converts to
- * Parquet in one statement. A file gets its name only when it is complete and synced, so no row is
- * missing or repeated after a crash. The folder is locked while it is open, because a second writer
- * would replace the collected rows. Not thread-safe.
+ * Appends the change events of one Kafka partition to a series of Parquet files in the data lake.
+ * Rows are collected in a text file, which DuckDB converts to Parquet in one statement. A file gets
+ * its name only when it is complete and synced, so no row is missing or repeated after a crash. The
+ * folder is locked while it is open, because a second writer would replace the collected rows. Not
+ * thread-safe.
  */
 final class Changelog implements AutoCloseable {
   private static final String ROWS = "rows.ndjson";

@@ -5,8 +5,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of a changelog file, which contains its offsets. The files themselves thus store the
- * position at which to resume, and no second place can disagree.
+ * The name of a Parquet file in the data lake, which encodes the range of Kafka offsets that the
+ * file covers. The files themselves thus store the position at which to resume, and no second place
+ * can disagree.
  */
 record ChangelogFile(long first, long last) {
   private static final Pattern NAME = Pattern.compile("(\\d{20})-(\\d{20})\\.parquet");

@@ -13,7 +13,8 @@ import java.util.StringJoiner;
 import java.util.TreeSet;
 
 /**
- * SQL types by column name, according to the schema in an event: {@code boolean}, {@code int64},
+ * The names and SQL types of the columns of a data lake's Parquet file, derived from the Kafka
+ * Connect schema of a change event. The types follow the schema's {@code boolean}, {@code int64},
  * {@code double}, {@code float}, {@code string}, {@code bytes} and arrays of these. Times with a
  * zone and Connect's Timestamps become {@code TIMESTAMPTZ}. JSON remains text, so that every digit
  * is kept.

@@ -21,9 +21,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a lake's folder with SQL. For each collection there is a view of its name with the current
- * documents, and {@code <name>_changes} with every change, unless {@link ViewNames} defines other
- * names. The views belong to DuckDB; other engines can read the same files with the same statement.
+ * Runs SQL queries with DuckDB on a data lake: a folder of Parquet files with the change events of
+ * DefraDB collections. For each collection there is a view of its name with the current documents,
+ * and {@code <name>_changes} with every change, unless {@link ViewNames} defines other names. The
+ * views belong to DuckDB; other engines can read the same files with the same statement.
  */
 final class Lake implements AutoCloseable {
   static final String PARTITION_COLUMN = "__partition";

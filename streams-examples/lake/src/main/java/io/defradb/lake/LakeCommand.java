@@ -15,7 +15,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The command line: writes and queries the lake. */
+/**
+ * The {@code lake} command line, which writes change events from Kafka to a data lake of Parquet
+ * files, and queries them with SQL.
+ */
 @Command(
     name = "lake",
     mixinStandardHelpOptions = true,

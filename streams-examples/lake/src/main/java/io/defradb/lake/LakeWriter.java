@@ -26,9 +26,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the events of the topics with a prefix to the lake, each exactly once, because it resumes
- * at the offsets in the files' names. The offsets are also committed to Kafka for tools that
- * monitor the lag. Uses one thread. Its memory is limited by one poll.
+ * Consumes change events from the Kafka topics with a given prefix, and writes each exactly once to
+ * the data lake's Parquet files. It resumes at the offsets in the files' names. The offsets are
+ * also committed to Kafka for tools that monitor the lag. Uses one thread. Its memory is limited by
+ * one poll.
  */
 final class LakeWriter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LakeWriter.class);

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The format in which rows of SQL results are printed. */
+/**
+ * The output formats in which the {@code lake} command prints SQL result rows: tab-separated text
+ * or CSV.
+ */
 enum RowFormat {
   /** The format for people: one line for each row, without terminal control characters. */
   TEXT,

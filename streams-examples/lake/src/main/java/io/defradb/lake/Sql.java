@@ -1,6 +1,8 @@
 package io.defradb.lake;
 
-/** Quotes names and texts for a statement. */
+/**
+ * Quotes identifiers and string literals for the DuckDB SQL statements of the data lake example.
+ */
 final class Sql {
   private Sql() {}
 

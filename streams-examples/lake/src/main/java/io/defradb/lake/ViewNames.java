@@ -6,8 +6,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The SQL names of a collection. SQL ignores case, so two collections, or a collection and the
- * changes of another one, may need the same name. The first one in character order gets it,
+ * The names of the two SQL views that the data lake defines for a collection: one of its current
+ * documents and one of all its changes. SQL ignores case, so two collections, or a collection and
+ * the changes of another one, may need the same name. The first one in character order gets it,
  * collections before changes; the others get a number.
  *
  * @param documents the view of the current documents

@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A commit of a document, as a record of the topic describes it. Its claims are unverified until
- * {@link io.defradb.dag.CommitCheck} has checked them.
+ * A DefraDB document commit that a Kafka Streams example has parsed from a record of the source
+ * connector. Its claims are unverified until {@link io.defradb.dag.CommitCheck} has checked them.
  *
  * @param isDeleted whether the document was deleted before this commit, according to the node
  * @param peer the peer that sent it to the node, {@code null} = created on the node, or unknown

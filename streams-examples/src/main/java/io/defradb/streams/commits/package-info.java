@@ -1,6 +1,7 @@
 /**
- * Records of the source connector with {@code output.format=commit}, for Streams applications: JSON
- * with or without schemas, blocks in base64. Independent of the connector's code.
+ * Parses the raw commits that the DefraDB source connector writes with {@code
+ * output.format=commit}, for the Kafka Streams examples. Records are JSON with or without schemas,
+ * with blocks in base64. Independent of the connector's code.
  */
 @NullMarked
 package io.defradb.streams.commits;

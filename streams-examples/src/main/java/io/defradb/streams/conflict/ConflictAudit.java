@@ -21,10 +21,10 @@ import org.apache.kafka.streams.state.KeyValueStore;
 import org.apache.kafka.streams.state.Stores;
 
 /**
- * The topology: reads the commits of a collection, and writes an event for each value that a
- * concurrent write replaced, and the number of conflicts by winner, loser and window. The window is
- * part of the key. Kafka's own windows would drop the conflicts of a slower partition after they
- * have closed.
+ * Builds the example Kafka Streams topology that reads a collection's commits and reports each
+ * value that was lost to a concurrent write. It writes an event for each such value, and the number
+ * of conflicts by winner, loser and window. The window is part of the key. Kafka's own windows
+ * would drop the conflicts of a slower partition after they have closed.
  */
 public final class ConflictAudit {
   private ConflictAudit() {}

@@ -7,7 +7,10 @@ import org.apache.kafka.streams.Topology;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Runs {@link ConflictAudit}. */
+/**
+ * The CLI subcommand {@code conflict-audit}, which runs the Kafka Streams example that reports
+ * values lost to concurrent writes. Its topology is {@link ConflictAudit}.
+ */
 @Command(
     name = "conflict-audit",
     description = {

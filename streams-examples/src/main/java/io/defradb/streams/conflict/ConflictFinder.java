@@ -27,8 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the registers of every document through its commits and reports lost values. Commits with
- * invalid bytes or signatures are ignored.
+ * A Kafka Streams processor that replays each document's commits on last-writer-wins registers and
+ * emits the values that were lost to concurrent writes. Commits with invalid bytes or signatures
+ * are ignored.
  *
  * <p>Counters lose nothing and have no register. A delete wins over every concurrent change.
  */

@@ -7,7 +7,8 @@ import io.defradb.multiformats.Bytes;
 import java.util.Base64;
 
 /**
- * A value that a commit wrote to a register.
+ * One commit's write to a document field (a last-writer-wins register), as the Kafka Streams
+ * conflict audit example compares it with concurrent writes.
  *
  * @param cid of the field block, or of the composite if the register is the document's status
  * @param commit CID of the composite that links to it

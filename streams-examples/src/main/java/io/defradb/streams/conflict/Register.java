@@ -12,8 +12,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The current value of one field of one document, with the heads of its chain. A write that does
- * not follow the current one is concurrent to it.
+ * A last-writer-wins register for one document field, with which the Kafka Streams conflict audit
+ * example detects concurrent writes. It holds the current value and the heads of the field's chain.
+ * A write that does not follow the current one is concurrent to it.
  */
 final class Register {
   private final Set<String> heads = new HashSet<>();

@@ -19,8 +19,9 @@ import org.apache.kafka.streams.kstream.Produced;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The topology: joins each document, by one of its fields, with a row of another system's table,
- * and writes the differences as updates for the sink: key {@code {"docID"}}, value the fields to
+ * Builds the example Kafka Streams topology that enriches DefraDB documents by joining them with
+ * another system's table and writing updates for the sink connector. The join is by one of the
+ * document's fields. An update contains the differences: key {@code {"docID"}}, value the fields to
  * set. A document that already has the values produces no update, so the cycle of node, topic and
  * sink ends. Deleted documents produce none either.
  */

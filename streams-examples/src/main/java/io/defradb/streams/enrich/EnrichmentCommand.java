@@ -9,7 +9,10 @@ import org.apache.kafka.streams.Topology;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Runs {@link Enrichment}. */
+/**
+ * The CLI subcommand {@code enrichment}, which runs the Kafka Streams example that adds data from
+ * another system's topic to DefraDB documents. Its topology is {@link Enrichment}.
+ */
 @Command(
     name = "enrichment",
     description = {

@@ -7,7 +7,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A change event in the envelope format.
+ * A document's create, update, delete or snapshot event, which the Kafka Streams examples parse
+ * from the source connector's Debezium-style envelope.
  *
  * @param docId from the event itself, because the record's key may be another field's value
  * @param op {@code c}, {@code u}, {@code d}, or {@code r} for a document of a snapshot

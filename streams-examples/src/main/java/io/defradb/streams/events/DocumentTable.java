@@ -17,8 +17,8 @@ import org.apache.kafka.streams.state.KeyValueStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a table with one row for each document from the change events of a collection. Examples
- * that need documents and not commits start from it.
+ * Builds a Kafka Streams {@code KTable} with the latest state of each document from the change
+ * events of a DefraDB collection. Examples that need documents and not commits start from it.
  *
  * <p>Repeated and late events change nothing, because a row contains its {@code seq}. Deleted
  * documents stay as marked rows, so that an older update cannot restore them; a reused key creates

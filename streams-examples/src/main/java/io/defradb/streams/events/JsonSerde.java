@@ -11,7 +11,10 @@ import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 
-/** Serializes JSON trees. Integers keep all 64 bits and decimals all their digits. */
+/**
+ * Creates the Kafka {@code Serde} for Jackson JSON trees that the Kafka Streams examples use.
+ * Integers keep all 64 bits and decimals all their digits.
+ */
 public final class JsonSerde {
   private static final int PLACES_MAX = 400;
 

@@ -9,8 +9,9 @@ import org.apache.kafka.streams.processor.api.ContextualFixedKeyProcessor;
 import org.apache.kafka.streams.processor.api.FixedKeyRecord;
 
 /**
- * Adds to an event the names of the values that were omitted because it was too large for Kafka.
- * They come from a header, which aggregations cannot read.
+ * A Kafka Streams processor that copies into a change event the names of the fields that the source
+ * connector omitted because the event was too large. They come from a header, which aggregations
+ * cannot read.
  */
 final class LeftOutValues extends ContextualFixedKeyProcessor<JsonNode, JsonNode, JsonNode> {
   /** The name of the header and of the member. */

@@ -1,6 +1,7 @@
 /**
- * The source connector's documented record format, for Streams applications: JSON keys and
- * envelopes without schemas. Independent of the connector's code.
+ * Parses the DefraDB source connector's change events, and builds tables from them, for the Kafka
+ * Streams examples. It reads the documented record format: JSON keys and envelopes without schemas.
+ * Independent of the connector's code.
  */
 @NullMarked
 package io.defradb.streams.events;

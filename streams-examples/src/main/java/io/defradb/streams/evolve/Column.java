@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A column of the rows to which documents of every version are converted.
+ * A typed output column in the Kafka Streams materialisation example, which converts documents of
+ * any schema version to rows with fixed columns.
  *
  * @param names names of the field, newest first; the first one with a value is used
  */

@@ -16,9 +16,10 @@ import org.apache.kafka.streams.kstream.Produced;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The topology: converts documents of any collection version to rows with fixed columns. Other
- * fields are stored in {@code _more}. Values that do not fit their column become null and are
- * reported in {@code _faults}, so no data are lost and processing continues.
+ * Builds the example Kafka Streams topology that converts DefraDB documents of any schema version
+ * to rows with fixed columns. Fields without a column are stored in {@code _more}. Values that do
+ * not fit their column become null and are reported in {@code _faults}, so no data are lost and
+ * processing continues.
  */
 public final class Materialisation {
   static final String STORE = "documents-of-any-version";

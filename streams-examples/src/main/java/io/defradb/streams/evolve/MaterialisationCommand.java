@@ -7,7 +7,11 @@ import org.apache.kafka.streams.Topology;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Runs {@link Materialisation}. */
+/**
+ * The CLI subcommand {@code materialisation}, which runs the Kafka Streams example that converts
+ * documents of any schema version to rows with fixed columns. Its topology is {@link
+ * Materialisation}.
+ */
 @Command(
     name = "materialisation",
     description = {

@@ -19,9 +19,9 @@ import org.apache.kafka.streams.kstream.Produced;
 import org.apache.kafka.streams.state.KeyValueStore;
 
 /**
- * The topology: groups the documents of a collection by a field, and counts the documents and sums
- * the counters of each group. A document that moves to another group or is deleted is subtracted.
- * Sums are exact, for integers of any size and for decimals.
+ * Builds the example Kafka Streams topology that groups a collection's documents by a field, and
+ * counts the documents and sums the counter fields of each group. A document that moves to another
+ * group or is deleted is subtracted. Sums are exact, for integers of any size and for decimals.
  */
 public final class FleetTotals {
   static final String STORE = "fleet-totals";

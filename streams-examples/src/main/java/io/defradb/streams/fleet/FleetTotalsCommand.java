@@ -11,7 +11,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Runs {@link FleetTotals}. */
+/**
+ * The CLI subcommand {@code fleet-totals}, which runs the Kafka Streams example that sums the
+ * counter fields of documents by group. Its topology is {@link FleetTotals}.
+ */
 @Command(
     name = "fleet-totals",
     description = {

@@ -8,8 +8,9 @@ import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.kstream.Produced;
 
 /**
- * The topology: combines the events of a collection to the newest state of each document. The table
- * topic has only existing documents; for a deleted one it receives null.
+ * Builds the example Kafka Streams topology that reduces a collection's change events to a table
+ * with the newest state of each document. The table topic has only existing documents; for a
+ * deleted one it receives null.
  */
 public final class LatestState {
   public static final String STORE = "latest-state";

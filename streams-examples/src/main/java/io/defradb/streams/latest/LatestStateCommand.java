@@ -11,7 +11,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Runs {@link LatestState} and serves queries over HTTP. */
+/**
+ * The CLI subcommand {@code latest-state}, which runs the Kafka Streams example that keeps the
+ * newest state of each document and serves it over HTTP. Its topology is {@link LatestState}.
+ */
 @Command(
     name = "latest-state",
     description = {

@@ -10,7 +10,8 @@ import java.util.stream.Collectors;
 import org.apache.kafka.streams.errors.InvalidStateStoreException;
 
 /**
- * The part of a query's result that one application instance returns, from its own partitions.
+ * The part of an interactive query's result that one Kafka Streams instance returns from its own
+ * partitions.
  *
  * @param content the rows, or their number
  * @param partitions the partitions of the table that the content covers

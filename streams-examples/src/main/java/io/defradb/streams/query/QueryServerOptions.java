@@ -10,7 +10,10 @@ import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.state.HostInfo;
 import picocli.CommandLine.Option;
 
-/** The options of examples that serve queries, and the method that runs such an example. */
+/**
+ * The command line options of the HTTP server through which a Kafka Streams example serves
+ * interactive queries. It also runs such an example.
+ */
 public final class QueryServerOptions {
   @Option(
       names = "--host",

@@ -5,7 +5,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A state store with text keys and JSON rows that can be queried. Immutable.
+ * Describes a Kafka Streams state store that an example exposes for HTTP queries: its name, its URL
+ * path and the form of its rows. The store has text keys and JSON rows. Immutable.
  *
  * @param store its name in the topology
  * @param path the route, such as {@code documents}

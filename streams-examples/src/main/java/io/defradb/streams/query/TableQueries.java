@@ -35,9 +35,9 @@ import org.apache.kafka.streams.state.ReadOnlyKeyValueStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queries a table whose rows are distributed over several instances. The application's metadata
- * names the instance that has a row, which is then requested over HTTP with {@code local=true}.
- * Thread-safe.
+ * Runs interactive queries on a Kafka Streams state store whose rows are distributed over several
+ * application instances. The application's metadata names the instance that has a row, which is
+ * then requested over HTTP with {@code local=true}. Thread-safe.
  *
  * <p>While partitions move, queries fail with {@link InvalidStateStoreException} and never return
  * partial results.

@@ -1,6 +1,6 @@
 /**
- * HTTP queries of a table that an application keeps in state stores, on any instance. The entry
- * point is {@code QueryServerOptions}. Independent of the examples.
+ * Interactive queries over HTTP on the state stores of a Kafka Streams example, served by any of
+ * its instances. The entry point is {@code QueryServerOptions}. Independent of the examples.
  */
 @NullMarked
 package io.defradb.streams.query;

@@ -12,7 +12,10 @@ import org.apache.kafka.streams.errors.LogAndContinueExceptionHandler;
 import org.apache.kafka.streams.errors.LogAndContinueProcessingExceptionHandler;
 import picocli.CommandLine.Option;
 
-/** The options that all examples share: the Kafka brokers, and the application's settings. */
+/**
+ * The command line options that all Kafka Streams examples share: the Kafka brokers, and the
+ * application's settings.
+ */
 public final class Connection {
   /**
    * Maximum length of a default ID. Kafka allows 249 characters, and Streams appends to it in topic

@@ -9,7 +9,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** The command of an example: adds the shared options to its own, and runs it until it ends. */
+/**
+ * The base class of the CLI subcommands that each run one Kafka Streams example. It adds the shared
+ * options to the example's own, and runs the example until it ends.
+ */
 @Command(mixinStandardHelpOptions = true, sortOptions = false)
 public abstract class ExampleCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();

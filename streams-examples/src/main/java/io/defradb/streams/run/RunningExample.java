@@ -9,7 +9,9 @@ import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThr
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs an application until Ctrl-C or until it fails. */
+/**
+ * Runs a Kafka Streams example application until the user presses Ctrl-C or the application fails.
+ */
 public final class RunningExample {
   private static final Logger LOG = LoggerFactory.getLogger(RunningExample.class);
   private static final Duration STOP_WAIT = Duration.ofSeconds(10);

@@ -16,7 +16,10 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Prints the records that an example has written, for users without Kafka's tools. */
+/**
+ * The CLI subcommand {@code show}, which prints a Kafka topic's records, so that users without
+ * Kafka's tools can see the output of a Streams example.
+ */
 @Command(
     name = "show",
     mixinStandardHelpOptions = true,

@@ -1,6 +1,6 @@
 /**
- * Runs the examples: shared options, the settings of Kafka Streams derived from them, and an
- * orderly end. Independent of the examples.
+ * Starts and stops the Kafka Streams examples: shared command line options, the Streams settings
+ * derived from them, and a graceful shutdown. Independent of the examples.
  */
 @NullMarked
 package io.defradb.streams.run;

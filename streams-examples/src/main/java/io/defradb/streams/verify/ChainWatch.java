@@ -21,8 +21,9 @@ import org.apache.kafka.streams.state.KeyValueStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies each commit, and then its place in the history: its parents must arrive before the
- * timeout, and no commit after a delete may report the document as existing.
+ * A Kafka Streams processor that verifies each DefraDB commit and its place in the document's
+ * history, and emits alarms for invalid or missing commits. A commit's parents must arrive before
+ * the timeout, and no commit after a delete may report the document as existing.
  *
  * <p>An invalid commit is not stored, so its successors have a gap until the valid one arrives.
  * Both stores are keyed by document and CID, and grow with the history.

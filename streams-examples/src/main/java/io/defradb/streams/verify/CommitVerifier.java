@@ -12,7 +12,10 @@ import org.apache.kafka.streams.kstream.Consumed;
 import org.apache.kafka.streams.kstream.Produced;
 import org.apache.kafka.streams.state.Stores;
 
-/** The topology: reads the commits of a collection and writes alarms, by DocID. */
+/**
+ * Builds the example Kafka Streams topology that verifies a collection's commits and writes alarms
+ * for forged or missing ones. Alarms are keyed by DocID.
+ */
 public final class CommitVerifier {
   private CommitVerifier() {}
 

@@ -12,7 +12,10 @@ import org.apache.kafka.streams.Topology;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Runs {@link CommitVerifier}. */
+/**
+ * The CLI subcommand {@code commit-verifier}, which runs the Kafka Streams example that raises
+ * alarms for forged or missing DefraDB commits. Its topology is {@link CommitVerifier}.
+ */
 @Command(
     name = "commit-verifier",
     description = {

@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes records that cannot be written to the worker's error reporter, with the node's error as
- * the reason. Without a reporter (the worker tolerates no errors), the task fails on the first one.
- * Safe for use by many threads.
+ * Sends records that the Kafka sink cannot write to Kafka Connect's error reporter, for the dead
+ * letter queue. The node's error is given as the reason. Without a reporter (the worker tolerates
+ * no errors), the task fails on the first one. Safe for use by many threads.
  */
 public final class DeadLetters {
   private static final Logger LOG = LoggerFactory.getLogger(DeadLetters.class);

@@ -7,10 +7,10 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The change that a record describes, independent of its format: fields to write, or a delete.
- * Supported formats are plain records (also JSON texts), tombstones, change events in Debezium's
- * envelope (including this product's), and MongoDB's change events, from its own connector or
- * Debezium.
+ * The document change that a consumed Kafka record describes, independent of the record's format:
+ * fields to write, or a delete. Supported formats are plain records (also JSON texts), tombstones,
+ * change events in Debezium's envelope (including this product's), and MongoDB's change events,
+ * from its own connector or Debezium.
  *
  * @param fields {@code null} = delete
  * @param before the fields before the change, if the envelope has them; deletes by value fields

@@ -2,7 +2,7 @@ package io.defradb.connect.sink.mapping;
 
 import org.jspecify.annotations.Nullable;
 
-/** Finds, creates and extends the node's collections for the mapping of records to documents. */
+/** Finds, creates and extends the DefraDB collections to which the Kafka sink writes records. */
 public interface CollectionCatalog {
   /** Returns a collection, possibly from a cache; {@code null} = none. */
   @Nullable CollectionSchema find(String name);

@@ -8,7 +8,10 @@ import java.util.regex.Pattern;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
-/** Determines the collection of a record. For one thread. */
+/**
+ * Derives the name of the DefraDB collection to which the sink writes a Kafka record, from the
+ * record's topic or source table. For one thread.
+ */
 final class CollectionNames {
   private static final Pattern MEMBER = Pattern.compile("\\$\\{source\\.([^}]*)}");
 

@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The schema of a collection, as far as the sink needs it.
+ * The parts of a DefraDB collection's schema that the Kafka sink needs to convert records: field
+ * types, counters and generated fields.
  *
  * @param kinds types of the fields
  * @param counters fields that add up written values

@@ -19,9 +19,9 @@ import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts Connect's values to the JSON that a document field of a given type accepts. Logical time
- * types of Connect and Debezium become DateTime texts, bytes hexadecimal texts, and Decimals
- * numbers, or plain text in a String field.
+ * Converts Kafka Connect values to the JSON that a DefraDB document field of a given type accepts.
+ * Logical time types of Connect and Debezium become DateTime texts, bytes hexadecimal texts, and
+ * Decimals numbers, or plain text in a String field.
  */
 final class ConnectValues {
   private static final JsonNodeFactory JSON = new JsonNodeFactory(true);

@@ -7,9 +7,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses the date formats of databases and programming languages: RFC 3339, with a space instead of
- * {@code T}, with an offset such as {@code +0000} or {@code +02}, without seconds, or a date alone,
- * which means midnight in UTC. A time without an offset is ambiguous and rejected.
+ * Parses date and time strings in Kafka records, in RFC 3339 and the variants that databases and
+ * programming languages write. The variants have a space instead of {@code T}, an offset such as
+ * {@code +0000} or {@code +02}, no seconds, or a date alone, which means midnight in UTC. A time
+ * without an offset is ambiguous and rejected.
  */
 final class DateTimeTexts {
   private static final Pattern FORM =

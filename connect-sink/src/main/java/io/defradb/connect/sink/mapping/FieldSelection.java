@@ -12,7 +12,10 @@ import java.util.stream.Collectors;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which fields of a record's value are written to its document. Immutable. */
+/**
+ * Decides which fields of a Kafka record's value the sink connector writes to the DefraDB document.
+ * Immutable.
+ */
 final class FieldSelection {
   private static final String DOC_ID = "_docID";
 

@@ -11,8 +11,9 @@ import org.apache.kafka.connect.data.Schema;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the types of collection fields that the sink creates. A Decimal becomes a String, because
- * no numeric type keeps all digits; structs, maps and lists of them become JSON.
+ * Chooses the DefraDB type of each collection field that the Kafka sink creates automatically for a
+ * record's field. A Decimal becomes a String, because no numeric type keeps all digits; structs,
+ * maps and lists of them become JSON.
  */
 final class FieldTypes {
   private static final String CONNECT = "org.apache.kafka.connect.data.";

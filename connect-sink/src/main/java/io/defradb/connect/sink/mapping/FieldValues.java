@@ -9,8 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts record values to the types of a collection's fields. An unsuitable value is rejected
- * with field, type and value; the message omits the values of encrypted fields. Immutable.
+ * Converts the values of a Kafka record to the field types of the DefraDB collection that the sink
+ * writes to. An unsuitable value is rejected with field, type and value; the message omits the
+ * values of encrypted fields. Immutable.
  */
 final class FieldValues {
   private static final int SHOWN_CHARS_MAX = 200;

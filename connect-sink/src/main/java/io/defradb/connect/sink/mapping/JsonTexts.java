@@ -19,9 +19,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses JSON texts: records from a string converter, documents inside MongoDB's change events,
- * Debezium's JSON type. Values in MongoDB's extended JSON v2 ({@code {"$oid":…}}, {@code
- * {"$date":…}}, {@code {"$numberLong":…}} …) become plain values.
+ * Parses JSON that the Kafka sink receives as strings: records from a string converter, documents
+ * inside MongoDB's change events, and Debezium's JSON type. Values in MongoDB's extended JSON v2
+ * ({@code {"$oid":…}}, {@code {"$date":…}}, {@code {"$numberLong":…}} …) become plain values.
  */
 final class JsonTexts {
   private static final ObjectMapper MAPPER =

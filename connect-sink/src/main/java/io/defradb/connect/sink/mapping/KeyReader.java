@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.connect.sink.SinkRecord;
 
-/** Reads a document's key or DocID from a record, depending on the key mode. */
+/**
+ * Extracts from a Kafka record the business key or document ID that identifies its DefraDB
+ * document, according to the sink's key mode.
+ */
 final class KeyReader {
   private static final List<String> KAFKA_FIELDS =
       List.of("kafka_topic", "kafka_partition", "kafka_offset");

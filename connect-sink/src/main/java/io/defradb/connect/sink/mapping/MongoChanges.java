@@ -8,9 +8,10 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses MongoDB's change events. MongoDB's own connector writes change stream documents ({@code
- * operationType}, {@code fullDocument}, {@code documentKey}, {@code updateDescription}). Debezium
- * writes documents as JSON text into its envelope, and the key as JSON text into the record's key.
+ * Parses MongoDB change events in Kafka records into the document changes that the sink connector
+ * writes. MongoDB's own connector writes change stream documents ({@code operationType}, {@code
+ * fullDocument}, {@code documentKey}, {@code updateDescription}). Debezium writes documents as JSON
+ * text into its envelope, and the key as JSON text into the record's key.
  */
 final class MongoChanges {
   private static final String ID = "_id";

@@ -4,8 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Map;
 
 /**
- * Limits the nesting depth of values. A deeper value would make the whole batch fail, so it is
- * rejected while it affects only its own record.
+ * Rejects Kafka record values whose JSON is nested too deeply for the sink to send them to the
+ * DefraDB node. A deeper value would make the whole batch fail, so it is rejected while it affects
+ * only its own record.
  */
 final class Nesting {
   /**

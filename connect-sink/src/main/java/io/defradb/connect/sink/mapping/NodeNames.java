@@ -5,8 +5,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Rejects names that collections or fields cannot have on the node, or that would hide one of the
- * node's own names in queries.
+ * Validates the collection and field names that the Kafka sink derives from records against
+ * DefraDB's naming rules and reserved GraphQL names. A reserved name would hide one of the node's
+ * own names in queries.
  */
 public final class NodeNames {
   /** The prefix of names that GraphQL reserves; Debezium's transforms add such fields. */

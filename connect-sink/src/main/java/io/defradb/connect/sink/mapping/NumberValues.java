@@ -10,7 +10,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Converts numbers and booleans, also from databases that send them as numbers or texts. */
+/**
+ * Converts Kafka record values to the integers, floats and booleans of DefraDB fields, also from
+ * databases that send them as numbers or texts.
+ */
 final class NumberValues {
   private static final JsonNodeFactory JSON = new JsonNodeFactory(true);
   private static final Pattern NUMBER =

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The change of one document that a record causes, as sent to the node, but without the record's
- * offset.
+ * A write to one document (create, update, upsert, delete or increment) that the sink derives from
+ * a Kafka record and sends to the DefraDB node. It does not include the record's offset.
  *
  * @param op "create", "update", "upsert", "delete" and "increment"
  * @param docId identifies the document; {@code null} if {@code key} does

@@ -10,7 +10,10 @@ import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
-/** The fields of a structured key or value, with or without a schema, in their original order. */
+/**
+ * The fields of a Kafka record's structured key or value, with or without a Connect schema, in
+ * their original order.
+ */
 record RecordFields(Map<String, Entry> entries) {
 
   /** A field's value and its schema, if the record has one. */

@@ -21,7 +21,10 @@ import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
-/** Converts records to operations on documents. For one thread. */
+/**
+ * Converts Kafka Connect {@code SinkRecord}s to write operations on DefraDB documents. For one
+ * thread.
+ */
 public final class RecordMapper {
   /** The header of events from this product's source that omit some values. */
   private static final String CLAIM = "defradb.claim";

@@ -4,9 +4,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects records in the format {@code {"schema":…,"payload":…}}, which Kafka's JSON converter
- * writes and reads with {@code schemas.enable=true}. Without this setting, the two members would
- * become fields.
+ * Detects and rejects Kafka records that reach the sink still wrapped in the JSON converter's
+ * {@code {"schema":…,"payload":…}} envelope. The converter writes and reads this format with {@code
+ * schemas.enable=true}. Without this setting, the two members would become fields.
  */
 final class SchemaAndPayload {
   private SchemaAndPayload() {}

@@ -11,8 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the collection for a record, and extends it if the settings allow: creates it, or adds
- * missing fields. Fields are never changed or removed.
+ * Performs the Kafka sink's automatic schema evolution: finds a record's DefraDB collection and, if
+ * the settings allow, creates it or adds missing fields. Fields are never changed or removed.
  */
 final class SchemaEvolver {
   /** Types of new fields that the node accepts in a key. */

@@ -19,9 +19,10 @@ import org.apache.kafka.connect.data.Schema;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts the logical time types of Connect and Debezium (Debezium, "Temporal types"). Timestamps
- * and dates become DateTime texts, also inside JSON. In a String field, dates and times of day keep
- * their own format; an Int field stores the number unchanged.
+ * Converts the date and time types of Kafka Connect and Debezium to values of DefraDB document
+ * fields. See Debezium, "Temporal types". Timestamps and dates become DateTime texts, also inside
+ * JSON. In a String field, dates and times of day keep their own format; an Int field stores the
+ * number unchanged.
  */
 final class TemporalValues {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;

@@ -5,7 +5,10 @@ import io.defradb.error.ErrorCode;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown for a record that can never become an operation; it belongs in the dead letter queue. */
+/**
+ * Thrown for a Kafka record that the sink can never convert to a document write; it belongs in the
+ * dead letter queue.
+ */
 public final class UnmappableRecordException extends DefraException {
   private static final long serialVersionUID = 1L;
 

@@ -2,7 +2,10 @@ package io.defradb.connect.sink.metrics;
 
 import java.util.function.LongSupplier;
 
-/** The rate per second over the last minute. Safe for use by many threads. */
+/**
+ * A rate meter for the Kafka sink's metrics: the mean number of events per second over a sliding
+ * window of one minute. Safe for use by many threads.
+ */
 final class PerSecond {
   private static final int SECONDS = 60;
   private static final long NANOS_A_SECOND = 1_000_000_000L;

@@ -6,8 +6,9 @@ import org.apache.kafka.common.metrics.Gauge;
 import org.apache.kafka.common.metrics.PluginMetrics;
 
 /**
- * Registers the plugin metrics of KIP-877. It is a separate class, loaded only if the worker
- * supports them. The worker adds connector and task as tags, and removes the metrics with the task.
+ * Registers the sink task's metrics as gauges with Kafka Connect's plugin metrics API (KIP-877). It
+ * is a separate class, loaded only if the worker supports them. The worker adds connector and task
+ * as tags, and removes the metrics with the task.
  */
 final class PluginGauges {
   private PluginGauges() {}

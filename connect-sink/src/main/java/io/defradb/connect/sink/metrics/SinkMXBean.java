@@ -2,7 +2,10 @@ package io.defradb.connect.sink.metrics;
 
 import java.util.Map;
 
-/** The JMX metrics of one sink task. Counters begin at the task's start. */
+/**
+ * The JMX metrics of one Kafka sink task: record and batch counts, latencies, lag and connection
+ * state. Counters begin at the task's start.
+ */
 public interface SinkMXBean {
   /** Records that Connect has delivered and the task has accepted. */
   long getTotalNumberOfRecordsTaken();

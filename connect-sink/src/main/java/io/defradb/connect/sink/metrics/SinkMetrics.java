@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Collects the metrics of one task. Until it is closed, they are available over JMX as {@code
+ * Collects the metrics of one Kafka sink task and publishes them over JMX. Until it is closed, they
+ * are available over JMX as {@code
  * io.defradb:type=connector-metrics,context=sink,server=<connector>,task=<number>}. Safe for use by
  * many threads.
  */

@@ -5,7 +5,10 @@ import java.util.HexFormat;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** The encodings of bytes as text, named as in Debezium. */
+/**
+ * The text encodings (hex, Base64, URL-safe Base64) in which the Kafka sink accepts binary values,
+ * named as in Debezium.
+ */
 public enum BinaryText {
   HEX {
     @Override

@@ -8,7 +8,7 @@ import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigDef.Width;
 import org.apache.kafka.common.config.ConfigException;
 
-/** The settings for the mapping of records to documents. */
+/** Defines the Kafka sink connector's settings for mapping records to DefraDB documents. */
 public final class DocumentConfigKeys {
   public static final String COLLECTION_FORMAT = "collection.name.format";
   static final String INSERT_MODE = "insert.mode";

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A list of fields in a setting. An entry is {@code field}, for all topics, or {@code topic:field}.
- * Immutable.
+ * The parsed value of a Kafka sink setting that lists record fields, each for all topics or for one
+ * topic. An entry is {@code field}, for all topics, or {@code topic:field}. Immutable.
  */
 public record FieldList(Set<String> entries) {
   private static final char SEPARATOR = ':';

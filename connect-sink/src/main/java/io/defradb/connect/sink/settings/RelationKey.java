@@ -1,9 +1,10 @@
 package io.defradb.connect.sink.settings;
 
 /**
- * A record's field that contains the key of another document. {@code customer_no:customer.id} uses
- * the value of {@code customer_no} as the field {@code id} of the document to which the relation
- * {@code customer} refers.
+ * A foreign key mapping in the Kafka sink's settings: names the record field that holds the key of
+ * a related document, and the relation to set. {@code customer_no:customer.id} uses the value of
+ * {@code customer_no} as the field {@code id} of the document to which the relation {@code
+ * customer} refers.
  */
 public record RelationKey(String recordField, String relation, String keyField) {
 

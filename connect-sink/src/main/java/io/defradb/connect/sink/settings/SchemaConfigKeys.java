@@ -6,7 +6,10 @@ import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigDef.Width;
 
-/** The settings that allow the sink to change collections. */
+/**
+ * Defines the Kafka sink connector's settings for creating DefraDB collections and adding fields
+ * automatically.
+ */
 final class SchemaConfigKeys {
   static final String AUTO_CREATE = "auto.create";
   static final String EVOLUTION = "schema.evolution";

@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Maps other connectors' names of settings to those of the sink, so that a configuration needs few
- * changes.
+ * Maps setting names of other Kafka sink connectors to those of the DefraDB sink, so that an
+ * existing configuration needs few changes.
  */
 final class SinkAliases {
   private static final Map<String, String> KEYS_BY_ALIAS =

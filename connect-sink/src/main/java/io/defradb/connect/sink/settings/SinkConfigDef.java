@@ -6,7 +6,10 @@ import io.defradb.connect.settings.VisibleWhen;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
 
-/** Defines the sink's settings, named as in Debezium's JDBC sink where it has the same ones. */
+/**
+ * Builds the Kafka {@code ConfigDef} with all settings of the sink connector, named as in
+ * Debezium's JDBC sink where it has the same ones.
+ */
 public final class SinkConfigDef {
   private static final Map<String, VisibleWhen> NEEDS =
       Map.of(

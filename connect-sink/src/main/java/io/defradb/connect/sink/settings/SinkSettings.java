@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.config.AbstractConfig;
 
 /**
- * The validated settings of a sink task. Immutable.
+ * The parsed and validated configuration of a Kafka Connect sink task. Immutable.
  *
  * @param task number of the task within the connector
  * @param sink name under which the node stores positions: the connector's name

@@ -11,8 +11,8 @@ import java.util.TreeSet;
 import org.apache.kafka.common.config.Config;
 
 /**
- * Validates settings together: reports unknown and contradictory ones, which the validator of a
- * single setting cannot detect.
+ * Validates the Kafka sink connector's configuration as a whole: reports unknown and contradictory
+ * settings, which the validator of a single setting cannot detect.
  */
 public final class SinkValidation {
   /** Connect's setting for the first offset; its default is earliest. */

@@ -10,7 +10,10 @@ import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigDef.Width;
 import org.apache.kafka.common.config.ConfigException;
 
-/** The settings for writing and retrying batches. */
+/**
+ * Defines the Kafka sink connector's settings for batching and retrying its writes to the DefraDB
+ * node.
+ */
 final class WriteConfigKeys {
   static final String BATCH_SIZE = "batch.size";
   static final String REDUCTION = "use.reduction.buffer";

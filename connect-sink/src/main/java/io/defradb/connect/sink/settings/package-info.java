@@ -1,4 +1,7 @@
-/** The connector's settings: their types, defaults and descriptions, and their validation. */
+/**
+ * The Kafka sink connector's settings: their types, defaults and descriptions, and their
+ * validation.
+ */
 @NullMarked
 package io.defradb.connect.sink.settings;
 

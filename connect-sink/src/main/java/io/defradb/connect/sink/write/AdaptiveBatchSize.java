@@ -1,9 +1,10 @@
 package io.defradb.connect.sink.write;
 
 /**
- * The adaptive batch size: halved after failures, doubled after successes. A batch can be too large
- * for the node, the link, or a proxy. After a failed increase the next attempt comes later and
- * later, so that few batches are sent in vain. Safe for use by many threads.
+ * Adapts the number of records that the Kafka sink sends to the node in one request: halves it
+ * after failures and doubles it after successes. A batch can be too large for the node, the link,
+ * or a proxy. After a failed increase the next attempt comes later and later, so that few batches
+ * are sent in vain. Safe for use by many threads.
  */
 final class AdaptiveBatchSize {
   private static final int SUCCESSES_MAX = 256;

@@ -4,7 +4,8 @@ import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Consecutive records of one partition, written in one transaction of the node.
+ * Consecutive records of one Kafka partition, which the sink connector writes to the DefraDB node
+ * in one transaction.
  *
  * @param match how business keys find documents: {@code key} or {@code index}
  * @param upTo position after the batch is stored: at least the last record's offset

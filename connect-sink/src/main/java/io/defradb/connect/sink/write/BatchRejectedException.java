@@ -4,7 +4,10 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.util.Map;
 
-/** Thrown if the node rejects a batch because of its content. Nothing was applied. */
+/**
+ * Thrown if the DefraDB node rejects a batch of the Kafka sink's records because of its content.
+ * Nothing was applied.
+ */
 public final class BatchRejectedException extends DefraException {
   private static final long serialVersionUID = 1L;
 

@@ -16,7 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes one batch to the node. It retries while the node is unavailable, busy, full or in
+ * Writes one batch of Kafka records from the sink connector to the DefraDB node, and handles
+ * retries and rejected records. It retries while the node is unavailable, busy, full or in
  * conflict. Records that the node rejects go to the dead letter queue. A batch that is rejected
  * without naming a record is halved until the invalid record is isolated; a batch without a timely
  * response is halved, too.

@@ -5,8 +5,8 @@ import io.defradb.error.ErrorCode;
 import java.util.Map;
 
 /**
- * Thrown for a record that cannot belong to the topic of the node's position: the topic was
- * recreated or truncated, or belongs to another cluster.
+ * Thrown if a Kafka record contradicts the offset that the node stored for the sink, because the
+ * topic was recreated or truncated, or belongs to another cluster.
  */
 public final class ForeignRecordException extends DefraException {
   private static final long serialVersionUID = 1L;

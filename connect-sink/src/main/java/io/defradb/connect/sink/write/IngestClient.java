@@ -7,7 +7,10 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** The node's API for sinks: ingest, positions and collections. Safe for use by many threads. */
+/**
+ * The Kafka sink's client interface to a DefraDB node: writes batches of document operations, reads
+ * stored Kafka offsets, and reads and changes collection schemas. Safe for use by many threads.
+ */
 public interface IngestClient extends AutoCloseable {
 
   /** A position stored by the node: the largest offset, and the data sent with it. */

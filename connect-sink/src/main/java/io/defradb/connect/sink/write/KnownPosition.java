@@ -3,7 +3,8 @@ package io.defradb.connect.sink.write;
 import java.util.OptionalLong;
 
 /**
- * The node's position in a partition, which determines where delivery begins.
+ * The last offset of a Kafka partition that the DefraDB node has stored, and the offset at which
+ * the sink connector therefore resumes consuming.
  *
  * @param identity current identity of the topic in the cluster
  * @param feedId feed of the node; a purged node gets a new one

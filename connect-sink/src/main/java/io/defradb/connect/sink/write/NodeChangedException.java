@@ -5,8 +5,9 @@ import io.defradb.error.ErrorCode;
 import java.util.Map;
 
 /**
- * Thrown if the node has another feed than when its position was read, or has stored less than it
- * reported since. Nothing was applied.
+ * Thrown if the DefraDB node was replaced, purged or restored after the Kafka sink read its stored
+ * offset. The node then has another change feed ID, or has stored less than it reported. Nothing
+ * was applied.
  */
 public final class NodeChangedException extends DefraException {
   private static final long serialVersionUID = 1L;

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
-/** The waiting records of one partition, in order. Guarded by its owner's lock. */
+/**
+ * A FIFO queue of the records of one Kafka partition that the sink has not yet written to the
+ * DefraDB node. Guarded by its owner's lock.
+ */
 final class PartitionQueue {
   private static final long UNKNOWN = -1;
 

@@ -15,11 +15,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes records to the node while the task continues to poll. There is one queue per partition; a
- * few threads send batches, one at a time for each partition. The first failure is stored and
- * thrown at the task's next call.
+ * Writes the Kafka sink's records to the DefraDB node on background threads, in order for each
+ * partition, while the task continues to poll. There is one queue per partition; a few threads send
+ * batches, one at a time for each partition. The first failure is stored and thrown at the task's
+ * next call.
  *
- * <p>Memory is bounded: {@link #isFull} tells the task to pause, and the task itself holds no
+ * <p>Memory is bounded: {@link #isFull} signals the task to pause, and the task itself holds no
  * records. Safe for use by many threads.
  */
 public final class PartitionWriters implements AutoCloseable {

@@ -7,7 +7,8 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record that is not stored yet.
+ * A Kafka record that the sink has not yet written to the DefraDB node, with its document operation
+ * or its conversion error.
  *
  * @param operation {@code null} for a record that only moves the position
  * @param fault reason why it cannot be converted, for the dead letter queue; {@code null} = none

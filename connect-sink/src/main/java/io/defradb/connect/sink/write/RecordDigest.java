@@ -14,9 +14,9 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A digest of the last record written from a partition, which the node stores so that the sink can
- * detect a recreated topic. It identifies the record when nothing else shows whether the topic is
- * still the same.
+ * Computes a fingerprint of the last Kafka record written from a partition, which the node stores
+ * so that the sink can detect a recreated topic. It identifies the record when nothing else shows
+ * whether the topic is still the same.
  *
  * <pre>
  * {@code <timestamp in epoch milliseconds, or -> <SHA-256 of key and value, 32 hexadecimal digits>}

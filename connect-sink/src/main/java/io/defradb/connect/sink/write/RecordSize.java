@@ -8,7 +8,10 @@ import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
-/** Estimates the size of a record as JSON. Its other forms in memory take about as much. */
+/**
+ * Estimates the size in bytes of a Kafka record as JSON, so that the sink can limit its batches and
+ * buffers. Its other forms in memory take about as much.
+ */
 final class RecordSize {
   /** An operation without its values. */
   private static final int RECORD = 128;

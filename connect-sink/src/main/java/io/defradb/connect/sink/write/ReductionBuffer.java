@@ -10,9 +10,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the writes of a document within one batch. The last value of each field wins, as it would
- * if they were applied one after the other. Increments, deletes and creates are not merged, and no
- * write is moved past them.
+ * Merges several writes to the same document within one batch of the Kafka sink into a single
+ * write. The last value of each field wins, as it would if they were applied one after the other.
+ * Increments, deletes and creates are not merged, and no write is moved past them.
  */
 final class ReductionBuffer {
   private static final Set<String> ABSORBING = Set.of("upsert", "update");

@@ -6,7 +6,10 @@ import io.defradb.error.ErrorCode;
 import java.time.Duration;
 import java.util.List;
 
-/** Waits until enough peers have stored what the node has stored. */
+/**
+ * Blocks the Kafka sink until the configured number of peers have replicated its writes from the
+ * DefraDB node.
+ */
 final class ReplicationWaiter {
   private static final long UNKNOWN = -1;
   private static final Duration PAUSE = Duration.ofMillis(5);

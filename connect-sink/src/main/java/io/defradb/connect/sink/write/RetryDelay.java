@@ -4,7 +4,10 @@ import io.defradb.client.NodeRefusal;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Computes how long to wait before a request is retried. */
+/**
+ * Computes how long the Kafka sink waits before it retries a request: the configured pause, or the
+ * one that the node requested if that is longer.
+ */
 public final class RetryDelay {
   private RetryDelay() {}
 

@@ -6,7 +6,8 @@ import javax.management.MalformedObjectNameException;
 import javax.management.ObjectName;
 
 /**
- * The names of a task's MBeans, as in Debezium but in their own domain. Immutable.
+ * Builds the JMX object names of a Kafka source task's MBeans, in Debezium's pattern but in their
+ * own domain. Immutable.
  *
  * @param server topic prefix
  * @param task number of the task within the connector

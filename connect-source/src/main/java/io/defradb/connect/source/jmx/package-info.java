@@ -1,4 +1,7 @@
-/** The names of the source's MBeans. The package depends on no other package of the source. */
+/**
+ * The JMX object names of the Kafka source connector's MBeans. The package depends on no other
+ * package of the source.
+ */
 @NullMarked
 package io.defradb.connect.source.jmx;
 

@@ -1,6 +1,9 @@
 package io.defradb.connect.source.metrics;
 
-/** The attributes shared by all beans. */
+/**
+ * The base class of the Kafka source's snapshot and streaming metrics MBeans, which implements
+ * their shared event and queue attributes.
+ */
 abstract class BeanBase implements EventMXBean {
   final EventMetrics events;
   private final QueueMetrics queue;

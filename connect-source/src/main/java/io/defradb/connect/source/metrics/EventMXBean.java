@@ -1,6 +1,9 @@
 package io.defradb.connect.source.metrics;
 
-/** The attributes of both snapshots and streaming. */
+/**
+ * The JMX metrics that the Kafka source reports for both snapshots and streaming: event counts,
+ * queue usage and captured collections.
+ */
 public interface EventMXBean {
   String getLastEvent();
 

@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts events by type, for snapshots or streaming. Written by the task, read by any thread. */
+/**
+ * Counts a Kafka source task's change events by operation, for its snapshot or streaming metrics.
+ * Written by the task, read by any thread.
+ */
 final class EventMetrics {
   private final Clock clock;
   private final Map<String, LongAdder> byOp =

@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The amount of data that waits between the threads that read the feed and the task. Safe for use
- * by many threads.
+ * Measures the size and remaining capacity of the queues between a Kafka source task and the
+ * threads that read the node's change feed for it. Safe for use by many threads.
  */
 public final class QueueMetrics {
   private final AtomicInteger entries = new AtomicInteger();

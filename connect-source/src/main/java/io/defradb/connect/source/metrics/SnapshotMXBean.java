@@ -2,7 +2,10 @@ package io.defradb.connect.source.metrics;
 
 import java.util.Map;
 
-/** The JMX attributes of {@code context=snapshot}, for initial and incremental snapshots. */
+/**
+ * The JMX metrics of a Kafka source task's initial and incremental snapshots ({@code
+ * context=snapshot}).
+ */
 public interface SnapshotMXBean extends EventMXBean {
   int getTotalTableCount();
 

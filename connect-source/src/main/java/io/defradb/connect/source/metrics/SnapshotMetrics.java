@@ -5,7 +5,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The metrics of snapshots. Written by the task, read by any thread. */
+/**
+ * Records the state and progress of a Kafka source task's snapshots, and exposes them as JMX
+ * metrics. Written by the task, read by any thread.
+ */
 public final class SnapshotMetrics extends BeanBase implements SnapshotMXBean {
   private enum State {
     NONE,

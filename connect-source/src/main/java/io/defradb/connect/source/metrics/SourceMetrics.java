@@ -8,7 +8,10 @@ import org.apache.kafka.connect.source.SourceTaskContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Collects the metrics of one task and publishes them until it is closed. */
+/**
+ * Collects the snapshot, streaming and queue metrics of one Kafka source task, and publishes them
+ * over JMX until it is closed.
+ */
 public final class SourceMetrics implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SourceMetrics.class);
   private static final String TYPE = "connector-metrics";

@@ -2,7 +2,10 @@ package io.defradb.connect.source.metrics;
 
 import java.util.Map;
 
-/** The JMX attributes of {@code context=streaming}. */
+/**
+ * The JMX metrics of a Kafka source task while it streams the node's change feed ({@code
+ * context=streaming}): connection state, lag, transactions and conflicts.
+ */
 public interface StreamingMXBean extends EventMXBean {
   boolean isConnected();
 

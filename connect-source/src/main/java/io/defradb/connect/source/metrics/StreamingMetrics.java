@@ -8,7 +8,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** The metrics of streaming. Written by the task and its reading threads, read by any thread. */
+/**
+ * Records connection state, lag and event counts while a Kafka source task streams the node's
+ * change feed, and exposes them as JMX metrics. Written by the task and its reading threads, read
+ * by any thread.
+ */
 public final class StreamingMetrics extends BeanBase implements StreamingMXBean {
   private final LongAdder transactions = new LongAdder();
   private final LongAdder conflicts = new LongAdder();

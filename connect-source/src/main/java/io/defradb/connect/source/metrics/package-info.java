@@ -1,7 +1,7 @@
 /**
- * The metrics of a task, available over JMX with the attribute names of Debezium's connectors and,
- * if the worker supports them, as plugin metrics (KIP-877). Entry point: {@link
- * io.defradb.connect.source.metrics.SourceMetrics}.
+ * The metrics of a Kafka source task, available over JMX with the attribute names of Debezium's
+ * connectors and, if the Connect worker supports them, as plugin metrics (KIP-877). Entry point:
+ * {@link io.defradb.connect.source.metrics.SourceMetrics}.
  */
 @NullMarked
 package io.defradb.connect.source.metrics;

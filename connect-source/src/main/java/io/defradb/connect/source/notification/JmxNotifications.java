@@ -10,7 +10,8 @@ import javax.management.NotificationBroadcasterSupport;
 import javax.management.ObjectName;
 
 /**
- * Publishes notifications as {@code
+ * Publishes the Kafka source's status notifications, such as snapshot progress, through a JMX
+ * MBean. Its name is {@code
  * io.defradb:type=management,context=notifications,server=<prefix>,task=<number>}.
  */
 final class JmxNotifications implements NotificationsMXBean, AutoCloseable {

@@ -3,7 +3,8 @@ package io.defradb.connect.source.notification;
 import java.util.Map;
 
 /**
- * An event in the life of the source, such as the start of a snapshot.
+ * A Debezium-style status message from the Kafka source connector to its operators, such as the
+ * start of a snapshot.
  *
  * @param id ID of the subject: the signal's, or a generated one
  * @param aggregateType the subject, such as {@code Initial Snapshot}

@@ -2,7 +2,10 @@ package io.defradb.connect.source.notification;
 
 import java.util.Map;
 
-/** A notification for JMX. Its plain getters define an open type. */
+/**
+ * A status notification of the Kafka source connector, in the form that JMX clients read. Its plain
+ * getters define an open type.
+ */
 public interface NotificationView {
   String getId();
 

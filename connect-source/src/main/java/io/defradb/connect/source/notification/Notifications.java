@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends notifications to the configured channels. For the task's thread; must be closed.
+ * Sends the Kafka source's status notifications, such as snapshot progress, to the configured
+ * channels: a Kafka topic, the log or JMX. For the task's thread; must be closed.
  *
  * <p>Records for the topic wait until the task has a position that they can carry; they never
  * change it. If more than a thousand wait, the oldest are dropped.

@@ -2,7 +2,10 @@ package io.defradb.connect.source.notification;
 
 import java.util.List;
 
-/** The latest notifications, oldest first; each is emitted as a JMX notification as well. */
+/**
+ * The JMX interface that lists the Kafka source's latest status notifications, such as snapshot
+ * progress, oldest first. Each is emitted as a JMX notification as well.
+ */
 public interface NotificationsMXBean {
   List<NotificationView> getNotifications();
 

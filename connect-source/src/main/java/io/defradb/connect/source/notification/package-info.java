@@ -1,7 +1,7 @@
 /**
- * Notifications of a running source to its operators, with Debezium's names and formats. Entry
- * point: {@link io.defradb.connect.source.notification.Notifications}. The package does not use the
- * node.
+ * Status notifications from a running Kafka source connector to its operators, such as snapshot
+ * progress, with Debezium's names and formats. Entry point: {@link
+ * io.defradb.connect.source.notification.Notifications}. The package does not use the node.
  */
 @NullMarked
 package io.defradb.connect.source.notification;

@@ -9,8 +9,8 @@ import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The documents sent from one shard while {@code defradb.shards} had another value. As text: {@code
- * i/n=seq:lastDocID,…}.
+ * Records, within a Kafka source offset, which documents an old shard had already sent before the
+ * shard count ({@code defradb.shards}) was changed. As text: {@code i/n=seq:lastDocID,…}.
  *
  * @param shard from 0 to {@code shards - 1}
  * @param parts as in {@link SnapshotParts}: the feed position up to which each document was sent

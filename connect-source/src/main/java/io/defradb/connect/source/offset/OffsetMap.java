@@ -8,9 +8,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The offset of a record, as a map that creates its entries when first read. Every record has an
- * offset, but Connect reads only the last one of a batch. Unmodifiable and safe for use by many
- * threads.
+ * The source offset of a Kafka Connect {@code SourceRecord}, as a lazy map that creates its entries
+ * when first read. Every record has an offset, but Connect reads only the last one of a batch.
+ * Unmodifiable and safe for use by many threads.
  */
 final class OffsetMap extends AbstractMap<String, Object> {
   private final Supplier<Map<String, Object>> maker;

@@ -13,10 +13,10 @@ import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts offsets after a change of {@code defradb.shards}. A partition resumes at the lowest
- * position of the former partitions that share documents with it, and stores what each of them has
- * sent, so that nothing is sent twice. Only a transaction that was sent in part is repeated
- * completely.
+ * Converts the Kafka source's stored offsets to those of the new source partitions after the shard
+ * count ({@code defradb.shards}) has changed. A partition resumes at the lowest position of the
+ * former partitions that share documents with it, and stores what each of them has sent, so that
+ * nothing is sent twice. Only a transaction that was sent in part is repeated completely.
  *
  * <p>Kafka keeps the offsets of former partitions. A new partition lists those that it has
  * replaced, each with a checksum of its offset. If a former partition advances or is altered later,

@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored position of a source partition, either in a snapshot or in the feed. Connect stores it
- * as a flat map of strings and numbers.
+ * The offset at which a Kafka Connect source partition resumes: a position in a snapshot or in the
+ * node's change feed. Connect stores it as a flat map of strings and numbers.
  */
 public sealed interface SourceOffset {
   String FEED_ID = "feedId";

@@ -5,7 +5,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A Connect source partition: one shard of one collection.
+ * A Kafka Connect source partition, the unit for which an offset is stored: one hash shard of the
+ * documents of one DefraDB collection.
  *
  * @param source the connector's logical name
  * @param shard from 0 to {@code shards - 1}

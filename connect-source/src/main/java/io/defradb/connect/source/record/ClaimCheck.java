@@ -12,8 +12,9 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the size of events: removes the largest values and lists them in a header, so that
- * consumers can read the document from the node as of the event's CID. Immutable.
+ * Shrinks oversized Kafka change events with the claim check pattern: removes the largest values,
+ * which consumers can then fetch from the DefraDB node. A header lists the removed values, and the
+ * event's CID identifies the version of the document. Immutable.
  */
 final class ClaimCheck {
   /** The header that lists removed values, such as {@code after.photo,before.photo}. */

@@ -8,7 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A collection version, as far as events need it.
+ * The name, version and field types of a DefraDB collection, from which the Kafka source builds the
+ * schemas of its change events.
  *
  * @param ordinal number of the version within its collection, from 1, because Connect schemas have
  *     integer versions

@@ -12,9 +12,10 @@ import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts commits to rows that contain the composite block, all field blocks that it links, and
- * the blocks that sign them, byte for byte. Consumers can recompute CIDs, links and signatures from
- * a row. All versions of a collection share one schema.
+ * Converts DefraDB commits to Kafka Connect structs that contain their raw blocks, so that
+ * consumers can verify them. A row contains the composite block, all field blocks that it links,
+ * and the blocks that sign them, byte for byte. Consumers can recompute CIDs, links and signatures
+ * from a row. All versions of a collection share one schema.
  */
 final class CommitRows {
   private static final Schema FIELD =

@@ -13,8 +13,8 @@ import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
- * Creates records for values that lost a merge conflict: the value that is kept and the one that is
- * lost, with the commit, signer and peer of each. All collections share one schema, so values are
+ * Creates Kafka records that report CRDT merge conflicts: the winning and the losing value of a
+ * field, with the commit, signer and peer of each. All collections share one schema, so values are
  * JSON.
  */
 public final class ConflictEvents {

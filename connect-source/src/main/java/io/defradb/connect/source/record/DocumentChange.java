@@ -5,8 +5,9 @@ import java.util.List;
 import org.apache.kafka.connect.data.Struct;
 
 /**
- * The change of one document by one transaction: its first entry has the image before, its last one
- * the image after. It can also be a document of a snapshot.
+ * The net change of one document in one transaction, from which the Kafka source creates a change
+ * event. Its first change feed entry has the image before, its last one the image after. An
+ * instance can also represent a document of a snapshot.
  *
  * @param op {@code c}, {@code u} or {@code d}; {@code r} for a document of a snapshot; {@link
  *     #LATE}; {@link #SCHEMA}

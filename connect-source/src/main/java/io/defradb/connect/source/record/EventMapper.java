@@ -16,7 +16,8 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts changes and documents of snapshots to records in the configured format. For one thread.
+ * Converts document changes and snapshot documents to Kafka Connect {@code SourceRecord}s in the
+ * configured output format. For one thread.
  */
 public final class EventMapper {
   /** The header with the entry's number. */

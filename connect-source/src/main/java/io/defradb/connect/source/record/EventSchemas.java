@@ -10,9 +10,10 @@ import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Timestamp;
 
 /**
- * The Connect schemas of one collection version. Their names are stable ({@code <topic>.Key},
- * {@code .Value}, {@code .Envelope}). The schema version is the ordinal of the collection version,
- * whose CID is a parameter.
+ * The Kafka Connect schemas (key, row, envelope and others) of the change events for one version of
+ * a DefraDB collection. Their names are stable ({@code <topic>.Key}, {@code .Value}, {@code
+ * .Envelope}). The schema version is the ordinal of the collection version, whose CID is a
+ * parameter.
  *
  * @param columns fields of the row, by name
  */

@@ -15,8 +15,9 @@ import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts a document's JSON to a row, on the thread that reads the feed. Integers keep all 64
- * bits; missing fields are null, and excluded ones are skipped. Safe for use by many threads.
+ * Parses a document's JSON from the DefraDB node into a Kafka Connect {@code Struct} for a change
+ * event. It runs on the thread that reads the feed. Integers keep all 64 bits; missing fields are
+ * null, and excluded ones are skipped. Safe for use by many threads.
  */
 public final class RowReader implements ImageReader<Struct> {
   private final VersionSchemas schemas;

@@ -13,7 +13,10 @@ import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.source.SourceRecord;
 
-/** Creates records for new collection versions, in the format of Debezium's schema changes. */
+/**
+ * Creates Kafka records that announce new schema versions of a collection, in the format of
+ * Debezium's schema change events.
+ */
 public final class SchemaChangeEvents {
   private static final Schema KEY =
       SchemaBuilder.struct()

@@ -7,8 +7,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * A cache of the schemas of collection versions. Safe for use by many threads; the first caller for
- * a version waits for the node.
+ * A cache of the Kafka Connect schemas that change events use for each version of a DefraDB
+ * collection. Safe for use by many threads; the first caller for a version waits for the node.
  */
 public final class VersionSchemas {
   private final SourceSettings settings;

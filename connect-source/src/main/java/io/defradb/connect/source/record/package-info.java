@@ -1,6 +1,6 @@
 /**
- * Converts entries of the feed to Connect records: schemas, envelopes, values. The package performs
- * no I/O.
+ * Converts entries of the node's change feed to Kafka Connect source records: schemas, envelopes,
+ * values. The package performs no I/O.
  */
 @NullMarked
 package io.defradb.connect.source.record;

@@ -5,7 +5,8 @@ import java.util.Set;
 import org.apache.kafka.common.config.AbstractConfig;
 
 /**
- * Selects the changes to send, and their fields. Immutable.
+ * Selects which document changes, and which of their fields, the Kafka source connector publishes.
+ * Immutable.
  *
  * @param fieldsIncluded {@code field} or {@code Collection.field}; empty = all
  * @param fieldsExcluded {@code field} or {@code Collection.field}; empty = none

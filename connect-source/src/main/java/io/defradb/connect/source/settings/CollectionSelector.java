@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Selects the collections to read: those whose whole name matches an included expression and no
- * excluded one. Immutable.
+ * Selects the DefraDB collections that the Kafka source reads: those whose whole name matches an
+ * included regular expression and no excluded one. Immutable.
  *
  * @param included names or regular expressions; empty = all
  * @param excluded names or regular expressions; empty = none

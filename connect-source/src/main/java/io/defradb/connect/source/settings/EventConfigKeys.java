@@ -12,7 +12,7 @@ import org.apache.kafka.common.config.ConfigDef.Range;
 import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigDef.Width;
 
-/** The settings for the format of events. */
+/** Defines the Kafka source connector's settings for the format of its change events. */
 final class EventConfigKeys {
   static final String OUTPUT_FORMAT = "output.format";
   static final String TOMBSTONES = "tombstones.on.delete";

@@ -6,8 +6,8 @@ import java.util.HexFormat;
 import java.util.regex.Pattern;
 
 /**
- * The settings for the content of events, such as the encoding of binary values and the handling of
- * oversized events. Immutable.
+ * The parsed settings for the content of the Kafka source's change events, such as the encoding of
+ * binary values and the handling of oversized events. Immutable.
  *
  * @param binary encoding of Blob values
  * @param areTimesOfConnect whether a DateTime is sent as Connect's Timestamp instead of its text

@@ -16,7 +16,10 @@ import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigDef.Width;
 import org.apache.kafka.common.config.ConfigException;
 
-/** The settings that select collections, documents, fields and changes. */
+/**
+ * Defines the Kafka source connector's settings that select the collections, documents, fields and
+ * changes to publish.
+ */
 final class FilterConfigKeys {
   static final String COLLECTIONS = "collection.include.list";
   static final String COLLECTIONS_EXCLUDED = "collection.exclude.list";

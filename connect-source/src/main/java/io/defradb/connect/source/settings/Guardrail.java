@@ -12,8 +12,8 @@ import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigDef.Width;
 
 /**
- * A limit for the number of collections: an expression that matches a thousand is often a mistake.
- * Immutable.
+ * A configurable limit on the number of collections that the Kafka source connector captures. A
+ * regular expression that matches a thousand collections is often a mistake. Immutable.
  *
  * @param max 0 = unlimited
  * @param isFailing whether exceeding the limit stops the connector or only logs a warning

@@ -17,7 +17,7 @@ import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigDef.Width;
 import org.apache.kafka.common.config.ConfigException;
 
-/** The settings for notifications and metrics. */
+/** Defines the Kafka source connector's settings for status notifications and metrics. */
 final class NotificationConfigKeys {
   static final String CHANNELS = "notification.enabled.channels";
   static final String TOPIC = "notification.sink.topic.name";

@@ -4,7 +4,8 @@ import java.time.Duration;
 import org.apache.kafka.common.config.AbstractConfig;
 
 /**
- * The limits for reading the feed: buffered data and retries. Immutable.
+ * The buffer and retry limits with which a Kafka source task reads the DefraDB node's change feed.
+ * Immutable.
  *
  * @param entries maximum number of buffered entries for each shard; {@code bytes}: their
  *     approximate size

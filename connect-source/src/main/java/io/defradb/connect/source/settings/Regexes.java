@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.apache.kafka.common.config.ConfigException;
 
-/** Validates settings with one or several regular expressions. */
+/** Validates that a Kafka connector setting is a valid regular expression, or a list of them. */
 final class Regexes {
   private Regexes() {}
 

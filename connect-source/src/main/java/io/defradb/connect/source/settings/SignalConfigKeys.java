@@ -16,7 +16,10 @@ import org.apache.kafka.common.config.ConfigDef.Range;
 import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigDef.Width;
 
-/** The settings for signals and incremental snapshots. */
+/**
+ * Defines the Kafka source connector's settings for incremental snapshots and for signals, the
+ * Debezium-style commands that operators send to a running connector.
+ */
 final class SignalConfigKeys {
   static final String CHUNK_SIZE = "incremental.snapshot.chunk.size";
   static final String CONSUMER_PREFIX = "signal.consumer.";

@@ -16,7 +16,10 @@ import org.apache.kafka.common.config.ConfigDef.Range;
 import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigDef.Width;
 
-/** The settings that determine where reading begins. */
+/**
+ * Defines the Kafka source connector's {@code snapshot.*} settings, which determine whether and how
+ * it reads existing documents before it streams changes.
+ */
 final class SnapshotConfigKeys {
   static final String MODE = "snapshot.mode";
   static final String SINCE = "snapshot.since.seq";

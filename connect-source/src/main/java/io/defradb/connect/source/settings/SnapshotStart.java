@@ -4,7 +4,9 @@ import io.defradb.connect.source.settings.SourceSettings.SnapshotMode;
 import java.time.Duration;
 
 /**
- * The starting point of source partitions without an offset. Immutable.
+ * The parsed snapshot settings of the Kafka source, which determine whether it starts with a
+ * snapshot of existing documents or at a change feed position. They give the starting point of
+ * source partitions without an offset. Immutable.
  *
  * @param since in mode {@code SINCE}, the last number of the log that is not read; otherwise
  *     negative

@@ -12,7 +12,8 @@ import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigDef.Width;
 
 /**
- * Defines the source's settings, named as in Debezium's connectors where they have the same ones.
+ * Builds the Kafka {@code ConfigDef} with all settings of the source connector, named as in
+ * Debezium's connectors where they have the same ones.
  */
 public final class SourceConfigDef {
   public static final String COLLECTIONS = FilterConfigKeys.COLLECTIONS;

@@ -13,7 +13,7 @@ import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 
 /**
- * The validated settings of a source task. Immutable.
+ * The parsed and validated configuration of a Kafka Connect source task. Immutable.
  *
  * @param name name of the connector
  * @param choice configured selection of collections

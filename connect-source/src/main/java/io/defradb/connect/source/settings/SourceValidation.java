@@ -11,8 +11,8 @@ import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
 
 /**
- * Validates settings together: reports unknown and contradictory ones, which the validator of a
- * single setting cannot detect.
+ * Validates the Kafka source connector's configuration as a whole: reports unknown and
+ * contradictory settings, which the validator of a single setting cannot detect.
  */
 public final class SourceValidation {
   /** Prefixes of settings that belong to Connect's sources, to tasks or to clients. */

@@ -23,7 +23,10 @@ import org.apache.kafka.common.config.ConfigDef.Width;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.utils.Utils;
 
-/** The settings for the names of topics, and for optional topics. */
+/**
+ * Defines the Kafka source connector's settings for the names of its topics, and for enabling
+ * optional topics.
+ */
 final class TopicConfigKeys {
   static final String PREFIX = "topic.prefix";
   static final String TRANSACTIONS = "provide.transaction.metadata";

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads signals from lines that are appended to a file on the worker's machine while the task runs.
- * Every task on the machine reads them.
+ * Reads operator commands (signals) for the Kafka source from lines that are appended to a file on
+ * the Connect worker's machine while the task runs. Every task on the machine reads them.
  */
 final class FileChannel implements SignalChannel {
   private static final Logger LOG = LoggerFactory.getLogger(FileChannel.class);

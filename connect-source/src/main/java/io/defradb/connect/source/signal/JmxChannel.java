@@ -9,7 +9,8 @@ import javax.management.JMException;
 import javax.management.ObjectName;
 
 /**
- * Receives signals through the MBean {@code io.defradb:type=signal,server=<prefix>,reader=<task>}.
+ * Receives operator commands (signals) for the Kafka source through a JMX MBean. Its name is {@code
+ * io.defradb:type=signal,server=<prefix>,reader=<task>}.
  */
 final class JmxChannel implements SignalChannel {
   private static final int WAITING_MAX = 100;

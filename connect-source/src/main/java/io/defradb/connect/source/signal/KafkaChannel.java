@@ -15,9 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads signals from a topic with one partition; records whose key is another source's prefix are
- * ignored. A signal that was not executed before a restart is read again. A new reader only
- * receives new signals, but all signals of a topic that was created after it.
+ * Reads operator commands (signals) for the source connector from a Kafka topic with one partition.
+ * Records whose key is another source's prefix are ignored. A signal that was not executed before a
+ * restart is read again. A new reader only receives new signals, but all signals of a topic that
+ * was created after it.
  */
 final class KafkaChannel implements SignalChannel {
   private static final Logger LOG = LoggerFactory.getLogger(KafkaChannel.class);

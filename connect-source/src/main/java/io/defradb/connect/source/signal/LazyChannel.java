@@ -6,9 +6,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens a channel at its first poll. If this fails, for example because the broker's name cannot be
- * resolved yet, the exception is thrown and the next attempt follows after a pause: each attempt
- * may take long, and Kafka logs all its settings.
+ * Wraps a channel of operator commands (signals) for the Kafka source, and opens it only at the
+ * first poll. If this fails, for example because the broker's name cannot be resolved yet, the
+ * exception is thrown and the next attempt follows after a pause: each attempt may take long, and
+ * Kafka logs all its settings.
  */
 final class LazyChannel implements SignalChannel {
   private final Supplier<SignalChannel> opener;

@@ -10,7 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A request of an operator: {@code {"id":…,"type":…,"data":{…}}}.
+ * A Debezium-style command that an operator sends to a running Kafka source connector, such as
+ * starting or stopping an incremental snapshot. Its JSON form is {@code
+ * {"id":…,"type":…,"data":{…}}}.
  *
  * @param collections collections that it concerns; empty = all
  * @param message text of a log signal

@@ -2,7 +2,10 @@ package io.defradb.connect.source.signal;
 
 import java.util.List;
 
-/** A source of signals. For one thread. */
+/**
+ * An input from which the source connector polls operator commands (signals): a Kafka topic, a file
+ * or JMX. For one thread.
+ */
 interface SignalChannel extends AutoCloseable {
   /** Returns the texts received since the last call, without waiting long. */
   List<String> poll();

@@ -1,6 +1,9 @@
 package io.defradb.connect.source.signal;
 
-/** The MBean for sending signals. */
+/**
+ * The JMX interface through which operators send commands (signals), such as a snapshot request, to
+ * a running Kafka source task.
+ */
 public interface SignalMBean {
   /**
    * Sends a signal to the task.

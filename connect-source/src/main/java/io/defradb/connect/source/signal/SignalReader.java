@@ -9,7 +9,10 @@ import org.apache.kafka.common.errors.InterruptException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads signals on its own thread, so that the task never waits for them. Must be closed. */
+/**
+ * Polls the configured channels for operator commands (signals) on a background thread, so that the
+ * Kafka source task never blocks on them. Must be closed.
+ */
 public final class SignalReader implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SignalReader.class);
   private static final int WAITING_MAX = 100;

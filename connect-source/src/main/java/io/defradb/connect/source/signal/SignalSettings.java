@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The settings for signals. Immutable.
+ * The settings of the channels (Kafka topic, file, JMX) through which the source connector receives
+ * operator commands (signals). Immutable.
  *
  * @param channels any of {@code kafka}, {@code file}, {@code jmx}; empty = none
  * @param prefix topic prefix, which identifies the source in signals

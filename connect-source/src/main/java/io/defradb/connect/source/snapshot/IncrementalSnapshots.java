@@ -20,11 +20,12 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads existing documents again while the feed is streamed. A chunk is read as of a position
- * {@code seq} and kept until the stream has reached that position. Documents for which the stream
- * sends a later state meanwhile are removed from the chunk. So the events of a key stay in order,
- * without watermarks. The progress is part of each partition's offset, so that it resumes after a
- * restart. For one thread.
+ * Runs the Kafka source's incremental snapshots, which publish existing documents again in chunks
+ * while the node's change feed continues to be streamed. A chunk is read as of a position {@code
+ * seq} and kept until the stream has reached that position. Documents for which the stream sends a
+ * later state meanwhile are removed from the chunk. So the events of a key stay in order, without
+ * watermarks. The progress is part of each partition's offset, so that it resumes after a restart.
+ * For one thread.
  */
 public final class IncrementalSnapshots {
   private static final int PARTITIONS_MAX = 10_000;

@@ -24,9 +24,10 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the snapshots that partitions need before streaming. Up to {@code snapshot.max.threads} run
- * in parallel, each on its own thread with one batch read ahead. The records of a partition stay in
- * order. For one thread; must be closed.
+ * Runs the Kafka source's initial snapshots, which publish the existing documents of each source
+ * partition before its changes are streamed. Up to {@code snapshot.max.threads} run in parallel,
+ * each on its own thread with one batch read ahead. The records of a partition stay in order. For
+ * one thread; must be closed.
  */
 public final class InitialSnapshots implements AutoCloseable {
   private static final Duration STOP_WAIT = Duration.ofSeconds(5);

@@ -7,8 +7,8 @@ import java.io.IOException;
 import org.apache.kafka.connect.data.Struct;
 
 /**
- * Reads snapshot rows and counts their JSON bytes, so that large documents are sent in smaller
- * batches. Not thread-safe.
+ * Parses the documents of a Kafka source snapshot into Connect structs and counts their JSON bytes,
+ * so that large documents are sent in smaller batches. Not thread-safe.
  */
 final class MeasuredRows implements ImageReader<Struct> {
   private final RowReader rows;

@@ -21,10 +21,10 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the documents of one partition. If the partition was read before, it first reports those
- * that were deleted since. After an interruption it resumes after the last existing document that
- * was read, as a new part at a later position; the offset of every record contains this position.
- * For one thread.
+ * Reads the existing documents of one Kafka Connect source partition (a shard of a collection) as a
+ * resumable snapshot. If the partition was read before, it first reports those that were deleted
+ * since. After an interruption it resumes after the last existing document that was read, as a new
+ * part at a later position; the offset of every record contains this position. For one thread.
  */
 public final class PartitionSnapshot implements AutoCloseable {
   private final DefraClient client;

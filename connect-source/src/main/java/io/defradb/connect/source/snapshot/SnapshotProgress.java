@@ -12,7 +12,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports the progress of snapshots as logs, notifications and metrics. For the task's thread. */
+/**
+ * Reports the progress of the Kafka source's initial and incremental snapshots as log lines,
+ * notifications and metrics. For the task's thread.
+ */
 public final class SnapshotProgress {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotProgress.class);
   private static final String NONE = "<none>";

@@ -15,8 +15,8 @@ import java.util.Map;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
- * Creates the records that a change causes on other topics than its collection's: merge conflicts
- * and schema changes. For one thread.
+ * Creates the additional Kafka records that a document change can cause outside its collection's
+ * topic: merge conflict events and schema change events. For one thread.
  */
 public final class AuxiliaryEvents {
   private final SourceSettings settings;

@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Computes pauses that grow with each consecutive failure. The first failure is logged, later ones
- * increasingly rarely. For one thread.
+ * Computes the Kafka source's retry backoff: a pause that grows with each consecutive failed
+ * request to the DefraDB node. The first failure is logged, later ones increasingly rarely. For one
+ * thread.
  */
 public final class Backoff {
   private static final Logger LOG = LoggerFactory.getLogger(Backoff.class);

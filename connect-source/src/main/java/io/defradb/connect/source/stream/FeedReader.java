@@ -19,8 +19,9 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the feed on its own thread, a few pages ahead of the task, and converts its rows. It
- * retries while the node is unavailable; any other failure is passed to the task. Must be closed.
+ * Prefetches pages of the DefraDB node's change feed on a background thread for the Kafka source
+ * task, and converts their documents to rows. It stays a few pages ahead of the task. It retries
+ * while the node is unavailable; any other failure is passed to the task. Must be closed.
  */
 final class FeedReader implements AutoCloseable {
   private static final Duration FREQUENT_WAIT = Duration.ofMillis(100);

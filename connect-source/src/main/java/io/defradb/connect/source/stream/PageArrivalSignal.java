@@ -2,7 +2,10 @@ package io.defradb.connect.source.stream;
 
 import java.time.Duration;
 
-/** Wakes a task when any of its shards has data. Safe for use by many threads. */
+/**
+ * Wakes a waiting Kafka source task when any of its background readers has fetched a page of the
+ * node's change feed. Safe for use by many threads.
+ */
 public final class PageArrivalSignal {
   private long count;
 

@@ -8,8 +8,9 @@ import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue of pages between the reading thread and the task. It holds {@link #FULL_PAGES} full
- * pages, or smaller ones of the same total size. Safe for use by many threads.
+ * A bounded blocking queue that passes pages of the node's change feed from the reader thread to
+ * the Kafka source task. It holds {@link #FULL_PAGES} full pages, or smaller ones of the same total
+ * size. Safe for use by many threads.
  */
 final class PageQueue {
   static final int FULL_PAGES = 2;

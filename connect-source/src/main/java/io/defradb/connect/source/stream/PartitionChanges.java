@@ -13,11 +13,11 @@ import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Combines the entries of one transaction in one partition into one change per document, in the
- * order of their last entries. A delete ends a combination: a document that is created and deleted
- * in one transaction has both changes. Late updates of deleted documents are invisible to readers
- * and ignored, except for their lost values. The node combines most entries itself; this class
- * combines the rest.
+ * Combines the change feed entries of one transaction and one Kafka Connect source partition into
+ * one change per document. Changes are in the order of their last entries. A delete ends a
+ * combination: a document that is created and deleted in one transaction has both changes. Late
+ * updates of deleted documents are invisible to readers and ignored, except for their lost values.
+ * The node combines most entries itself; this class combines the rest.
  */
 final class PartitionChanges {
   /** The first and last entry of a document, and all conflicts between them. */

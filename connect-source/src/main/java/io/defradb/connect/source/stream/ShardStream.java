@@ -29,8 +29,9 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one shard of the feed for all its partitions, and converts complete transactions to records
- * with the offset that each partition has reached. For one thread.
+ * Streams one hash shard of the node's change feed, and converts its complete transactions to Kafka
+ * Connect source records. It serves all source partitions of the shard; each record has the offset
+ * that its partition has reached. For one thread.
  */
 public final class ShardStream implements AutoCloseable {
   private static final Duration LONGPOLL = Duration.ofSeconds(10);

@@ -17,9 +17,9 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Numbers the events of each transaction of the node, and can report its beginning and end on a
- * separate topic, in Debezium's format. These records contain the offset that was reached without
- * them, so that they never change it. For one thread.
+ * Provides Debezium-style transaction metadata for the Kafka source: numbers the change events of
+ * each database transaction, and can write BEGIN and END records to a separate topic. These records
+ * contain the offset that was reached without them, so that they never change it. For one thread.
  */
 final class TransactionMonitor {
   private static final Schema KEY =

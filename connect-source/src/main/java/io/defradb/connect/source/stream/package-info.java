@@ -1,4 +1,7 @@
-/** Reads complete transactions of the feed ahead of the task, with bounded memory. */
+/**
+ * Streams the node's change feed to the Kafka source task, prefetching complete transactions with
+ * bounded memory.
+ */
 @NullMarked
 package io.defradb.connect.source.stream;
 

@@ -3,8 +3,8 @@ package io.defradb.connect.source.topic;
 import java.util.Map;
 
 /**
- * Uses one topic per collection: {@code <topic.prefix>.<collection>}, separated by {@code
- * topic.delimiter}.
+ * The source connector's default topic naming, with one Kafka topic per collection: {@code
+ * <topic.prefix>.<collection>}. The separator is {@code topic.delimiter}.
  */
 public class CollectionTopicNamingStrategy implements TopicNamingStrategy {
   private String prefix = "";

@@ -6,9 +6,10 @@ import java.util.regex.PatternSyntaxException;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * Renames the topics of {@link CollectionTopicNamingStrategy}: a name that matches {@code
- * topic.regex} completely becomes {@code topic.replacement}, in which {@code $1} stands for the
- * first group. So several collections can share a topic.
+ * Names the source connector's Kafka topics by applying a regular expression replacement to the
+ * default names. A name from {@link CollectionTopicNamingStrategy} that matches {@code topic.regex}
+ * completely becomes {@code topic.replacement}, in which {@code $1} stands for the first group. So
+ * several collections can share a topic.
  */
 public final class RegexTopicNamingStrategy extends CollectionTopicNamingStrategy {
   private Pattern regex = Pattern.compile("");

@@ -3,7 +3,7 @@ package io.defradb.connect.source.topic;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Kafka's rules for topic names. */
+/** Validates topic names against Kafka's rules for length, allowed characters and collisions. */
 public final class TopicNames {
   private static final int LENGTH_MAX = 249;
 

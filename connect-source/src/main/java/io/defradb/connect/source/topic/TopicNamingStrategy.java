@@ -4,10 +4,11 @@ import org.apache.kafka.common.Configurable;
 import org.apache.kafka.common.config.ConfigDef;
 
 /**
- * Names the source's topics. The setting {@code topic.naming.strategy} selects an implementation by
- * its class. {@code configure} is called first, with all settings of the connector including
- * defaults. Methods must always return the same result for the same argument, because schemas are
- * named after topics, too. Safe for use by many threads after configuration.
+ * The plugin interface that chooses the Kafka topics to which the source connector writes change
+ * events, heartbeats and other records. The setting {@code topic.naming.strategy} selects an
+ * implementation by its class. {@code configure} is called first, with all settings of the
+ * connector including defaults. Methods must always return the same result for the same argument,
+ * because schemas are named after topics, too. Safe for use by many threads after configuration.
  */
 public interface TopicNamingStrategy extends Configurable {
 

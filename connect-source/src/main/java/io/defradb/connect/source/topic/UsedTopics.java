@@ -4,8 +4,8 @@ import org.apache.kafka.common.cache.LRUCache;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers recently used topics, to detect names that differ only in dots and underscores. For one
- * thread.
+ * Remembers recently used Kafka topic names, to detect names that Kafka treats as colliding because
+ * they differ only in dots and underscores. For one thread.
  */
 public final class UsedTopics {
   private static final int NAMES_MAX = 10_000;

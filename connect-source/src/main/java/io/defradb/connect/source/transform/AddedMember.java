@@ -9,9 +9,10 @@ import org.apache.kafka.connect.data.SchemaBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of an envelope that a transform adds to the document or its headers, in the syntax of
- * Debezium's settings: {@code op}, {@code source.seq}, or {@code table} for a member of the source;
- * {@code op:NAME} sets another name.
+ * A metadata field of a change event's envelope that a Kafka Connect transform copies to the output
+ * record's value or headers. It is configured in the syntax of Debezium's settings: {@code op},
+ * {@code source.seq}, or {@code table} for a member of the source; {@code op:NAME} sets another
+ * name.
  *
  * @param name name with its prefix
  */

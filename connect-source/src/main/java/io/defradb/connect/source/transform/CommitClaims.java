@@ -7,8 +7,8 @@ import org.apache.kafka.connect.errors.DataException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the commit that a record of {@code output.format=commit} describes, so that it can be
- * verified.
+ * Parses a Kafka record written with {@code output.format=commit} into the CID, blocks and
+ * signatures that it claims for a commit, so that they can be verified.
  */
 final class CommitClaims {
   private CommitClaims() {}

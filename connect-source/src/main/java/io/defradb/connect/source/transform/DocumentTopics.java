@@ -7,9 +7,9 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks topic names that are taken from a field of a document. A name that Kafka rejects would end
- * the task after each restart. A DataException affects only one record, which {@code
- * errors.tolerance} can skip. For one thread.
+ * Validates the Kafka topic names that a Connect transform takes from a document's field in order
+ * to route its record. A name that Kafka rejects would end the task after each restart. A
+ * DataException affects only one record, which {@code errors.tolerance} can skip. For one thread.
  */
 final class DocumentTopics {
   /**

@@ -4,7 +4,10 @@ import java.util.Map;
 import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
-/** Recognizes Kafka record values that are change event envelopes, with or without a schema. */
+/**
+ * Recognizes Kafka record values that are Debezium-style change event envelopes, with or without a
+ * schema, for the Connect transforms.
+ */
 final class Envelopes {
   private Envelopes() {}
 

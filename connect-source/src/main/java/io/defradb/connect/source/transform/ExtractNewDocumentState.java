@@ -24,8 +24,9 @@ import org.apache.kafka.connect.transforms.Transformation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Extracts the current document from a change event, with the settings of Debezium's transform of
- * this name. Other values, such as heartbeats and tombstones, stay unchanged. For one thread.
+ * A Kafka Connect transform (SMT) that replaces a change event's envelope with the document's state
+ * after the change. It has the settings of Debezium's transform of this name. Values other than
+ * change events, such as heartbeats and tombstones, stay unchanged. For one thread.
  */
 public final class ExtractNewDocumentState<R extends ConnectRecord<R>>
     implements Transformation<R>, Versioned {

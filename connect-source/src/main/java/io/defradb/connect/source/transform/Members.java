@@ -9,7 +9,10 @@ import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.DataException;
 import org.jspecify.annotations.Nullable;
 
-/** Accesses a record's members by name, with a schema (Struct) or without (Map). */
+/**
+ * Gives Kafka Connect transforms uniform access by name to the fields of a record value, whether it
+ * is a {@code Struct} or a schemaless {@code Map}.
+ */
 interface Members {
   /** Returns a member; {@code null} if it is missing or null. */
   @Nullable Object get(String name);

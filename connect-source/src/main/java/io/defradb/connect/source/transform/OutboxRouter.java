@@ -26,10 +26,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Converts each document of an outbox collection to the message that it contains: the topic depends
- * on its type, the key is its aggregate, the value its payload, and a header its ID. Updates are
- * rejected. Deletes and tombstones are cleanups without a message. Records that are not document
- * events, such as heartbeats, stay unchanged. For one thread.
+ * A Kafka Connect transform (SMT) for the transactional outbox pattern: converts each document of
+ * an outbox collection to the message that it contains. The topic depends on its type, the key is
+ * its aggregate, the value its payload, and a header its ID. Updates are rejected. Deletes and
+ * tombstones are cleanups without a message. Records that are not document events, such as
+ * heartbeats, stay unchanged. For one thread.
  */
 public final class OutboxRouter<R extends ConnectRecord<R>>
     implements Transformation<R>, Versioned {

@@ -18,8 +18,9 @@ import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * The outbox router's settings, named as in Debezium's router for collections. The names of its
- * router for tables, which begin with {@code table.}, are accepted, too. Immutable.
+ * The settings of the Kafka Connect transform that routes outbox documents to topics, named as in
+ * Debezium's outbox router for collections. The names of its router for tables, which begin with
+ * {@code table.}, are accepted, too. Immutable.
  *
  * @param id field with the message's ID; empty = the DocID
  * @param timestamp field with the record's timestamp; empty = the time of sending

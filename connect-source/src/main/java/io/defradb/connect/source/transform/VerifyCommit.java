@@ -21,10 +21,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies records of {@code output.format=commit} by recomputing CIDs, links and signatures. It
- * works in the source, and in any sink after any converter, also with JSON without schemas. Valid
- * records get the header {@code defradb.verified}. Tombstones stay unchanged; in the source, so do
- * other records of the connector, such as heartbeats.
+ * A Kafka Connect transform (SMT) that verifies the DefraDB commit in a record of {@code
+ * output.format=commit} by recomputing its CIDs, links and signatures. It works in the source, and
+ * in any sink after any converter, also with JSON without schemas. Valid records get the header
+ * {@code defradb.verified}. Tombstones stay unchanged; in the source, so do other records of the
+ * connector, such as heartbeats.
  */
 public final class VerifyCommit<R extends ConnectRecord<R>>
     implements Transformation<R>, Versioned {

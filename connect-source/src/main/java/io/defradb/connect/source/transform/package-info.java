@@ -1,5 +1,6 @@
 /**
- * Transforms of the source's records, for the setting {@code transforms} of any connector: {@link
+ * Kafka Connect transforms (SMTs) for the records of the DefraDB source connector. Any connector
+ * can list them in its setting {@code transforms}; they include {@link
  * io.defradb.connect.source.transform.ExtractNewDocumentState} and {@link
  * io.defradb.connect.source.transform.VerifyCommit}. They process records only, and do not use the
  * node.
