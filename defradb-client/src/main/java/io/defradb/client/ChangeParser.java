@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChangeParser<I> {
   private final ImageReader<I> images;
-  private final TimeText times = new TimeText();
+  private final CachingTimestampParser times = new CachingTimestampParser();
 
   private Kind kind = Kind.DOCUMENT;
   private long seq;

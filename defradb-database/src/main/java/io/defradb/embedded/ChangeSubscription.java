@@ -64,7 +64,7 @@ public final class ChangeSubscription implements OpenResources.Resource {
     if (isClosed) {
       throw new IllegalStateException("the subscription is closed");
     }
-    var page = new ChangePage(reader);
+    var page = new ChangeBatchCollector(reader);
     FeedReader.Stop stop = reader.read(page, Long.MAX_VALUE);
     if (!page.isEmpty()) {
       unread.addAll(database.run(true, transaction -> page.changes(transaction.catalog())));

@@ -27,7 +27,7 @@ public final class BodyWeight {
   private static final int MEMBER_BYTES = 100;
   private static final int ELEMENT_BYTES = 72;
 
-  private final DocumentTexts documents = new DocumentTexts();
+  private final LargestDocumentTracker documents = new LargestDocumentTracker();
   private boolean isText;
   private boolean isEscaped;
   private int depth;

@@ -20,13 +20,13 @@ record Admission(@Nullable Response refusal, Principal principal, boolean mayCha
    */
   static Admission of(
       ReceivedRequest request,
-      PagePolicy pages,
+      BrowserRequestPolicy pages,
       HttpApi httpApi,
       @Nullable Operation operation,
       boolean isProbe) {
-    PagePolicy.Verdict page = pages.of(request);
+    BrowserRequestPolicy.Verdict page = pages.of(request);
     boolean isOpenProbe = isProbe && operation != null && operation.permission() == null;
-    if (page == PagePolicy.Verdict.FOREIGN_HOST && !isOpenProbe) {
+    if (page == BrowserRequestPolicy.Verdict.FOREIGN_HOST && !isOpenProbe) {
       return refused(
           "host name not allowed for browsers: " + request.host() + ": see --allowed-hosts");
     }
@@ -34,7 +34,7 @@ record Admission(@Nullable Response refusal, Principal principal, boolean mayCha
     if (!request.isApi() && permission == null) {
       return new Admission(null, Principal.ANONYMOUS, false);
     }
-    if (page == PagePolicy.Verdict.FOREIGN_SITE) {
+    if (page == BrowserRequestPolicy.Verdict.FOREIGN_SITE) {
       return refused("origin not allowed: see --allowed-origins");
     }
     Principal principal;
@@ -51,7 +51,7 @@ record Admission(@Nullable Response refusal, Principal principal, boolean mayCha
         return refused(ErrorResponses.of(refused, Operation.ErrorForm.CODED));
       }
     }
-    return new Admission(null, principal, page == PagePolicy.Verdict.ALLOWED);
+    return new Admission(null, principal, page == BrowserRequestPolicy.Verdict.ALLOWED);
   }
 
   private static Admission refused(String text) {

@@ -98,7 +98,8 @@ public final class HttpServer implements AutoCloseable {
             new LongQueryScheduler(
                 cores, settings.longQueriesMax(), stats.longQueries, pool, System::nanoTime),
             cors,
-            new PagePolicy(cors, new AllowedHosts(ownNames(settings), this::certifiedNames)),
+            new BrowserRequestPolicy(
+                cors, new AllowedHosts(ownNames(settings), this::certifiedNames)),
             stats,
             new RequestLog(stats),
             memory,

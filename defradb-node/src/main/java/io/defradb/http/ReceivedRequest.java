@@ -83,7 +83,7 @@ record ReceivedRequest(
   }
 
   Map<String, List<String>> query() {
-    return QueryText.parse(head.uri());
+    return QueryStringParser.parse(head.uri());
   }
 
   @Nullable String header(String name) {

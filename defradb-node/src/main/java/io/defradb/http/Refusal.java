@@ -76,6 +76,6 @@ record Refusal(int status, String reason, String text) {
   }
 
   private static boolean isTarget(String path) {
-    return path.equals("*") || (path.startsWith("/") && QueryText.isWhole(path));
+    return path.equals("*") || (path.startsWith("/") && QueryStringParser.isWhole(path));
   }
 }

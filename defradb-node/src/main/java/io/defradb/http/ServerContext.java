@@ -21,7 +21,7 @@ record ServerContext(
     ExecutorService probeWorkers,
     LongQueryScheduler turns,
     CorsPolicy cors,
-    PagePolicy pages,
+    BrowserRequestPolicy pages,
     HttpStats stats,
     RequestLog log,
     HeapBudget memory,

@@ -8,7 +8,7 @@ import java.util.Map;
  * during a transfer, and verifies that no change is lost or duplicated.
  */
 final class CrashScenario extends Scenario {
-  CrashScenario(DataRun data, Bridge bridge, Terminal terminal) {
+  CrashScenario(DataRun data, QuickstartPipeline bridge, Terminal terminal) {
     super(data, bridge, terminal);
   }
 

@@ -21,12 +21,13 @@ final class DataRun {
   private static final Duration POLL = Duration.ofMillis(100);
 
   private final ServerSettings settings;
-  private final Bridge bridge;
+  private final QuickstartPipeline bridge;
   private final Terminal terminal;
   private final EventsTopic events;
   private final EventLedger ledger = new EventLedger();
 
-  DataRun(ServerSettings settings, Bridge bridge, Terminal terminal, EventsTopic events) {
+  DataRun(
+      ServerSettings settings, QuickstartPipeline bridge, Terminal terminal, EventsTopic events) {
     this.settings = settings;
     this.bridge = bridge;
     this.terminal = terminal;

@@ -10,7 +10,11 @@ import java.util.List;
  * them again would revert the user's changes.
  */
 record Demo(
-    ServerSettings settings, Bridge bridge, DataRun data, EventsTopic events, Terminal terminal) {
+    ServerSettings settings,
+    QuickstartPipeline bridge,
+    DataRun data,
+    EventsTopic events,
+    Terminal terminal) {
   private static final Duration EVENT_WAIT = Duration.ofMillis(500);
 
   /** Runs until the program is interrupted or a server ends. */

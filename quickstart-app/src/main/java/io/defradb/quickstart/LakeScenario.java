@@ -28,7 +28,8 @@ final class LakeScenario extends Scenario {
   private final LakeServer lake;
   private final RunMeter meter;
 
-  LakeScenario(DataRun data, Bridge bridge, Terminal terminal, LakeServer lake, RunMeter meter) {
+  LakeScenario(
+      DataRun data, QuickstartPipeline bridge, Terminal terminal, LakeServer lake, RunMeter meter) {
     super(data, bridge, terminal);
     this.lake = lake;
     this.meter = meter;

@@ -9,7 +9,7 @@ import java.util.Map;
  * the hub. The nodes are separated for a while, and each one crashes.
  */
 final class PartitionScenario extends Scenario {
-  PartitionScenario(DataRun data, Bridge bridge, Terminal terminal) {
+  PartitionScenario(DataRun data, QuickstartPipeline bridge, Terminal terminal) {
     super(data, bridge, terminal);
   }
 

@@ -151,7 +151,7 @@ public final class Quickstart implements Callable<Integer> {
   }
 
   private int runLake(ServerSettings settings) throws Exception {
-    var bridge = new Bridge(settings, terminal, LAKE_SOURCE);
+    var bridge = new QuickstartPipeline(settings, terminal, LAKE_SOURCE);
     var lake = new LakeServer(settings);
     start(
         settings,
@@ -176,7 +176,8 @@ public final class Quickstart implements Callable<Integer> {
   }
 
   /** Checks the tables of the lake, and writes a chart of the run to its folder. */
-  private boolean checkLake(ServerSettings settings, DataRun data, Bridge bridge, LakeServer lake)
+  private boolean checkLake(
+      ServerSettings settings, DataRun data, QuickstartPipeline bridge, LakeServer lake)
       throws IOException, InterruptedException {
     Path chart = settings.folder().resolve("lake-run.svg");
     try (var meter =
@@ -189,7 +190,7 @@ public final class Quickstart implements Callable<Integer> {
     }
   }
 
-  private void start(ServerSettings settings, Bridge bridge, Runnable close)
+  private void start(ServerSettings settings, QuickstartPipeline bridge, Runnable close)
       throws InterruptedException {
     Runtime.getRuntime().addShutdownHook(new Thread(() -> end(close), "quickstart-end"));
     terminal.line("Starting (data and logs in %s)", settings.folder());
@@ -197,7 +198,7 @@ public final class Quickstart implements Callable<Integer> {
   }
 
   private int run(ServerSettings settings) throws Exception {
-    var bridge = new Bridge(settings, terminal, Map.of());
+    var bridge = new QuickstartPipeline(settings, terminal, Map.of());
     start(settings, bridge, bridge::close);
     try (var events = new EventsTopic(settings.kafkaAddress())) {
       var data = new DataRun(settings, bridge, terminal, events);

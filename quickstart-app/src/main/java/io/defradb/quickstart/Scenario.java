@@ -9,11 +9,11 @@ import java.util.List;
  */
 abstract class Scenario {
   final DataRun data;
-  final Bridge bridge;
+  final QuickstartPipeline bridge;
   final Terminal terminal;
   final Findings findings;
 
-  Scenario(DataRun data, Bridge bridge, Terminal terminal) {
+  Scenario(DataRun data, QuickstartPipeline bridge, Terminal terminal) {
     this.data = data;
     this.bridge = bridge;
     this.terminal = terminal;

@@ -102,8 +102,8 @@ final class ComparedNodes implements AutoCloseable {
     if (hasReferenceFailed) {
       return false;
     }
-    try (Listening actual = tested.listen(subscription);
-        Listening expected = reference.listen(subscription)) {
+    try (SubscriptionCollector actual = tested.listen(subscription);
+        SubscriptionCollector expected = reference.listen(subscription)) {
       for (GeneratedRequest change : changes) {
         if (!send(context + " change", change).isSame()) {
           return false;
@@ -132,7 +132,7 @@ final class ComparedNodes implements AutoCloseable {
    * Returns when both have received the same number of events and no further one arrives for a
    * while, or after some seconds.
    */
-  private static void awaitSame(Listening one, Listening other) {
+  private static void awaitSame(SubscriptionCollector one, SubscriptionCollector other) {
     long end = System.nanoTime() + LATE_MILLIS * 1_000_000;
     int known = -1;
     while (System.nanoTime() < end
@@ -142,7 +142,7 @@ final class ComparedNodes implements AutoCloseable {
     }
   }
 
-  private static List<NodeResponse> events(Listening listening) {
+  private static List<NodeResponse> events(SubscriptionCollector listening) {
     return listening.lines().stream()
         .map(
             it ->

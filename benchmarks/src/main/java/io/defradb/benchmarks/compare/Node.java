@@ -72,9 +72,9 @@ final class Node implements AutoCloseable {
   }
 
   /** Subscribes to events. */
-  Listening listen(GeneratedRequest request) throws IOException {
+  SubscriptionCollector listen(GeneratedRequest request) throws IOException {
     try {
-      return new Listening(
+      return new SubscriptionCollector(
           http.send(request(request), HttpResponse.BodyHandlers.ofInputStream()).body());
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();

@@ -17,7 +17,7 @@ final class RandomQueries {
   private final Filters filters;
   private final Selections selections;
   private final Documents documents;
-  private final Bodies bodies;
+  private final RestRequestGenerator bodies;
   private final Commits commits;
   private final Variables variables;
 
@@ -27,7 +27,7 @@ final class RandomQueries {
     this.chance = chance;
     this.filters = filters;
     this.documents = documents;
-    bodies = new Bodies(chance, documents);
+    bodies = new RestRequestGenerator(chance, documents);
     selections = new Selections(collections, chance, filters, documents);
     commits = new Commits(chance, documents);
     variables = new Variables(chance, filters, documents);
@@ -147,7 +147,7 @@ final class RandomQueries {
   }
 
   private GeneratedRequest faulty(Type type) {
-    String request = Faults.in("{" + selections.query(type) + "}", chance);
-    return GeneratedRequest.read(chance.oneIn(3) ? Faults.in(request, chance) : request);
+    String request = RequestCorrupter.in("{" + selections.query(type) + "}", chance);
+    return GeneratedRequest.read(chance.oneIn(3) ? RequestCorrupter.in(request, chance) : request);
   }
 }

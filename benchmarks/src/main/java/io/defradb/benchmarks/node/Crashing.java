@@ -31,7 +31,7 @@ final class Crashing {
     Thread killer = new Thread(() -> killAfter(node, target.settings().seconds() / 2));
     killer.start();
     try {
-      new Load(node, 16)
+      new LoadGenerator(node, 16)
           .times(
               Long.MAX_VALUE,
               1,

@@ -23,11 +23,18 @@ final class History {
             target -> query(target, "commits", docIds(target, node(target), DEEP))),
         Stage.of(
             "read.commits",
-            target -> query(target, "commits", docIds(target, Loading.node(target), Loading.MID))),
+            target ->
+                query(
+                    target,
+                    "commits",
+                    docIds(target, BulkLoadBenchmark.node(target), BulkLoadBenchmark.MID))),
         Stage.of(
             "read.latest_commits",
             target ->
-                query(target, "latestCommits", docIds(target, Loading.node(target), Loading.MID))));
+                query(
+                    target,
+                    "latestCommits",
+                    docIds(target, BulkLoadBenchmark.node(target), BulkLoadBenchmark.MID))));
   }
 
   private static List<String> docIds(Target target, NodeProcess node, String collection)
@@ -36,7 +43,7 @@ final class History {
   }
 
   private static Figure query(Target target, String query, List<String> docIds) throws IOException {
-    return new Load(Loading.node(target), 1)
+    return new LoadGenerator(BulkLoadBenchmark.node(target), 1)
         .forSeconds(
             target.settings().warmup(),
             target.settings().seconds(),
@@ -53,7 +60,7 @@ final class History {
   }
 
   private static NodeProcess node(Target target) throws IOException {
-    NodeProcess node = Loading.node(target);
+    NodeProcess node = BulkLoadBenchmark.node(target);
     Target.define(node, DEEP, People.sdl(DEEP));
     try (HttpConnection connection = node.connect()) {
       for (int made = Target.docIds(node, DEEP, DEEP_DOCUMENTS).size();

@@ -26,7 +26,7 @@ final class Joining {
   }
 
   private static NodeProcess node(Target target) throws IOException {
-    NodeProcess node = Loading.node(target);
+    NodeProcess node = BulkLoadBenchmark.node(target);
     fill(target, node, "Author", "Book", " @index");
     fill(target, node, "Writer", "Novel", "");
     return node;
@@ -72,7 +72,7 @@ final class Joining {
         docIds.add(GraphqlText.member(made, "_docID"));
       }
     }
-    new Load(node, 4)
+    new LoadGenerator(node, 4)
         .times(
             target.settings().documents() / 100,
             1,

@@ -39,7 +39,7 @@ public final class NodeBenchmark {
                 Churning.stages(),
                 Subscribing.stages(),
                 Crashing.stages(),
-                Loading.stages(),
+                BulkLoadBenchmark.stages(),
                 Reading.stages(),
                 Joining.stages(),
                 History.stages(),

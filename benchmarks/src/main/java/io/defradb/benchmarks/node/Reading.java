@@ -14,11 +14,11 @@ final class Reading {
   private Reading() {}
 
   static List<Stage> stages() {
-    String big = Loading.BIG;
+    String big = BulkLoadBenchmark.BIG;
     return List.of(
         Stage.of("read.get.1conn", target -> get(target, 1)),
         Stage.of("read.get.16conn", target -> get(target, 16)),
-        query("read.scan_mid", Loading.MID + ALL_FIELDS),
+        query("read.scan_mid", BulkLoadBenchmark.MID + ALL_FIELDS),
         query("read.scan_big", big + ALL_FIELDS),
         query("read.filter_ge_noindex", big + "(filter: {age: {_ge: 90}})" + ALL_FIELDS),
         query("read.filter_like_noindex", big + "(filter: {name: {_like: \"%77%\"}})" + ALL_FIELDS),
@@ -33,9 +33,9 @@ final class Reading {
   }
 
   private static Figure get(Target target, int connections) throws IOException {
-    NodeProcess node = Loading.node(target);
-    List<String> docIds = Target.docIds(node, Loading.MID, KNOWN_DOCUMENTS);
-    return new Load(node, connections)
+    NodeProcess node = BulkLoadBenchmark.node(target);
+    List<String> docIds = Target.docIds(node, BulkLoadBenchmark.MID, KNOWN_DOCUMENTS);
+    return new LoadGenerator(node, connections)
         .forSeconds(
             target.settings().warmup(),
             target.settings().seconds(),
@@ -43,7 +43,7 @@ final class Reading {
             (connection, number) ->
                 connection.graphql(
                     "{ "
-                        + Loading.MID
+                        + BulkLoadBenchmark.MID
                         + "(docID: \""
                         + docIds.get((int) (number * 7_919 % docIds.size()))
                         + "\")"
@@ -52,16 +52,16 @@ final class Reading {
   }
 
   private static Stage query(String name, String query) {
-    return Stage.of(name, target -> Repeated.query(target, Loading.node(target), query));
+    return Stage.of(name, target -> Repeated.query(target, BulkLoadBenchmark.node(target), query));
   }
 
   private static Stage indexed(String name, String field, String filter) {
     return Stage.of(
         name,
         target -> {
-          NodeProcess node = Loading.node(target);
+          NodeProcess node = BulkLoadBenchmark.node(target);
           ensureIndex(node, field);
-          return Repeated.query(target, node, Loading.BIG + filter + ALL_FIELDS);
+          return Repeated.query(target, node, BulkLoadBenchmark.BIG + filter + ALL_FIELDS);
         });
   }
 
@@ -70,11 +70,12 @@ final class Reading {
    * existing one.
    */
   private static Figure buildIndex(Target target) throws IOException {
-    NodeProcess node = Loading.node(target);
+    NodeProcess node = BulkLoadBenchmark.node(target);
     double documents = target.settings().documents();
     try (HttpConnection connection = node.connect()) {
       if (hasIndex(connection, "age")) {
-        connection.request("DELETE", "/collections/" + Loading.BIG + "/indexes/by_age", "");
+        connection.request(
+            "DELETE", "/collections/" + BulkLoadBenchmark.BIG + "/indexes/by_age", "");
       }
       long cpu = node.cpuMicros();
       long begin = System.nanoTime();
@@ -94,14 +95,14 @@ final class Reading {
 
   private static boolean hasIndex(HttpConnection connection, String field) throws IOException {
     return connection
-        .request("GET", "/collections/" + Loading.BIG + "/indexes", "")
+        .request("GET", "/collections/" + BulkLoadBenchmark.BIG + "/indexes", "")
         .contains("\"by_" + field + "\"");
   }
 
   private static void createIndex(HttpConnection connection, String field) throws IOException {
     connection.request(
         "POST",
-        "/collections/" + Loading.BIG + "/indexes",
+        "/collections/" + BulkLoadBenchmark.BIG + "/indexes",
         "{\"Name\":\"by_" + field + "\",\"Fields\":[{\"Name\":\"" + field + "\"}]}");
   }
 }

@@ -70,7 +70,7 @@ final class Replicating {
   private static void create(Target target, PeerPair pair, String collection, long documents)
       throws IOException {
     long first = target.numbers();
-    new Load(pair.writer(), 4)
+    new LoadGenerator(pair.writer(), 4)
         .times(
             documents, 1, (connection, number) -> create(connection, collection, first + number));
   }
@@ -136,7 +136,7 @@ final class Replicating {
   private static long create(Target target, PeerPair pair, double seconds) throws IOException {
     long first = target.numbers();
     AtomicLong created = new AtomicLong();
-    new Load(pair.writer(), 16)
+    new LoadGenerator(pair.writer(), 16)
         .forSeconds(
             0,
             seconds,

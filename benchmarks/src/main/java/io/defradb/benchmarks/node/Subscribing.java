@@ -70,7 +70,7 @@ final class Subscribing {
       long begin = System.nanoTime();
       long cpu = node.cpuMicros();
       Future<Long> received = reader.submit(() -> receive(events, expected));
-      new Load(node, 16)
+      new LoadGenerator(node, 16)
           .forSeconds(
               0,
               seconds,

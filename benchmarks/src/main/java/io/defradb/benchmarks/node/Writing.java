@@ -40,13 +40,13 @@ final class Writing {
     double seconds = target.settings().seconds();
     out.put(
         "create.cold_first",
-        new Load(node, 1)
+        new LoadGenerator(node, 1)
             .forSeconds(0, seconds, 1, (connection, number) -> create(connection, first + number)));
   }
 
   private static Figure create(Target target, int connections) throws IOException {
     long first = target.numbers();
-    return new Load(node(target), connections)
+    return new LoadGenerator(node(target), connections)
         .forSeconds(
             target.settings().warmup(),
             target.settings().seconds(),
@@ -65,7 +65,7 @@ final class Writing {
 
   private static Figure batches(Target target, Batch batch) throws IOException {
     long first = target.numbers();
-    return new Load(node(target), 1)
+    return new LoadGenerator(node(target), 1)
         .forSeconds(
             target.settings().warmup(),
             target.settings().seconds(),
@@ -91,7 +91,7 @@ final class Writing {
     NodeProcess node = node(target);
     List<String> docIds = docIds(target, node, documents);
     long first = target.numbers();
-    return new Load(node, connections)
+    return new LoadGenerator(node, connections)
         .forSeconds(
             target.settings().warmup(),
             target.settings().seconds(),
@@ -108,7 +108,7 @@ final class Writing {
       docId = GraphqlText.member(create(connection, target.numbers()), "_docID");
     }
     long first = target.numbers();
-    Load load = new Load(node, 1);
+    LoadGenerator load = new LoadGenerator(node, 1);
     load.times(300, 1, (connection, number) -> update(connection, docId, first + number));
     return load.forSeconds(
         0,
@@ -133,7 +133,7 @@ final class Writing {
     List<String> known = Target.docIds(node, COLLECTION, count);
     if (known.size() < count) {
       long first = target.numbers();
-      new Load(node, 16)
+      new LoadGenerator(node, 16)
           .times(
               count - known.size(), 1, (connection, number) -> create(connection, first + number));
       known = Target.docIds(node, COLLECTION, count);

@@ -78,7 +78,7 @@ public final class OneShotClient {
    */
   public NodeAnswer send(
       String method, String path, Map<String, String> parameters, byte @Nullable [] body) {
-    HttpRequestText request = request(method, path, parameters, body);
+    OneShotRequest request = request(method, path, parameters, body);
     try (Opened opened = transport.send(request)) {
       byte[] bytes = opened.body().readNBytes(ANSWER_BYTES_MAX);
       return new NodeAnswer(opened.status(), bytes);
@@ -93,7 +93,7 @@ public final class OneShotClient {
    */
   public Opened open(
       String method, String path, Map<String, String> parameters, byte @Nullable [] body) {
-    HttpRequestText request = request(method, path, parameters, body);
+    OneShotRequest request = request(method, path, parameters, body);
     try {
       return transport.send(request);
     } catch (IOException e) {
@@ -101,13 +101,13 @@ public final class OneShotClient {
     }
   }
 
-  private HttpRequestText request(
+  private OneShotRequest request(
       String method, String path, Map<String, String> parameters, byte @Nullable [] body) {
     String below = API + path.replaceAll("/+", "/") + Urls.query(parameters);
-    return new HttpRequestText(method, node, below, headers, body);
+    return new OneShotRequest(method, node, below, headers, body);
   }
 
-  private static DefraException unavailable(HttpRequestText request, IOException cause) {
+  private static DefraException unavailable(OneShotRequest request, IOException cause) {
     String method = request.method();
     String verb = method.charAt(0) + method.substring(1).toLowerCase(Locale.ROOT);
     String reason = String.valueOf(cause.getMessage());

@@ -39,7 +39,7 @@ final class OneShotTransport {
     this.trusted = trusted;
   }
 
-  OneShotClient.Opened send(HttpRequestText request) throws IOException {
+  OneShotClient.Opened send(OneShotRequest request) throws IOException {
     Socket socket = connect(request.node());
     try {
       socket.setSoTimeout(silenceMillisMax);
@@ -126,7 +126,7 @@ final class OneShotTransport {
     }
   }
 
-  private static void write(HttpRequestText request, OutputStream socket) throws IOException {
+  private static void write(OneShotRequest request, OutputStream socket) throws IOException {
     NodeUrl node = request.node();
     var head = new StringBuilder(256);
     head.append(request.method()).append(' ').append(node.path()).append(request.path());

@@ -172,9 +172,9 @@ public final class Policy {
     for (String permission : required) {
       String expression = resource(resource).permissions().get(permission);
       if (expression == null) {
-        throw InterfaceFaults.missing(id, resource, permission);
+        throw PolicyInterfaceErrors.missing(id, resource, permission);
       }
-      InterfaceFaults.requireOwner(permission, expression.replace(" ", ""));
+      PolicyInterfaceErrors.requireOwner(permission, expression.replace(" ", ""));
     }
   }
 

@@ -58,7 +58,7 @@ public final class Ingest {
   /** Returns the stored positions of one sink; {@code null}: of all sinks. */
   public List<StoredPosition> positions(@Nullable String sink) {
     try (Transaction transaction = database.begin(true)) {
-      return Positions.list(transaction.local(), sink);
+      return SourceOffsetStore.list(transaction.local(), sink);
     }
   }
 
@@ -69,10 +69,10 @@ public final class Ingest {
   public boolean forget(String sink, String topic, int partition) {
     try (Transaction transaction = database.begin(new Origin.Ingest(sink))) {
       var source = new SourcePartition(sink, "", topic, "", partition);
-      if (Positions.find(transaction.local(), source).isEmpty()) {
+      if (SourceOffsetStore.find(transaction.local(), source).isEmpty()) {
         return false;
       }
-      Positions.remove(transaction.local(), source);
+      SourceOffsetStore.remove(transaction.local(), source);
       transaction.commit();
       return true;
     }
@@ -111,7 +111,7 @@ public final class Ingest {
     if (offset > done || isNew && offset > NOTHING_APPLIED) {
       String digest =
           offset > done ? batch.digest() : stored.map(StoredPosition::digest).orElse("");
-      Positions.put(
+      SourceOffsetStore.put(
           transaction.local(), new StoredPosition(partition, offset, digest, clock.instant()));
       transaction.commit();
     }
@@ -124,7 +124,8 @@ public final class Ingest {
    */
   private static Optional<StoredPosition> storedPosition(
       IngestBatch batch, Transaction transaction) {
-    Optional<StoredPosition> stored = Positions.find(transaction.local(), batch.partition());
+    Optional<StoredPosition> stored =
+        SourceOffsetStore.find(transaction.local(), batch.partition());
     if (stored.isEmpty() || stored.get().partition().agreesWith(batch.partition())) {
       return stored;
     }

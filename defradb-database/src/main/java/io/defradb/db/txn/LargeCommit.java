@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Copies a transaction that was spilled to disk into a bulk write of the store, replacing its
- * provisional change log sequence numbers with final ones. It writes the {@linkplain Numbering
- * fixed} commits first, while other transactions can commit, then the rest. Not thread-safe.
+ * provisional change log sequence numbers with final ones. It writes the {@linkplain
+ * SequenceRenumbering fixed} commits first, while other transactions can commit, then the rest. Not
+ * thread-safe.
  */
 final class LargeCommit {
   private static final long NO_NUMBER = -1;
@@ -64,7 +65,7 @@ final class LargeCommit {
 
   /** Adds all changes except those that belong to movable commits. */
   void addFixed(BulkWrite write, long fixedFrom) {
-    var numbering = new Numbering(fixedFrom, fixedFrom, count - movable, movable);
+    var numbering = new SequenceRenumbering(fixedFrom, fixedFrom, count - movable, movable);
     for (ColumnFamily columnFamily : spilled.columns()) {
       try (SortedChanges changes = spilled.changes(columnFamily, KeyRange.ALL)) {
         write.add(columnFamily, new FixedChanges(columnFamily, changes, numbering));
@@ -79,7 +80,7 @@ final class LargeCommit {
    */
   void addRest(BulkWrite write, BlockLocationIndex locations, long first, long fixedFrom) {
     write.add(ColumnFamilies.SYSTEM, new MapChanges(catalog.endRemoved(first - 1)));
-    var numbering = new Numbering(first, fixedFrom, count - movable, movable);
+    var numbering = new SequenceRenumbering(first, fixedFrom, count - movable, movable);
     rest.computeIfAbsent(ColumnFamilies.CID, any -> new TreeMap<>(Arrays::compareUnsigned));
     rest.forEach(
         (columnFamily, changes) -> {
@@ -141,11 +142,11 @@ final class LargeCommit {
   private final class FixedChanges implements SortedChanges {
     private final ColumnFamily columnFamily;
     private final SortedChanges changes;
-    private final Numbering numbering;
+    private final SequenceRenumbering numbering;
     private byte[] key = new byte[0];
     private byte @Nullable [] value;
 
-    FixedChanges(ColumnFamily columnFamily, SortedChanges changes, Numbering numbering) {
+    FixedChanges(ColumnFamily columnFamily, SortedChanges changes, SequenceRenumbering numbering) {
       this.columnFamily = columnFamily;
       this.changes = changes;
       this.numbering = numbering;

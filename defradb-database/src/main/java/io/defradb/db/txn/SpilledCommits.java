@@ -35,7 +35,7 @@ final class SpilledCommits {
     return count;
   }
 
-  /** Returns how many of the last commits are {@linkplain Numbering movable}. */
+  /** Returns how many of the last commits are {@linkplain SequenceRenumbering movable}. */
   int movable() {
     return movable;
   }
@@ -83,7 +83,7 @@ final class SpilledCommits {
         to -> {
           add(commits.subList(0, fixed), first, storedBefore, to);
           int from = fixed;
-          for (int size = Numbering.largestGroup(movableNow); size > 0; size /= 2) {
+          for (int size = SequenceRenumbering.largestGroup(movableNow); size > 0; size /= 2) {
             add(commits.subList(from, from + size), first + from, storedBefore, to);
             from += size;
           }

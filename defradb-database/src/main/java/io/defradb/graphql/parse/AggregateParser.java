@@ -52,7 +52,7 @@ final class AggregateParser {
   }
 
   static DefraException nothingNamed() {
-    return RequestFault.of("aggregate must be provided with a property to aggregate");
+    return RequestErrors.of("aggregate must be provided with a property to aggregate");
   }
 
   private Aggregate.Target target(

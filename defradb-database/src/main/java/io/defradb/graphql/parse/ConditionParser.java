@@ -99,7 +99,7 @@ final class ConditionParser {
       return new Condition.Elements(name, untyped(operand));
     }
     if (!isComparison(name)) {
-      throw RequestFault.of("unknown operator", "Operator", name);
+      throw RequestErrors.of("unknown operator", "Operator", name);
     }
     return new Condition.Compare(name, operand.value());
   }

@@ -84,7 +84,7 @@ final class FilterParser {
   }
 
   private static DefraException notAnObject() {
-    return RequestFault.of("a condition on documents or commits must be an object");
+    return RequestErrors.of("a condition on documents or commits must be an object");
   }
 
   private Filter member(

@@ -54,7 +54,7 @@ final class MutationParser {
       case "delete" ->
           new Mutation.Delete(
               field.responseName(), collection, arguments.texts("docID"), filter, selected);
-      default -> throw RequestFault.of("unknown mutation name");
+      default -> throw RequestErrors.of("unknown mutation name");
     };
   }
 

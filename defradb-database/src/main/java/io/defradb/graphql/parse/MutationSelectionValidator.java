@@ -175,7 +175,7 @@ final class MutationSelectionValidator {
    */
   static void check(InputValue filter) {
     if (!filter.members().isEmpty() && !isComplete(filter)) {
-      throw RequestFault.of("a condition of the filter is empty: for all documents write {}");
+      throw RequestErrors.of("a condition of the filter is empty: for all documents write {}");
     }
   }
 
@@ -207,7 +207,7 @@ final class MutationSelectionValidator {
     boolean hasNull =
         role == Role.LIST_OF_VALUES && value.items().stream().anyMatch(InputValue::isNull);
     if (value.isNull() || hasNull) {
-      throw RequestFault.of(
+      throw RequestErrors.of(
           "the variable that chooses the documents of a mutation has no value"
               + ALL
               + "; to find unset fields, write null in the request",
@@ -225,7 +225,7 @@ final class MutationSelectionValidator {
           }
         };
     if (!isComplete) {
-      throw RequestFault.of(
+      throw RequestErrors.of(
           "the variable that chooses the documents of a mutation has an empty condition" + ALL,
           "Variable",
           name);

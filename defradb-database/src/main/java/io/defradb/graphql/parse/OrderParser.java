@@ -40,7 +40,7 @@ final class OrderParser {
       return null;
     }
     if (members.size() > 1) {
-      throw RequestFault.of("each order argument can only define one field");
+      throw RequestErrors.of("each order argument can only define one field");
     }
     Map.Entry<String, InputValue> member = members.entrySet().iterator().next();
     var deeper = new ArrayList<>(path);
@@ -53,7 +53,7 @@ final class OrderParser {
       return condition(value, deeper);
     }
     if (member.getKey().equals(ALIAS) || value.text().isEmpty()) {
-      throw RequestFault.of("invalid order input");
+      throw RequestErrors.of("invalid order input");
     }
     return new Order(deeper, isDescending(value));
   }
@@ -62,7 +62,7 @@ final class OrderParser {
     return switch (direction.text()) {
       case "ASC" -> false;
       case "DESC" -> true;
-      default -> throw RequestFault.of("invalid order direction");
+      default -> throw RequestErrors.of("invalid order direction");
     };
   }
 }

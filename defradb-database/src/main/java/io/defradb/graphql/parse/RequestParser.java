@@ -110,7 +110,7 @@ public final class RequestParser {
           selections.aggregates().parse(field.responseName(), name, null, arguments));
     }
     return switch (name) {
-      case "_" -> throw RequestFault.of("key not found");
+      case "_" -> throw RequestErrors.of("key not found");
       case "commits", "_commits" ->
           selections.commits(field, CommitSelect.Kind.COMMITS, null, arguments);
       case "latestCommits", "_latestCommits" ->
@@ -138,7 +138,7 @@ public final class RequestParser {
       case "simple" -> Request.Explain.SIMPLE;
       case "execute" -> Request.Explain.EXECUTE;
       case "debug" -> Request.Explain.DEBUG;
-      default -> throw RequestFault.of("invalid / unknown explain type");
+      default -> throw RequestErrors.of("invalid / unknown explain type");
     };
   }
 }

@@ -29,7 +29,7 @@ final class FieldReader {
     int size = 0;
     for (Node.Directive directive : field.directives()) {
       if (directive.name().equals("default")) {
-        defaultValue = DefaultReader.read(field, directive);
+        defaultValue = DefaultDirectiveReader.read(field, directive);
       } else if (directive.name().equals("constraints")) {
         size = size(kind, directive);
       }

@@ -56,7 +56,7 @@ public final class SdlReader {
       fields.add(FieldReader.read(type.name(), field));
       for (Node.Directive directive : field.directives()) {
         if (directive.name().equals("index")) {
-          indexes.add(IndexReader.read(directive, field.name()));
+          indexes.add(IndexDirectiveReader.read(directive, field.name()));
         } else if (directive.name().equals("embedding")) {
           embeddings.add(embedding(field.name(), directive));
         }
@@ -65,7 +65,7 @@ public final class SdlReader {
     Policy policy = null;
     for (Node.Directive directive : type.directives()) {
       if (directive.name().equals("index")) {
-        indexes.add(IndexReader.read(directive, null));
+        indexes.add(IndexDirectiveReader.read(directive, null));
       } else if (directive.name().equals("policy")) {
         policy = policy(directive);
       }

@@ -45,9 +45,9 @@ final class QueryJson {
     List<Node> children = field.children();
     if (children != null) {
       select(field, children, node);
-    } else if (field.name().equals(ViewWords.SIMILARITY)) {
+    } else if (field.name().equals(ViewQueryNames.SIMILARITY)) {
       similarity(field, node);
-    } else if (ViewWords.AGGREGATES.contains(field.name()) && !field.arguments().isEmpty()) {
+    } else if (ViewQueryNames.AGGREGATES.contains(field.name()) && !field.arguments().isEmpty()) {
       ArrayNode targets = node.putArray("Targets");
       field.arguments().forEach(it -> targets.add(target(it)));
     }

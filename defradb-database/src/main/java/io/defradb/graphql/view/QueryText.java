@@ -164,7 +164,7 @@ final class QueryText {
   }
 
   private static String checked(String name) {
-    if (!ViewWords.NAME.matcher(name).matches()) {
+    if (!ViewQueryNames.NAME.matcher(name).matches()) {
       throw new DefraException(
           ErrorCode.INVALID_REQUEST, "query of a view holds an invalid name", "Name", name);
     }

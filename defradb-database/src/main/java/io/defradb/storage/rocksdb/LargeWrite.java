@@ -88,7 +88,7 @@ final class LargeWrite implements BulkWrite {
           file.release();
         }
       } catch (RocksDBException e) {
-        throw Failures.translate(e);
+        throw RocksDbErrors.translate(e);
       } catch (IOException e) {
         throw failed(e);
       }
@@ -126,7 +126,7 @@ final class LargeWrite implements BulkWrite {
       decide();
       store.whileUnreadable(this::apply);
     } catch (RocksDBException e) {
-      throw Failures.translate(e);
+      throw RocksDbErrors.translate(e);
     } catch (IOException e) {
       if (isDecided()) {
         store.markUnusable(); // until the next opening completes it, nothing else may be written

@@ -23,7 +23,7 @@ final class RocksDbCursor implements Cursor {
   private final ReadOptions options;
   private final RocksIterator iterator;
   private final boolean isReverse;
-  private final Lease snapshotLease;
+  private final NativeRefCount snapshotLease;
   private State state = State.BEFORE_FIRST;
   private byte @Nullable [] key;
 
@@ -41,7 +41,7 @@ final class RocksDbCursor implements Cursor {
       org.rocksdb.Snapshot snapshot,
       KeyRange range,
       boolean isReverse,
-      Lease snapshotLease) {
+      NativeRefCount snapshotLease) {
     byte[] end = range.to();
     this.from = new Slice(range.from());
     this.to = end == null ? null : new Slice(end);
@@ -84,7 +84,7 @@ final class RocksDbCursor implements Cursor {
     try {
       iterator.status();
     } catch (RocksDBException e) {
-      throw Failures.translate(e);
+      throw RocksDbErrors.translate(e);
     }
     return false;
   }

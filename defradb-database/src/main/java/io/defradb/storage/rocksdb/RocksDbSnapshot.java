@@ -19,16 +19,16 @@ final class RocksDbSnapshot implements Snapshot {
   private final RocksDB database;
   private final org.rocksdb.Snapshot snapshot;
   private final ReadOptions options;
-  private final Lease lease;
+  private final NativeRefCount lease;
 
   /** Creates a snapshot. The caller has acquired the store's lease; the snapshot releases it. */
-  RocksDbSnapshot(RocksDbStore store, RocksDB database, Lease storeLease) {
+  RocksDbSnapshot(RocksDbStore store, RocksDB database, NativeRefCount storeLease) {
     this.store = store;
     this.database = database;
     this.snapshot = database.getSnapshot();
     this.options = new ReadOptions().setSnapshot(snapshot);
     this.lease =
-        new Lease(
+        new NativeRefCount(
             "snapshot is closed",
             () -> {
               options.close();
@@ -44,7 +44,7 @@ final class RocksDbSnapshot implements Snapshot {
     try {
       return database.get(store.family(columnFamily), options, key);
     } catch (RocksDBException e) {
-      throw Failures.translate(e);
+      throw RocksDbErrors.translate(e);
     } finally {
       lease.release();
     }

@@ -63,7 +63,7 @@ public final class RocksDbStore implements KeyValueStore {
   private final Path directory;
   private final FolderGuard guard;
   private final RocksDbSettings settings;
-  private final Tuning tuning;
+  private final RocksDbOptions tuning;
   private final RocksDB database;
   private final List<ColumnFamily> columns;
   private final List<ColumnFamilyHandle> handles;
@@ -74,7 +74,7 @@ public final class RocksDbStore implements KeyValueStore {
   private final WriteOptions unsynced;
   private final WriteOptions synced;
   private final CountDownLatch freed = new CountDownLatch(1);
-  private final Lease lease = new Lease("store is closed", this::free);
+  private final NativeRefCount lease = new NativeRefCount("store is closed", this::free);
 
   /** Write-locked while only some column families have the changes of a large write. */
   private final StampedLock agreement = new StampedLock();
@@ -85,7 +85,7 @@ public final class RocksDbStore implements KeyValueStore {
       Path directory,
       FolderGuard guard,
       RocksDbSettings settings,
-      Tuning tuning,
+      RocksDbOptions tuning,
       RocksDB database,
       List<ColumnFamily> columns,
       List<ColumnFamilyHandle> handles,
@@ -123,7 +123,7 @@ public final class RocksDbStore implements KeyValueStore {
     StoreFolder.requireUsable(directory);
     FolderGuard guard = guard(directory);
     NativeLibrary.load(settings.nativeDirectory());
-    var tuning = new Tuning(settings);
+    var tuning = new RocksDbOptions(settings);
     try {
       syncLogs(directory);
       FileStore files = Files.getFileStore(directory);
@@ -142,7 +142,7 @@ public final class RocksDbStore implements KeyValueStore {
     } catch (RocksDBException e) {
       tuning.close();
       release(guard);
-      throw Failures.translateOpening(e, directory.toString());
+      throw RocksDbErrors.translateOpening(e, directory.toString());
     } catch (IOException | UncheckedIOException e) {
       tuning.close();
       release(guard);
@@ -156,7 +156,7 @@ public final class RocksDbStore implements KeyValueStore {
       PrivateFiles.makeClosedFolder(directory);
       FolderGuard guard = FolderGuard.acquire(directory);
       if (guard == null) {
-        throw Failures.locked(directory.toString(), null);
+        throw RocksDbErrors.locked(directory.toString(), null);
       }
       return guard;
     } catch (IOException e) {
@@ -201,7 +201,7 @@ public final class RocksDbStore implements KeyValueStore {
    * must open all of them.
    */
   private static List<ColumnFamilyDescriptor> descriptors(
-      Path directory, List<ColumnFamily> columns, Tuning tuning) throws RocksDBException {
+      Path directory, List<ColumnFamily> columns, RocksDbOptions tuning) throws RocksDBException {
     var descriptors = new ArrayList<ColumnFamilyDescriptor>();
     var names = new ArrayList<String>();
     for (ColumnFamily columnFamily : columns) {
@@ -254,7 +254,7 @@ public final class RocksDbStore implements KeyValueStore {
   /** Completes a write that a killed process had decided. */
   private void recover() {
     try {
-      Scratch.clear(directory);
+      ScratchStore.clear(directory);
       Map<String, ColumnFamilyHandle> families = new HashMap<>();
       for (ColumnFamilyHandle handle : handles) {
         families.put(new String(handle.getName(), StandardCharsets.UTF_8), handle);
@@ -262,7 +262,7 @@ public final class RocksDbStore implements KeyValueStore {
       LargeWrite.recover(directory, database, families);
     } catch (RocksDBException e) {
       close();
-      throw Failures.translate(e);
+      throw RocksDbErrors.translate(e);
     } catch (IOException e) {
       close();
       throw new DefraException(
@@ -320,7 +320,7 @@ public final class RocksDbStore implements KeyValueStore {
     try (var nativeBatch = new org.rocksdb.WriteBatch(encoded)) {
       writeWhenThereIsRoom(options, nativeBatch);
     } catch (RocksDBException e) {
-      throw Failures.translate(e);
+      throw RocksDbErrors.translate(e);
     } finally {
       lease.release();
     }
@@ -338,7 +338,7 @@ public final class RocksDbStore implements KeyValueStore {
         database.write(options, batch);
         return;
       } catch (RocksDBException e) {
-        if (!Failures.isStall(e) || millis == STALL_MILLIS_MAX) {
+        if (!RocksDbErrors.isStall(e) || millis == STALL_MILLIS_MAX) {
           throw e;
         }
         try {
@@ -363,7 +363,7 @@ public final class RocksDbStore implements KeyValueStore {
         file.addTo(database, family);
       }
     } catch (RocksDBException e) {
-      throw Failures.translate(e);
+      throw RocksDbErrors.translate(e);
     } catch (IOException e) {
       throw new DefraException(ErrorCode.STORAGE_FAILED, "cannot remove " + LOADED_FILE, e);
     } finally {
@@ -410,7 +410,7 @@ public final class RocksDbStore implements KeyValueStore {
 
   @Override
   public KeyValueStore openScratch() {
-    return Scratch.open(directory, columns, settings);
+    return ScratchStore.open(directory, columns, settings);
   }
 
   /** Closes the store without writing to disk what is only in memory. */
@@ -431,7 +431,7 @@ public final class RocksDbStore implements KeyValueStore {
       return database.getAggregatedLongProperty("rocksdb.total-sst-files-size")
           + database.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables");
     } catch (RocksDBException e) {
-      throw Failures.translate(e);
+      throw RocksDbErrors.translate(e);
     } finally {
       lease.release();
     }
@@ -444,7 +444,7 @@ public final class RocksDbStore implements KeyValueStore {
     try (var options = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
       database.flush(options, handles);
     } catch (RocksDBException e) {
-      throw Failures.translate(e);
+      throw RocksDbErrors.translate(e);
     } finally {
       lease.release();
     }

@@ -33,7 +33,7 @@ final class SpaceGuard {
     if (usable < reserveBytes + batchBytes) {
       bytesUntilCheck.set(0);
       throw new DefraException(
-          ErrorCode.STORAGE_FULL, Failures.FULL, "Usable", usable, "Reserve", reserveBytes);
+          ErrorCode.STORAGE_FULL, RocksDbErrors.FULL, "Usable", usable, "Reserve", reserveBytes);
     }
     bytesUntilCheck.set(LOOK_EVERY_BYTES);
   }

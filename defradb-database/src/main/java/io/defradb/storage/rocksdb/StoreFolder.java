@@ -91,7 +91,7 @@ public final class StoreFolder {
    */
   public static void deleteStore(Path directory) throws IOException {
     LargeWrite.clear(directory); // first: otherwise the next store here would complete it
-    Scratch.clear(directory);
+    ScratchStore.clear(directory);
     for (Path file : list(directory)) {
       if (OWN.matcher(name(file)).matches() && Files.isRegularFile(file)) {
         Files.delete(file);

@@ -76,7 +76,7 @@ final class Aggregates {
   }
 
   private static Value written(@Nullable Condition condition) {
-    return condition == null ? Tree.EMPTY : WrittenFilter.of(condition);
+    return condition == null ? ExplainJsonBuilder.EMPTY : WrittenFilter.of(condition);
   }
 
   private static Aggregate.Target overSet(Aggregate aggregate, Aggregate.Target target) {
@@ -143,16 +143,19 @@ final class Aggregates {
   /** Describes the targets of an aggregate, as they are shown for a function. */
   static Value sources(String function, Aggregate aggregate) {
     if (function.equals(AVERAGE)) {
-      return Tree.EMPTY;
+      return ExplainJsonBuilder.EMPTY;
     }
-    return Tree.of(
+    return ExplainJsonBuilder.of(
         "sources",
-        Tree.list(aggregate.targets(), it -> source(function.equals(COUNT), aggregate, it)));
+        ExplainJsonBuilder.list(
+            aggregate.targets(), it -> source(function.equals(COUNT), aggregate, it)));
   }
 
   private static Value source(boolean isCounted, Aggregate aggregate, Aggregate.Target target) {
-    Tree source =
-        new Tree().with("fieldName", target.host()).with("filter", filter(aggregate, target));
+    ExplainJsonBuilder source =
+        new ExplainJsonBuilder()
+            .with("fieldName", target.host())
+            .with("filter", filter(aggregate, target));
     return isCounted
         ? source.done()
         : source.with("childFieldName", Value.text(target.field())).done();
@@ -162,7 +165,7 @@ final class Aggregates {
     Aggregate.Target over = overSet(aggregate, target);
     if (target.field() == null && (target.elementFilter() != null || target.filter() == null)) {
       Condition elements = over.elementFilter();
-      return elements == null || written(elements).equals(Tree.EMPTY)
+      return elements == null || written(elements).equals(ExplainJsonBuilder.EMPTY)
           ? Value.NULL
           : written(elements);
     }
@@ -172,6 +175,6 @@ final class Aggregates {
       return whole;
     }
     Value scanned = WrittenFilter.of(RowFilter.part(filter, false)); // the joins test the rest
-    return scanned.isNull() && !whole.isNull() ? Tree.EMPTY : scanned;
+    return scanned.isNull() && !whole.isNull() ? ExplainJsonBuilder.EMPTY : scanned;
   }
 }

@@ -37,16 +37,18 @@ final class ChangeStep extends UnaryStep {
 
   private static Value written(Mutation mutation) {
     if (mutation instanceof Mutation.Create create) {
-      return Tree.of("input", Tree.list(create.inputs(), ChangeStep::object));
+      return ExplainJsonBuilder.of(
+          "input", ExplainJsonBuilder.list(create.inputs(), ChangeStep::object));
     }
-    Tree written = new Tree().with("filter", WrittenFilter.of(mutation.filter()));
+    ExplainJsonBuilder written =
+        new ExplainJsonBuilder().with("filter", WrittenFilter.of(mutation.filter()));
     if (mutation instanceof Mutation.Upsert upsert) {
       return written
           .with("create", object(upsert.create()))
           .with("update", object(upsert.update()))
           .done();
     }
-    written.with("docID", Tree.texts(mutation.docIds()));
+    written.with("docID", ExplainJsonBuilder.texts(mutation.docIds()));
     if (mutation instanceof Mutation.Update update) {
       written.with("input", update.input() == null ? Value.NULL : object(update.input()));
     }
@@ -93,9 +95,9 @@ final class ChangeStep extends UnaryStep {
   }
 
   @Override
-  Tree counts(Tree calls) {
+  ExplainJsonBuilder counts(ExplainJsonBuilder calls) {
     if (mutation instanceof Mutation.Upsert) {
-      return new Tree();
+      return new ExplainJsonBuilder();
     }
     return mutation instanceof Mutation.Update ? calls.with("updates", updates) : calls;
   }

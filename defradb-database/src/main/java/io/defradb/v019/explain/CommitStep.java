@@ -35,10 +35,10 @@ final class CommitStep extends Step {
         select.docId() == null
             ? List.of()
             : List.of("/d/" + select.docId() + (COMPOSITE.equals(fieldName) ? "/C" : ""));
-    return new Tree()
+    return new ExplainJsonBuilder()
         .with("cid", Value.text(select.cid()))
         .with("fieldName", Value.text(fieldName))
-        .with("prefixes", Tree.texts(prefixes))
+        .with("prefixes", ExplainJsonBuilder.texts(prefixes))
         .done();
   }
 

@@ -50,7 +50,7 @@ public final class Explainer implements RequestExplainer {
     }
     Explain type = request.explain() == null ? Explain.SIMPLE : request.explain();
     if (type != Explain.EXECUTE) {
-      return Tree.of("operationNode", explained(steps, type));
+      return ExplainJsonBuilder.of("operationNode", explained(steps, type));
     }
     for (int i = 0; i < steps.size(); i++) {
       try (ExplainContext context = contexts.get(i)) {
@@ -64,7 +64,7 @@ public final class Explainer implements RequestExplainer {
         return failed(failure);
       }
     }
-    return new Tree()
+    return new ExplainJsonBuilder()
         .with("executionSuccess", Value.Bool.TRUE)
         .with("planExecutions", 2) // one row, then the end
         .with("sizeOfResult", 1)
@@ -73,15 +73,16 @@ public final class Explainer implements RequestExplainer {
   }
 
   private static Value explained(List<Optional<Step>> steps, Explain type) {
-    return Tree.list(steps, it -> it.map(step -> step.explained(type)).orElse(Tree.EMPTY));
+    return ExplainJsonBuilder.list(
+        steps, it -> it.map(step -> step.explained(type)).orElse(ExplainJsonBuilder.EMPTY));
   }
 
   /** Explains a request that failed while it ran by its error. */
   private static Value failed(DefraException failure) {
     List<String> errors =
         List.of("failure at plan execution count: 1", String.valueOf(failure.getMessage()));
-    return new Tree()
-        .with("executionErrors", Tree.texts(errors))
+    return new ExplainJsonBuilder()
+        .with("executionErrors", ExplainJsonBuilder.texts(errors))
         .with("executionSuccess", Value.Bool.FALSE)
         .with("planExecutions", 1)
         .done();

@@ -153,7 +153,7 @@ final class GroupStep extends UnaryStep {
   }
 
   @Override
-  Tree counts(Tree calls) {
+  ExplainJsonBuilder counts(ExplainJsonBuilder calls) {
     return calls
         .with("groups", groups)
         .with("childSelections", groups * members.size())

@@ -148,7 +148,7 @@ final class IndexReader {
     for (int i = 0; i < selecting.size(); i++) {
       IndexCondition condition = selecting.get(i);
       Key key = entry.keys().get(i);
-      Key wanted = new Key(Tree.texts(condition.path()), condition.operand());
+      Key wanted = new Key(ExplainJsonBuilder.texts(condition.path()), condition.operand());
       if (!condition.isEqual()) {
         boolean isRange = i == 0 && condition.isRange();
         return (condition.path().isEmpty() && !isRange || key.path().equals(wanted.path()))
@@ -210,7 +210,7 @@ final class IndexReader {
         int last = leaf.values().size() - 1; // follows the path
         keys.add(new Key(new Value.Items(leaf.values().subList(0, last)), leaf.values().get(last)));
       } else {
-        keys.add(new Key(Tree.texts(List.of()), value));
+        keys.add(new Key(ExplainJsonBuilder.texts(List.of()), value));
       }
     }
     return keys;

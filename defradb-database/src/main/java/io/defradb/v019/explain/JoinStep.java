@@ -52,8 +52,10 @@ final class JoinStep extends Step {
 
   private static Value written(Joins.Join join, CollectionVersion from) {
     Relation relation = join.relation();
-    Tree written =
-        new Tree().with("joinType", joinType(relation)).with("subTypeName", relation.name());
+    ExplainJsonBuilder written =
+        new ExplainJsonBuilder()
+            .with("joinType", joinType(relation))
+            .with("subTypeName", relation.name());
     if (!relation.isMany()) {
       written.with("direction", relation.isPrimary() ? "primary" : "secondary");
     }
@@ -144,12 +146,16 @@ final class JoinStep extends Step {
   Value below(Explain type) {
     Value root = parent.explained(type);
     if (type == Explain.EXECUTE) {
-      return new Tree()
+      return new ExplainJsonBuilder()
           .withAll(root)
           .with("subTypeScanNode", child.scan().attributes(type).done())
           .done();
     }
-    Value both = new Tree().with("root", root).with("subType", child.top().explained(type)).done();
-    return type == Explain.DEBUG ? Tree.of(joinType(relation), both) : both;
+    Value both =
+        new ExplainJsonBuilder()
+            .with("root", root)
+            .with("subType", child.top().explained(type))
+            .done();
+    return type == Explain.DEBUG ? ExplainJsonBuilder.of(joinType(relation), both) : both;
   }
 }

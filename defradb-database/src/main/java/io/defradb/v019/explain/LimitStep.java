@@ -21,7 +21,7 @@ final class LimitStep extends UnaryStep {
 
   private static Value written(Page page) {
     boolean isUnlimited = page.limit() == null || page.limit() == 0;
-    Tree written = Tree.of(page);
+    ExplainJsonBuilder written = ExplainJsonBuilder.of(page);
     return (isUnlimited ? written.with("limit", Value.NULL) : written).done();
   }
 

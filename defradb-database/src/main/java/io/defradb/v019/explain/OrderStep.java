@@ -23,7 +23,7 @@ final class OrderStep extends UnaryStep {
   private boolean isFilled;
 
   OrderStep(ExplainContext context, Step source, List<Order> order) {
-    super("orderNode", Tree.of("orderings", written(order)), source);
+    super("orderNode", ExplainJsonBuilder.of("orderings", written(order)), source);
     this.context = context;
   }
 
@@ -46,12 +46,12 @@ final class OrderStep extends UnaryStep {
   }
 
   static Value written(List<Order> order) {
-    return Tree.list(
+    return ExplainJsonBuilder.list(
         order,
         it ->
-            new Tree()
+            new ExplainJsonBuilder()
                 .with("direction", it.isDescending() ? "DESC" : "ASC")
-                .with("fields", Tree.texts(it.path()))
+                .with("fields", ExplainJsonBuilder.texts(it.path()))
                 .done());
   }
 

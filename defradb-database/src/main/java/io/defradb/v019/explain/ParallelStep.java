@@ -22,7 +22,7 @@ final class ParallelStep extends Step {
    * @param versions the steps that read the commits of each row's document
    */
   ParallelStep(List<Step> rows, List<CommitStep> versions) {
-    super("parallelNode", Tree.EMPTY);
+    super("parallelNode", ExplainJsonBuilder.EMPTY);
     this.rows = rows;
     this.versions = versions;
   }
@@ -54,6 +54,7 @@ final class ParallelStep extends Step {
   Value explained(Explain type) {
     List<Step> all = new ArrayList<>(rows);
     all.addAll(versions);
-    return Tree.of("parallelNode", Tree.list(all, it -> it.explained(type)));
+    return ExplainJsonBuilder.of(
+        "parallelNode", ExplainJsonBuilder.list(all, it -> it.explained(type)));
   }
 }

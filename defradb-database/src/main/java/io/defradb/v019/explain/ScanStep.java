@@ -258,7 +258,7 @@ final class ScanStep extends Step {
   }
 
   @Override
-  Tree counts(Tree calls) {
+  ExplainJsonBuilder counts(ExplainJsonBuilder calls) {
     return calls
         .with("docFetches", documents)
         .with("fieldFetches", fields)

@@ -31,7 +31,10 @@ final class SelectStep extends UnaryStep {
       boolean isGrouped) {
     super(
         "selectNode",
-        new Tree().with("docID", Tree.texts(docIds)).with("filter", filter).done(),
+        new ExplainJsonBuilder()
+            .with("docID", ExplainJsonBuilder.texts(docIds))
+            .with("filter", filter)
+            .done(),
         source,
         test);
     this.docIds = docIds;
@@ -58,13 +61,13 @@ final class SelectStep extends UnaryStep {
   }
 
   @Override
-  Tree counts(Tree calls) {
+  ExplainJsonBuilder counts(ExplainJsonBuilder calls) {
     return calls.with("filterMatches", matches);
   }
 
   @Override
   Value below(Explain type) {
     boolean isPiped = isGrouped && type == Explain.DEBUG && !(source() instanceof ParallelStep);
-    return isPiped ? Tree.of("pipeNode", super.below(type)) : super.below(type);
+    return isPiped ? ExplainJsonBuilder.of("pipeNode", super.below(type)) : super.below(type);
   }
 }

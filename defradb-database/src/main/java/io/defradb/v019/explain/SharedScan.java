@@ -17,7 +17,7 @@ final class SharedScan extends Step {
   private boolean isRow;
 
   SharedScan(ScanStep scan, int readers) {
-    super("multiScanNode", Tree.EMPTY);
+    super("multiScanNode", ExplainJsonBuilder.EMPTY);
     this.scan = scan;
     this.readers = readers;
   }
@@ -48,6 +48,8 @@ final class SharedScan extends Step {
   @Override
   Value explained(Explain type) {
     Value explained = scan.explained(type);
-    return type == Explain.DEBUG && readers > 1 ? Tree.of("multiScanNode", explained) : explained;
+    return type == Explain.DEBUG && readers > 1
+        ? ExplainJsonBuilder.of("multiScanNode", explained)
+        : explained;
   }
 }

@@ -57,25 +57,25 @@ abstract class Step {
 
   /** Returns an object with the node's name, its attributes and the nodes below it. */
   Value explained(Explain type) {
-    return Tree.of(name, attributes(type).withAll(below(type)).done());
+    return ExplainJsonBuilder.of(name, attributes(type).withAll(below(type)).done());
   }
 
   /** Returns the attributes of this node alone. */
-  final Tree attributes(Explain type) {
+  final ExplainJsonBuilder attributes(Explain type) {
     return switch (type) {
-      case SIMPLE -> new Tree().withAll(written);
-      case DEBUG -> new Tree();
-      case EXECUTE -> counts(new Tree().with("iterations", iterations));
+      case SIMPLE -> new ExplainJsonBuilder().withAll(written);
+      case DEBUG -> new ExplainJsonBuilder();
+      case EXECUTE -> counts(new ExplainJsonBuilder().with("iterations", iterations));
     };
   }
 
   /** Returns everything that this node has counted. */
-  Tree counts(Tree calls) {
+  ExplainJsonBuilder counts(ExplainJsonBuilder calls) {
     return calls;
   }
 
   /** Returns the nodes below this one. */
   Value below(Explain type) {
-    return Tree.EMPTY;
+    return ExplainJsonBuilder.EMPTY;
   }
 }

@@ -120,11 +120,11 @@ final class StepBuilder {
             ? start
             : IndexChoice.of(collection, filter.scanned(), effective, select.order());
     Value written =
-        new Tree()
+        new ExplainJsonBuilder()
             .with("collectionID", collection.collectionId())
             .with("collectionName", collection.name())
             .with("filter", written(choice.filter(), selections, isEmptied))
-            .with("prefixes", Tree.texts(prefixes))
+            .with("prefixes", ExplainJsonBuilder.texts(prefixes))
             .done();
     var scan = new ScanStep(context, written, collection, select, choice);
     List<CommitStep> versions = new ArrayList<>();
@@ -163,7 +163,7 @@ final class StepBuilder {
   private static Value written(
       @Nullable Filter filter, List<Selection> selections, boolean isEmptied) {
     Value written = WrittenFilter.of(filter, selections);
-    return written.isNull() && isEmptied ? Tree.EMPTY : written;
+    return written.isNull() && isEmptied ? ExplainJsonBuilder.EMPTY : written;
   }
 
   /**
@@ -222,18 +222,21 @@ final class StepBuilder {
     for (Selection selection : selections) {
       if (selection instanceof Similarity similarity) {
         Value written =
-            new Tree()
+            new ExplainJsonBuilder()
                 .with("target", similarity.field())
-                .with("vector", Tree.list(similarity.vector(), Value.Float64::new))
+                .with("vector", ExplainJsonBuilder.list(similarity.vector(), Value.Float64::new))
                 .done();
         Predicate<StoredDocument> passing = test(collection, select, similarity);
-        rows = new UnaryStep("similarityNode", Tree.of("sources", written), rows, passing);
+        rows =
+            new UnaryStep(
+                "similarityNode", ExplainJsonBuilder.of("sources", written), rows, passing);
       }
     }
     if (groupBy != null) {
       List<Select> members = Aggregates.groups(selections);
       List<String> keys = keys(collection, groupBy);
-      Value written = grouped(keys, Tree.list(members, it -> member(collection, it, keys)));
+      Value written =
+          grouped(keys, ExplainJsonBuilder.list(members, it -> member(collection, it, keys)));
       rows =
           new GroupStep(
               context,
@@ -281,9 +284,11 @@ final class StepBuilder {
   }
 
   private static Value grouped(List<String> keys, Value members) {
-    return new Tree()
-        .with("groupByFields", Tree.texts(keys))
-        .with("childSelects", members.equals(Tree.texts(List.of())) ? Value.NULL : members)
+    return new ExplainJsonBuilder()
+        .with("groupByFields", ExplainJsonBuilder.texts(keys))
+        .with(
+            "childSelects",
+            members.equals(ExplainJsonBuilder.texts(List.of())) ? Value.NULL : members)
         .done();
   }
 
@@ -304,12 +309,12 @@ final class StepBuilder {
   private static Value member(String collectionName, Select member, @Nullable List<String> keys) {
     List<Order> order = OrderStep.named(member.writtenOrder(), member.selections());
     Page page = member.page();
-    return new Tree()
+    return new ExplainJsonBuilder()
         .with("collectionName", collectionName)
-        .with("docID", Tree.texts(member.docIds()))
+        .with("docID", ExplainJsonBuilder.texts(member.docIds()))
         .with("filter", WrittenFilter.of(member.filter()))
-        .with("groupBy", Tree.texts(keys))
-        .with("limit", page.isGiven() ? Tree.of(page).done() : Value.NULL)
+        .with("groupBy", ExplainJsonBuilder.texts(keys))
+        .with("limit", page.isGiven() ? ExplainJsonBuilder.of(page).done() : Value.NULL)
         .with("orderBy", order == null ? Value.NULL : OrderStep.written(order))
         .done();
   }
@@ -346,7 +351,7 @@ final class StepBuilder {
       rows =
           new GroupStep(
               context,
-              grouped(groupBy, Tree.list(members, it -> member("", it, null))),
+              grouped(groupBy, ExplainJsonBuilder.list(members, it -> member("", it, null))),
               rows,
               select,
               members,

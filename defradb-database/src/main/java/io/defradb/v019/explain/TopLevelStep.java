@@ -20,7 +20,7 @@ final class TopLevelStep extends Step {
    * @param targets the steps that read the collections
    */
   TopLevelStep(Aggregate aggregate, List<Step> targets) {
-    super("topLevelNode", Tree.EMPTY);
+    super("topLevelNode", ExplainJsonBuilder.EMPTY);
     this.steps = new ArrayList<>(targets);
     if (aggregate.function().equals(Aggregates.AVERAGE)) {
       steps.add(new Result("_sum", aggregate));
@@ -49,6 +49,7 @@ final class TopLevelStep extends Step {
 
   @Override
   Value explained(Explain type) {
-    return Tree.of("topLevelNode", Tree.list(steps, it -> it.explained(type)));
+    return ExplainJsonBuilder.of(
+        "topLevelNode", ExplainJsonBuilder.list(steps, it -> it.explained(type)));
   }
 }

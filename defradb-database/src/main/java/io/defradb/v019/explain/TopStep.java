@@ -6,11 +6,11 @@ package io.defradb.v019.explain;
  */
 final class TopStep extends UnaryStep {
   TopStep(Step source) {
-    super("selectTopNode", Tree.EMPTY, source);
+    super("selectTopNode", ExplainJsonBuilder.EMPTY, source);
   }
 
   @Override
-  Tree counts(Tree calls) {
-    return new Tree();
+  ExplainJsonBuilder counts(ExplainJsonBuilder calls) {
+    return new ExplainJsonBuilder();
   }
 }

@@ -21,7 +21,7 @@ final class ViewStep extends Step {
    * @param count returns the number of rows if these are not simply the query's; otherwise null
    */
   ViewStep(@Nullable Step query, @Nullable LongSupplier count) {
-    super("viewNode", Tree.EMPTY);
+    super("viewNode", ExplainJsonBuilder.EMPTY);
     this.query = query;
     this.count = count;
   }
@@ -44,10 +44,11 @@ final class ViewStep extends Step {
   Value explained(Explain type) {
     if (query != null) {
       Value explained = query.explained(type);
-      return type == Explain.DEBUG ? Tree.of("viewNode", explained) : explained;
+      return type == Explain.DEBUG ? ExplainJsonBuilder.of("viewNode", explained) : explained;
     }
     return type == Explain.DEBUG
-        ? Tree.of("viewNode", Tree.of("cachedViewFetcher", Tree.EMPTY))
-        : Tree.EMPTY;
+        ? ExplainJsonBuilder.of(
+            "viewNode", ExplainJsonBuilder.of("cachedViewFetcher", ExplainJsonBuilder.EMPTY))
+        : ExplainJsonBuilder.EMPTY;
   }
 }

@@ -90,13 +90,13 @@ final class WrittenFilter implements Filter.Fold<WrittenFilter.Written> {
     if (leaf instanceof Filter.OnField field) {
       Value value = of(field.condition());
       for (int i = field.path().size() - 1; i >= 0; i--) {
-        value = Tree.of(field.path().get(i), value);
+        value = ExplainJsonBuilder.of(field.path().get(i), value);
       }
       return written(field.name(), value);
     }
     Filter.OnAlias alias = (Filter.OnAlias) leaf;
     String name = Objects.requireNonNullElse(nameOf(alias.alias(), selections), alias.alias());
-    return written("_alias", Tree.of(name, of(alias.condition())));
+    return written("_alias", ExplainJsonBuilder.of(name, of(alias.condition())));
   }
 
   private static Written written(String name, Value value) {
@@ -110,7 +110,7 @@ final class WrittenFilter implements Filter.Fold<WrittenFilter.Written> {
   }
 
   private static Value objects(List<Written> parts) {
-    return Tree.list(parts, part -> new Value.Fields(part.object()));
+    return ExplainJsonBuilder.list(parts, part -> new Value.Fields(part.object()));
   }
 
   /** Adds a value and merges several conditions on one field into one object. */
@@ -141,7 +141,7 @@ final class WrittenFilter implements Filter.Fold<WrittenFilter.Written> {
     } else if (condition instanceof Condition.All all) {
       all.parts().forEach(it -> add(it, members));
     } else if (condition instanceof Condition.Any any) {
-      members.put("_or", Tree.list(any.parts(), WrittenFilter::of));
+      members.put("_or", ExplainJsonBuilder.list(any.parts(), WrittenFilter::of));
     } else if (condition instanceof Condition.None none) {
       members.put("_not", of(none.part()));
     }

@@ -107,7 +107,7 @@ final class JsonBody {
 
   /** Returns {@code text} if it is valid JSON; otherwise throws an error that names the cause. */
   static String checked(String text) {
-    String fault = JsonFaults.find(text);
+    String fault = JsonSyntaxCheck.find(text);
     if (fault != null) {
       throw new CommandException(fault);
     }

@@ -44,7 +44,7 @@ final class LensCommands {
 
   /** Returns {@code config} if it is a valid migration in JSON. Unknown members are errors. */
   static String checked(String config) {
-    String fault = JsonFaults.findInStream(config);
+    String fault = JsonSyntaxCheck.findInStream(config);
     if (fault != null) {
       throw new CommandException("invalid lens configuration: " + fault);
     }

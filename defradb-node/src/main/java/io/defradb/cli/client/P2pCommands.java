@@ -254,7 +254,7 @@ final class P2pCommands {
    */
   private static String peer(String text) {
     if (!text.startsWith("/")) {
-      return text.startsWith("{") || text.isEmpty() || JsonFaults.find(text) == null
+      return text.startsWith("{") || text.isEmpty() || JsonSyntaxCheck.find(text) == null
           ? JsonBody.checked(text)
           : peer(text, List.of());
     }

@@ -50,14 +50,14 @@ public record Console(
   static PrintStream results(OutputStream file, boolean isTerminal) {
     var out = new ResultStream(file);
     return new PrintStream(
-        isTerminal ? new VisibleStream(out, Terminal.charset("stdout")) : out,
+        isTerminal ? new TerminalEscapingStream(out, Terminal.charset("stdout")) : out,
         false,
         StandardCharsets.UTF_8);
   }
 
   static PrintStream messages(OutputStream file) {
     return new PrintStream(
-        new VisibleStream(file, Terminal.charset("stderr")), true, StandardCharsets.UTF_8);
+        new TerminalEscapingStream(file, Terminal.charset("stderr")), true, StandardCharsets.UTF_8);
   }
 
   /** Reads the whole standard input. */

@@ -53,7 +53,7 @@ public final class Dispatcher {
 
   private void dispatch(Console console, List<String> given) throws Exception {
     if (!given.isEmpty() && given.get(0).equals("help")) {
-      Route topic = Route.find(root, given.subList(1, given.size()));
+      CommandLookup topic = CommandLookup.find(root, given.subList(1, given.size()));
       if (topic.end() == root && topic.unknownWord().isPresent()) {
         String words = String.join("` `", topic.rest());
         console.err().print("Unknown help topic [`" + words + "`]\n" + usage(topic));
@@ -62,7 +62,7 @@ public final class Dispatcher {
       }
       return;
     }
-    Route route = Route.find(root, given);
+    CommandLookup route = CommandLookup.find(root, given);
     if (route.end() instanceof Command command) {
       run(console, route, command);
       return;
@@ -92,7 +92,7 @@ public final class Dispatcher {
     return near.isEmpty() ? "" : "\n\nDid you mean this?\n" + near;
   }
 
-  private static void run(Console console, Route route, Command command) throws Exception {
+  private static void run(Console console, CommandLookup route, Command command) throws Exception {
     FlagParser.Parsed parsed = parse(route, route.rest());
     if (parsed.flags().containsKey(FlagParser.HELP)) {
       help(console, route);
@@ -128,15 +128,15 @@ public final class Dispatcher {
                 () -> console.err().print(usage(route))));
   }
 
-  private static FlagParser.Parsed parse(Route route, List<String> rest) {
+  private static FlagParser.Parsed parse(CommandLookup route, List<String> rest) {
     return FlagParser.parse(route.flags(), rest);
   }
 
-  private static void help(Console console, Route route) {
+  private static void help(Console console, CommandLookup route) {
     console.out().print(route.end().summary() + "\n\n" + usage(route));
   }
 
-  private static String usage(Route route) {
+  private static String usage(CommandLookup route) {
     String name = String.join(" ", route.words());
     var text = new StringBuilder("Usage:\n  ").append(name);
     if (route.end() instanceof Command command) {

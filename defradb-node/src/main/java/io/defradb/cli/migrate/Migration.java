@@ -89,7 +89,7 @@ final class Migration {
     for (CollectionMove move : moves) {
       move.move();
     }
-    new CollectionChains(source, target, collections, transfer, findings).move();
+    new CollectionCommitMove(source, target, collections, transfer, findings).move();
     collections.stream()
         .filter(it -> it.isActive() && it.isView() && it.isMaterialized())
         .forEach(this::refresh);

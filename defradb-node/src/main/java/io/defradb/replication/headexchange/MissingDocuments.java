@@ -37,7 +37,7 @@ final class MissingDocuments {
   private final DocumentFetcher fetcher;
   private final Executor workers;
   private final EventLoop loop;
-  private final Claims claims = new Claims();
+  private final InFlightCommits claims = new InFlightCommits();
 
   /** The number of failed attempts. Guarded by itself. */
   private final Map<PeerHead, Integer> failures = new LruMap<>(FAILURES_MAX);
@@ -70,7 +70,7 @@ final class MissingDocuments {
     if (chains.isEmpty()) {
       return CompletableFuture.completedFuture(Fetched.NOTHING);
     }
-    Claims.Claim claim = claims.claim(chains);
+    InFlightCommits.Claim claim = claims.claim(chains);
     EventLoop.Timer timer = loop.schedule(CLAIM_LIMIT, claim::release);
     return fetch(peer, collectionId, claim)
         .whenComplete(
@@ -82,7 +82,7 @@ final class MissingDocuments {
   }
 
   private CompletionStage<FetchCount> fetchLater(
-      PeerId peer, String collectionId, Claims.Claim claim) {
+      PeerId peer, String collectionId, InFlightCommits.Claim claim) {
     return claim.others().isEmpty()
         ? CompletableFuture.completedFuture(FetchCount.NONE)
         : claim
@@ -91,7 +91,8 @@ final class MissingDocuments {
             .thenCompose(Fetched::total);
   }
 
-  private CompletionStage<FetchCount> fetch(PeerId peer, String collectionId, Claims.Claim claim) {
+  private CompletionStage<FetchCount> fetch(
+      PeerId peer, String collectionId, InFlightCommits.Claim claim) {
     if (claim.own().isEmpty()) {
       return CompletableFuture.completedFuture(FetchCount.NONE);
     }

@@ -46,7 +46,7 @@ final class BatchReader {
   private final PeerId peer;
   private final PushTarget target;
   private final boolean isReplicator;
-  private final Recipient recipient;
+  private final PushAuthorizer recipient;
   private final DocumentMatcher matcher;
   private boolean isLogNext;
 
@@ -74,11 +74,11 @@ final class BatchReader {
     this.peer = peer;
     this.target = target;
     this.isReplicator = replicators != null;
-    this.recipient = new Recipient(database, peer, replicators);
+    this.recipient = new PushAuthorizer(database, peer, replicators);
     this.matcher = new DocumentMatcher(filterCompiler);
   }
 
-  /** See {@link Recipient#identify}. Call it before reading anything. */
+  /** See {@link PushAuthorizer#identify}. Call it before reading anything. */
   void identify(ReplicatorTask.Setting setting, Consumer<RuntimeException> failed, Runnable next) {
     recipient.identify(setting, failed, next);
   }

@@ -22,7 +22,7 @@ final class DocumentSelection {
   private final Transaction transaction;
   private final PeerId peer;
   private final ReplicatorState state;
-  private final Recipient recipient;
+  private final PushAuthorizer recipient;
   private final DocumentMatcher matcher;
   private final List<SentDocument> entering = new ArrayList<>();
   private final List<SentDocument> leaving = new ArrayList<>();
@@ -42,7 +42,7 @@ final class DocumentSelection {
       Transaction transaction,
       PeerId peer,
       ReplicatorState state,
-      Recipient recipient,
+      PushAuthorizer recipient,
       DocumentMatcher matcher) {
     this.transaction = transaction;
     this.peer = peer;

@@ -199,7 +199,7 @@ final class ReplicatorTask {
    */
   private void deliverNew(PushBatch pushBatch, @Nullable Throwable failure) {
     if (failure != null) {
-      failed(Delivery.cause(failure));
+      failed(BatchDelivery.cause(failure));
       return;
     }
     store.change(peer, state -> state, Set.of(), Set.of(), pushBatch.entering());
@@ -207,7 +207,7 @@ final class ReplicatorTask {
   }
 
   private void deliver(PushBatch pushBatch) {
-    new Delivery(setting.target(), peer, pushBatch.others(), LIMIT, this::isStopped)
+    new BatchDelivery(setting.target(), peer, pushBatch.others(), LIMIT, this::isStopped)
         .start()
         .whenComplete(
             (result, failure) ->
@@ -226,7 +226,7 @@ final class ReplicatorTask {
     return store.find(peer).map(ReplicatorState::isActive).orElse(false);
   }
 
-  private void delivered(PushBatch pushBatch, Delivery.Result result) {
+  private void delivered(PushBatch pushBatch, BatchDelivery.Result result) {
     if (isStopped()) {
       return;
     }

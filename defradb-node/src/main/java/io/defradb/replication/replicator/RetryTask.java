@@ -182,14 +182,14 @@ final class RetryTask {
 
   private void deliver(Round round, Map<DocId, List<Cid>> peerHeads) {
     List<PushItem> items = reader.pending(round.names(), peerHeads);
-    new Delivery(setting.target(), peer, items, pace.limit(), this::isStopped)
+    new BatchDelivery(setting.target(), peer, items, pace.limit(), this::isStopped)
         .start()
         .whenComplete(
             (result, failure) ->
                 setting.onWorker(this::failed, () -> delivered(round, items, result)));
   }
 
-  private void delivered(Round round, List<PushItem> items, Delivery.Result result) {
+  private void delivered(Round round, List<PushItem> items, BatchDelivery.Result result) {
     if (isStopped()) {
       return;
     }

@@ -70,7 +70,7 @@ public record ChangeEvent(
         envelope.path("ts_ms").asLong(),
         source.path("schemaVersion").asText(),
         envelope.path("after"),
-        leftOut(value.path(LeftOutValues.CLAIM).asText("")));
+        leftOut(value.path(OmittedFieldsProcessor.CLAIM).asText("")));
   }
 
   /** Parses the names of omitted fields, such as {@code after.photo,before.photo}. */

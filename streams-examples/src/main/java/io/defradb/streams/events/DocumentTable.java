@@ -50,7 +50,7 @@ public final class DocumentTable {
                     value
                         != null) // Tombstones only repeat the delete event. The explicit name keeps
             // the generated names of later stores stable.
-            .processValues(LeftOutValues::new, Named.as("left-out-values"))
+            .processValues(OmittedFieldsProcessor::new, Named.as("left-out-values"))
             .selectKey((key, value) -> ChangeEvent.parse(value).docId());
     return byDocId
         .groupByKey(Grouped.with("by-docid", Serdes.String(), json))

@@ -30,13 +30,16 @@ public final class CommitVerifier {
   public static Topology topology(String commits, String alarms, CommitCheck check, Duration wait) {
     Serde<JsonNode> json = JsonSerde.create();
     var builder = new StreamsBuilder();
-    for (String store : new String[] {ChainWatch.SEEN, ChainWatch.WANTED}) {
+    for (String store : new String[] {CommitHistoryVerifier.SEEN, CommitHistoryVerifier.WANTED}) {
       builder.addStateStore(
           Stores.keyValueStoreBuilder(
               Stores.persistentKeyValueStore(store), Serdes.String(), json));
     }
     builder.stream(commits, Consumed.with(json, json))
-        .process(() -> new ChainWatch(check, wait), ChainWatch.SEEN, ChainWatch.WANTED)
+        .process(
+            () -> new CommitHistoryVerifier(check, wait),
+            CommitHistoryVerifier.SEEN,
+            CommitHistoryVerifier.WANTED)
         .to(alarms, Produced.with(Serdes.String(), json));
     return builder.build();
   }

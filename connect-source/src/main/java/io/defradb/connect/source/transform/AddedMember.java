@@ -39,13 +39,13 @@ record AddedMember(List<String> path, String name) {
     return members;
   }
 
-  @Nullable Object of(Members envelope) {
+  @Nullable Object of(RecordValueAccessor envelope) {
     Object value = at(envelope);
     return value == null && path.size() == 1 ? at(envelope.part(SOURCE)) : value;
   }
 
-  private @Nullable Object at(@Nullable Members members) {
-    Members at = members;
+  private @Nullable Object at(@Nullable RecordValueAccessor members) {
+    RecordValueAccessor at = members;
     for (String step : path.subList(0, path.size() - 1)) {
       at = at == null ? null : at.part(step);
     }

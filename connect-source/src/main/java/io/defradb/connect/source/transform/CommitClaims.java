@@ -14,7 +14,7 @@ final class CommitClaims {
   private CommitClaims() {}
 
   /** Parses a commit. Throws DataException if it has another format. */
-  static CommitClaim of(Members commit) {
+  static CommitClaim of(RecordValueAccessor commit) {
     Object signer = commit.get("signer");
     return new CommitClaim(
         commit.text("cid"),
@@ -27,7 +27,7 @@ final class CommitClaims {
         fields(commit));
   }
 
-  private static List<CommitClaim.Field> fields(Members commit) {
+  private static List<CommitClaim.Field> fields(RecordValueAccessor commit) {
     return commit.parts("fields").stream()
         .map(
             field ->
@@ -36,14 +36,14 @@ final class CommitClaims {
         .toList();
   }
 
-  private static long height(Members commit) {
+  private static long height(RecordValueAccessor commit) {
     if (commit.get("height") instanceof Number height) {
       return height.longValue();
     }
     throw new DataException("the member height is not a number");
   }
 
-  private static Bytes block(Members of) {
+  private static Bytes block(RecordValueAccessor of) {
     Bytes block = bytes(of, "block");
     if (block == null) {
       throw new DataException("it has no block");
@@ -51,7 +51,7 @@ final class CommitClaims {
     return block;
   }
 
-  private static @Nullable Bytes bytes(Members of, String name) {
+  private static @Nullable Bytes bytes(RecordValueAccessor of, String name) {
     byte[] bytes = of.bytes(name);
     return bytes == null ? null : Bytes.wrap(bytes);
   }

@@ -70,11 +70,12 @@ final class DocumentTopics {
    * Returns the DocID of an event: from its key, or from its source if a transform has changed the
    * key.
    */
-  static @Nullable String docId(@Nullable Object key, Members envelope) {
-    Object docId = Members.isSome(key) ? Members.of(key).get("docID") : null;
+  static @Nullable String docId(@Nullable Object key, RecordValueAccessor envelope) {
+    Object docId =
+        RecordValueAccessor.isSome(key) ? RecordValueAccessor.of(key).get("docID") : null;
     Object source = docId == null ? envelope.get("source") : null;
-    if (Members.isSome(source)) {
-      docId = Members.of(source).get("docID");
+    if (RecordValueAccessor.isSome(source)) {
+      docId = RecordValueAccessor.of(source).get("docID");
     }
     return docId == null ? null : docId.toString();
   }

@@ -12,8 +12,8 @@ final class Envelopes {
   private Envelopes() {}
 
   /** Returns the event's members; {@code null} if the value is not an event. */
-  static @Nullable Members of(Object value) {
-    return isOne(value) ? Members.of(value) : null;
+  static @Nullable RecordValueAccessor of(Object value) {
+    return isOne(value) ? RecordValueAccessor.of(value) : null;
   }
 
   private static boolean isOne(Object value) {

@@ -140,7 +140,7 @@ public final class ExtractNewDocumentState<R extends ConnectRecord<R>>
     if (value == null) { // usually preceded by its delete event
       return deletes.equals("rewrite-with-tombstone") ? record : null;
     }
-    Members envelope = Envelopes.of(value);
+    RecordValueAccessor envelope = Envelopes.of(value);
     if (envelope == null) {
       return record;
     }
@@ -170,7 +170,7 @@ public final class ExtractNewDocumentState<R extends ConnectRecord<R>>
       document.put(field.name(), row.get(field));
     }
     for (AddedMember member : fields) {
-      document.put(member.name(), member.of(Members.of(envelope)));
+      document.put(member.name(), member.of(RecordValueAccessor.of(envelope)));
     }
     if (isRewritten()) {
       document.put(DELETED, String.valueOf(isDelete));
@@ -194,7 +194,7 @@ public final class ExtractNewDocumentState<R extends ConnectRecord<R>>
   }
 
   private Map<String, @Nullable Object> document(
-      @Nullable Object row, Members envelope, boolean isDelete) {
+      @Nullable Object row, RecordValueAccessor envelope, boolean isDelete) {
     Map<String, @Nullable Object> document = new LinkedHashMap<>();
     if (row instanceof Map<?, ?> map) {
       map.forEach((name, value) -> document.put(String.valueOf(name), value));
@@ -208,7 +208,8 @@ public final class ExtractNewDocumentState<R extends ConnectRecord<R>>
     return document;
   }
 
-  private R with(R record, Members envelope, @Nullable Schema schema, @Nullable Object value) {
+  private R with(
+      R record, RecordValueAccessor envelope, @Nullable Schema schema, @Nullable Object value) {
     var more = new ConnectHeaders(record.headers());
     for (AddedMember member : headers) {
       more.add(member.name(), member.of(envelope), null);
@@ -228,8 +229,8 @@ public final class ExtractNewDocumentState<R extends ConnectRecord<R>>
     return deletes.startsWith("rewrite");
   }
 
-  private String topic(R record, Members envelope) {
-    Members document = route.isEmpty() ? null : envelope.part("after");
+  private String topic(R record, RecordValueAccessor envelope) {
+    RecordValueAccessor document = route.isEmpty() ? null : envelope.part("after");
     if (document == null && !route.isEmpty()) {
       document = envelope.part("before");
     }

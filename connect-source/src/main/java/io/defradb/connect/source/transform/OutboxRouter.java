@@ -64,7 +64,7 @@ public final class OutboxRouter<R extends ConnectRecord<R>>
     if (record.value() == null) {
       return null;
     }
-    Members envelope = Envelopes.of(record.value());
+    RecordValueAccessor envelope = Envelopes.of(record.value());
     if (envelope == null) {
       return record;
     }
@@ -72,7 +72,7 @@ public final class OutboxRouter<R extends ConnectRecord<R>>
     return switch (envelope.text("op")) {
       case "c", "r" -> {
         requireWhole(record, docId);
-        yield message(record, docId, Members.of(envelope.get("after")));
+        yield message(record, docId, RecordValueAccessor.of(envelope.get("after")));
       }
       case "d" -> null;
       default -> {
@@ -112,7 +112,7 @@ public final class OutboxRouter<R extends ConnectRecord<R>>
     }
   }
 
-  private R message(R record, @Nullable String docId, Members document) {
+  private R message(R record, @Nullable String docId, RecordValueAccessor document) {
     var headers = new ConnectHeaders(record.headers());
     headers.add(
         "id",
@@ -140,7 +140,7 @@ public final class OutboxRouter<R extends ConnectRecord<R>>
         headers);
   }
 
-  private String topic(R record, String docId, Members document) {
+  private String topic(R record, String docId, RecordValueAccessor document) {
     String field = settings.routedBy();
     Object value = value(document, field);
     String routedBy = value == null ? "" : DocumentTopics.text(value, field, docId);
@@ -158,7 +158,7 @@ public final class OutboxRouter<R extends ConnectRecord<R>>
     return topics.checked(record, topic, field, docId);
   }
 
-  private @Nullable Long timestamp(R record, Members document) {
+  private @Nullable Long timestamp(R record, RecordValueAccessor document) {
     Object time = settings.timestamp().isEmpty() ? null : document.get(settings.timestamp());
     if (time == null) {
       return record.timestamp();
@@ -176,7 +176,7 @@ public final class OutboxRouter<R extends ConnectRecord<R>>
   }
 
   /** Returns strings and numbers as text; {@code null} = missing. */
-  private static @Nullable String text(Members document, String field) {
+  private static @Nullable String text(RecordValueAccessor document, String field) {
     Object value = value(document, field);
     return value == null ? null : value.toString();
   }
@@ -185,7 +185,7 @@ public final class OutboxRouter<R extends ConnectRecord<R>>
    * Returns a field's value. Connect's times become text in UTC, because a message has no schema to
    * identify them.
    */
-  private static @Nullable Object value(Members document, String field) {
+  private static @Nullable Object value(RecordValueAccessor document, String field) {
     Object value = document.get(field);
     return value instanceof Date date ? date.toInstant().toString() : value;
   }

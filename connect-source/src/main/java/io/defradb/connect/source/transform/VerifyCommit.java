@@ -122,7 +122,7 @@ public final class VerifyCommit<R extends ConnectRecord<R>>
 
   private @Nullable String fault(Object value) {
     try {
-      return check.verify(CommitClaims.of(Members.of(value))).fault();
+      return check.verify(CommitClaims.of(RecordValueAccessor.of(value))).fault();
     } catch (DataException e) {
       return "it is not a commit: " + e.getMessage();
     }

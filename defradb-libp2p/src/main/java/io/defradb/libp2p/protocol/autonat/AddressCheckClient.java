@@ -72,7 +72,7 @@ final class AddressCheckClient implements DialBackClient {
       stream.reset(); // does not show that the peer can dial this host
       return;
     }
-    SingleMessage.read(stream, DIAL_BACK_LIMIT, AddressCheckClient::nonce)
+    SingleMessageReader.read(stream, DIAL_BACK_LIMIT, AddressCheckClient::nonce)
         .whenComplete(
             (nonce, failure) -> {
               CompletableFuture<Multiaddr> request = nonce == null ? null : dialled.get(nonce);

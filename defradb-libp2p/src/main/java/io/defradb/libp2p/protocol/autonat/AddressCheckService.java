@@ -261,7 +261,7 @@ public final class AddressCheckService {
                   stream.write(
                       MessageReader.frame(new ProtobufWriter().fixed64(1, nonce).toBytes()));
                   stream.closeWrite();
-                  return SingleMessage.read(stream, DIAL_BACK_LIMIT, response -> response);
+                  return SingleMessageReader.read(stream, DIAL_BACK_LIMIT, response -> response);
                 });
     return TimeLimit.of(host.loop(), DIAL_BACK_LIMIT, confirmed, late -> {})
         .handle(

@@ -62,7 +62,7 @@ public final class DialBackService {
   }
 
   private void opened(Stream stream) {
-    SingleMessage.read(stream, REQUEST_LIMIT, DialMessage::decode)
+    SingleMessageReader.read(stream, REQUEST_LIMIT, DialMessage::decode)
         .whenComplete(
             (message, failure) -> {
               if (message instanceof DialMessage.Request request) {

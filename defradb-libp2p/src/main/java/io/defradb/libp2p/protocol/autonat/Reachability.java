@@ -105,7 +105,7 @@ public final class Reachability implements AutoCloseable {
     this.clients =
         List.of(
             AddressCheckClient.serve(host, random),
-            new ConnectionSavingClient(new HostCheckClient(host.id(), observed)));
+            new ConnectionSavingClient(new AutoNatV1Client(host.id(), observed)));
   }
 
   /**

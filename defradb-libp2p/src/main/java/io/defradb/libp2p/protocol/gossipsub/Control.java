@@ -15,7 +15,7 @@ import java.util.List;
  * @param grafts topic names
  */
 record Control(
-    List<TopicIds> ihave,
+    List<IHave> ihave,
     List<Bytes> iwant,
     List<String> grafts,
     List<Prune> prunes,
@@ -46,7 +46,7 @@ record Control(
 
   ProtobufWriter write() {
     var out = new ProtobufWriter();
-    for (TopicIds known : ihave) {
+    for (IHave known : ihave) {
       var entry = new ProtobufWriter().text(1, known.topic());
       known.ids().forEach(id -> entry.bytes(2, id));
       out.message(1, entry);
@@ -70,7 +70,7 @@ record Control(
 
   /** Merges the control parts of one RPC, which may contain several. */
   static final class Builder {
-    private final List<TopicIds> ihave = new ArrayList<>();
+    private final List<IHave> ihave = new ArrayList<>();
     private final List<Bytes> iwant = new ArrayList<>();
     private final List<String> grafts = new ArrayList<>();
     private final List<Prune> prunes = new ArrayList<>();
@@ -110,7 +110,7 @@ record Control(
           default -> {}
         }
       }
-      ihave.add(new TopicIds(topic, ids));
+      ihave.add(new IHave(topic, ids));
     }
 
     private void readIds(ProtobufReader in, List<Bytes> ids) {

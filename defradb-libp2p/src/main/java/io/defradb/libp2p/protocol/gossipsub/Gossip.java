@@ -48,12 +48,12 @@ final class Gossip {
   }
 
   /** Handles IHAVE: requests the offered messages that are new and of a subscribed topic. */
-  void offered(GossipPeer peer, List<TopicIds> offers) {
+  void offered(GossipPeer peer, List<IHave> offers) {
     if (offers.isEmpty() || !peer.takesIhave(settings.ihaveMessagesMax())) {
       return;
     }
     Set<Bytes> wanted = new LinkedHashSet<>();
-    for (TopicIds offer : offers) {
+    for (IHave offer : offers) {
       if (meshes.isJoined(offer.topic())) {
         offer.ids().stream().filter(id -> !seen.has(id)).forEach(wanted::add);
       }
@@ -126,7 +126,7 @@ final class Gossip {
         Collections.shuffle(advertised, random); // each peer gets another subset
         advertised = advertised.subList(0, settings.ihaveIdsMax());
       }
-      output.ihave(peer.id(), new TopicIds(topic, advertised));
+      output.ihave(peer.id(), new IHave(topic, advertised));
     }
   }
 }

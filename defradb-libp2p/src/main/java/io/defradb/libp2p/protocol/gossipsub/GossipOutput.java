@@ -21,7 +21,7 @@ interface GossipOutput {
 
   void prune(PeerId peer, Prune prune);
 
-  void ihave(PeerId peer, TopicIds ids);
+  void ihave(PeerId peer, IHave ids);
 
   void iwant(PeerId peer, List<Bytes> ids);
 

@@ -80,7 +80,7 @@ final class LinkOutput implements GossipOutput {
   }
 
   @Override
-  public void ihave(PeerId peer, TopicIds ids) {
+  public void ihave(PeerId peer, IHave ids) {
     tell(peer, outbox -> outbox.addIhave(ids));
   }
 

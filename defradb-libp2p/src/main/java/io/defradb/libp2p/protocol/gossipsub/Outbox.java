@@ -37,7 +37,7 @@ final class Outbox {
   /** Mesh changes by topic: a PRUNE, or {@code null} for a GRAFT. */
   private final Map<String, @Nullable Prune> mesh = new LinkedHashMap<>();
 
-  private final Map<String, TopicIds> ihave = new LinkedHashMap<>();
+  private final Map<String, IHave> ihave = new LinkedHashMap<>();
   private final Set<Bytes> iwant = new LinkedHashSet<>();
   private final Set<Bytes> idontwant = new LinkedHashSet<>();
   private final Deque<SignedMessage> messages = new ArrayDeque<>();
@@ -60,8 +60,8 @@ final class Outbox {
     mesh.put(prune.topic(), prune);
   }
 
-  void addIhave(TopicIds ids) {
-    TopicIds before = ihave.get(ids.topic());
+  void addIhave(IHave ids) {
+    IHave before = ihave.get(ids.topic());
     int added = ids.ids().size() - (before == null ? 0 : before.ids().size());
     if (ihaveIds + added <= IDS_MAX) {
       ihave.put(ids.topic(), ids);
@@ -163,9 +163,9 @@ final class Outbox {
     bytes = takeIds(idontwant, unwanted, bytes);
     List<Bytes> wanted = new ArrayList<>();
     bytes = takeIds(iwant, wanted, bytes);
-    List<TopicIds> offers = new ArrayList<>();
+    List<IHave> offers = new ArrayList<>();
     for (var next = ihave.values().iterator(); next.hasNext() && bytes < FRAME_BYTES; ) {
-      TopicIds offer = next.next();
+      IHave offer = next.next();
       offers.add(offer);
       ihaveIds -= offer.ids().size();
       bytes += bytesOf(offer.ids());

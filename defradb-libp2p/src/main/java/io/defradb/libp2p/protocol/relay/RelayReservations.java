@@ -162,7 +162,7 @@ public final class RelayReservations implements AutoCloseable {
   }
 
   private void send(Slot slot, Stream stream) {
-    FirstMessage.read(stream, REQUEST_LIMIT)
+    CircuitHandshakeReader.read(stream, REQUEST_LIMIT)
         .message()
         .thenApply(HopMessage::decode)
         .whenComplete(

@@ -76,7 +76,7 @@ public final class RelayService implements AutoCloseable {
   }
 
   private void opened(Stream stream) {
-    FirstMessage first = FirstMessage.read(stream, REQUEST_LIMIT);
+    CircuitHandshakeReader first = CircuitHandshakeReader.read(stream, REQUEST_LIMIT);
     first
         .message()
         .thenApply(HopMessage::decode)
@@ -93,7 +93,7 @@ public final class RelayService implements AutoCloseable {
                         }));
   }
 
-  private void handle(Stream stream, FirstMessage first, HopMessage request) {
+  private void handle(Stream stream, CircuitHandshakeReader first, HopMessage request) {
     PeerId target = request.peer();
     if (stream.connection().remoteAddress().isRelayed()) {
       respond(stream, HopMessage.status(RelayStatus.PERMISSION_DENIED));
@@ -135,7 +135,7 @@ public final class RelayService implements AutoCloseable {
         .toList();
   }
 
-  private void connect(Stream source, FirstMessage first, PeerId target) {
+  private void connect(Stream source, CircuitHandshakeReader first, PeerId target) {
     PeerId peer = source.remotePeer();
     Optional<Connection> connection =
         reservations.has(target, host.loop().nanoTime()) ? direct(target) : Optional.empty();
@@ -182,8 +182,8 @@ public final class RelayService implements AutoCloseable {
   }
 
   /** Asks the target to accept the connection. Runs on the event loop of the target. */
-  private void forward(Stream source, FirstMessage first, Stream stop, Runnable onEnd) {
-    FirstMessage response = FirstMessage.read(stop, CONNECT_LIMIT);
+  private void forward(Stream source, CircuitHandshakeReader first, Stream stop, Runnable onEnd) {
+    CircuitHandshakeReader response = CircuitHandshakeReader.read(stop, CONNECT_LIMIT);
     response
         .message()
         .thenApply(StopMessage::decode)

@@ -121,7 +121,7 @@ public final class RelayTransport implements Transport {
 
   private static void request(
       Stream stream, PeerId peer, Duration limit, CompletableFuture<Pipe> dialled) {
-    FirstMessage first = FirstMessage.read(stream, limit);
+    CircuitHandshakeReader first = CircuitHandshakeReader.read(stream, limit);
     first
         .message()
         .thenApply(HopMessage::decode)
@@ -161,7 +161,7 @@ public final class RelayTransport implements Transport {
   // Inbound connections.
 
   private void accept(Stream stream) {
-    FirstMessage first = FirstMessage.read(stream, MESSAGE_LIMIT);
+    CircuitHandshakeReader first = CircuitHandshakeReader.read(stream, MESSAGE_LIMIT);
     first
         .message()
         .thenApply(StopMessage::decode)

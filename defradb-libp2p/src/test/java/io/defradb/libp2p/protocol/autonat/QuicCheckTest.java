@@ -49,7 +49,7 @@ class QuicCheckTest {
     Connection connection = connect();
     await().until(() -> !observedBy(observed, connection).isEmpty());
     Multiaddr own = client.listenAddresses().get(0);
-    var checks = new HostCheckClient(client.id(), observed);
+    var checks = new AutoNatV1Client(client.id(), observed);
     assertThat(TcpHosts.await(checks.check(connection, List.of(own)))).isEqualTo(Map.of(own, true));
   }
 

@@ -145,7 +145,7 @@ class ReachabilityTest {
     var request = new DialMessage.Request(sender, List.of(Multiaddr.parse(address)));
     stream.write(MessageReader.frame(request.encode()));
     DialMessage answer =
-        hosts.await(SingleMessage.read(stream, Duration.ofMinutes(1), DialMessage::decode));
+        hosts.await(SingleMessageReader.read(stream, Duration.ofMinutes(1), DialMessage::decode));
     return ((DialMessage.Response) answer).status();
   }
 

@@ -53,7 +53,7 @@ class GossipRouterTest {
     }
 
     @Override
-    public void ihave(PeerId peer, TopicIds ids) {
+    public void ihave(PeerId peer, IHave ids) {
       words.add("ihave " + ids.ids().size());
     }
 
@@ -218,7 +218,7 @@ class GossipRouterTest {
       for (int i = 0; i < 1000; i++) {
         ids.add(Bytes.utf8(round + "/" + i));
       }
-      var offer = new TopicIds("t", ids);
+      var offer = new IHave("t", ids);
       router.received(
           peer, rpc(new Control(List.of(offer), List.of(), List.of(), List.of(), List.of())));
     }

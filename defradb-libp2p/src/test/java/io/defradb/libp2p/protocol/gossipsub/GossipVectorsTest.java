@@ -100,7 +100,7 @@ class GossipVectorsTest {
     assertThat(prune.backoffSeconds()).isEqualTo(VECTORS.get("prune_backoff").asLong());
     assertThat(prune.peers()).hasSize(1);
     assertThat(Rpc.decode(hex("rpc_ihave")).control().ihave())
-        .containsExactly(new TopicIds(TOPIC, List.of(hex("message_id"))));
+        .containsExactly(new IHave(TOPIC, List.of(hex("message_id"))));
     assertThat(Rpc.decode(hex("rpc_iwant")).control().iwant()).containsExactly(hex("message_id"));
     assertThat(Rpc.decode(hex("rpc_idontwant")).control().idontwant())
         .containsExactly(hex("message_id"));

@@ -41,11 +41,11 @@ record ExportEndpoint(BackupPaths places) implements Endpoint {
 
   @Override
   public Response handle(HttpCall call) {
-    JsonMembers body = call.bodyJson(BackupFiles.SHAPE);
+    JsonMembers body = call.bodyJson(BackupRequestBody.SHAPE);
     if (body.text("filepath").isEmpty()) {
       throw new DefraException(ErrorCode.INVALID_ARGUMENT, "invalid file path");
     }
-    var file = new BackupFile(places.target(BackupFiles.path(body)));
+    var file = new BackupFile(places.target(BackupRequestBody.path(body)));
     List<String> names = body.texts("collections");
     boolean isPretty = body.flag("pretty");
     return call.transact(

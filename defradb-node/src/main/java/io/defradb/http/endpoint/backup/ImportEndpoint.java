@@ -43,8 +43,8 @@ record ImportEndpoint(BackupPaths places) implements Endpoint {
 
   @Override
   public Response handle(HttpCall call) {
-    JsonMembers body = call.bodyJson(BackupFiles.SHAPE);
-    var file = new BackupFile(places.source(BackupFiles.path(body)));
+    JsonMembers body = call.bodyJson(BackupRequestBody.SHAPE);
+    var file = new BackupFile(places.source(BackupRequestBody.path(body)));
     if (body.flag("history")) {
       requireNoTransaction(call);
       restore(call, file);

@@ -56,9 +56,9 @@ final class DigestRoutes {
 
   private DigestRoutes() {}
 
-  static List<Route> all() {
+  static List<P2pRoute> all() {
     return List.of(
-        new Route(
+        new P2pRoute(
             P2pEndpoints.api(
                     Method.GET,
                     "/p2p/digest",
@@ -67,7 +67,7 @@ final class DigestRoutes {
                 .query("collections", "Collection names, separated by commas", TEXT)
                 .answers(DIGESTS),
             DigestRoutes::digest),
-        new Route(
+        new P2pRoute(
             P2pEndpoints.api(
                     Method.POST,
                     "/p2p/compare",

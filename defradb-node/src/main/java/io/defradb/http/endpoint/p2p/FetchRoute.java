@@ -47,9 +47,9 @@ final class FetchRoute {
 
   private FetchRoute() {}
 
-  static List<Route> all() {
+  static List<P2pRoute> all() {
     return List.of(
-        new Route(
+        new P2pRoute(
             P2pEndpoints.api(
                     Method.POST,
                     "/p2p/documents/fetch",

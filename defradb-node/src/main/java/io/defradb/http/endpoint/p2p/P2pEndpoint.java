@@ -10,7 +10,7 @@ import io.defradb.replication.Replication;
  * Adapts one route below {@code /api/v0/p2p} to an HTTP endpoint by binding its handler to the
  * node's replication service.
  */
-record P2pEndpoint(Route route, Replication replication) implements Endpoint {
+record P2pEndpoint(P2pRoute route, Replication replication) implements Endpoint {
   @Override
   public Operation operation() {
     return route.operation();

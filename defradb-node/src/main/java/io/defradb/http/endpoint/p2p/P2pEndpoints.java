@@ -49,12 +49,12 @@ public final class P2pEndpoints {
         .toList();
   }
 
-  private static Endpoint refused(Route route) {
+  private static Endpoint refused(P2pRoute route) {
     return new RefusedEndpoint(
         route.operation(), new DefraException(ErrorCode.UNSUPPORTED, "p2p network is disabled"));
   }
 
-  private static Stream<Route> routes() {
+  private static Stream<P2pRoute> routes() {
     return Stream.of(
             PeerRoutes.all(),
             ReplicatorRoutes.all(),

@@ -40,14 +40,14 @@ final class PeerRoutes {
 
   private PeerRoutes() {}
 
-  static List<Route> all() {
+  static List<P2pRoute> all() {
     return List.of(
-        new Route(
+        new P2pRoute(
             P2pEndpoints.api(
                     Method.GET, "/p2p/info", "peer_info", "Get the node's peer ID and addresses")
                 .answers(PeerJson.INFO),
             PeerRoutes::info),
-        new Route(
+        new P2pRoute(
             P2pEndpoints.api(
                     Method.GET,
                     "/p2p/reach",
@@ -55,7 +55,7 @@ final class PeerRoutes {
                     "Get how peers can reach the node and are connected to it")
                 .answers(REACH),
             PeerRoutes::reach),
-        new Route(
+        new P2pRoute(
             P2pEndpoints.api(
                     Method.GET, "/p2p/status", "peer_status", "Get the progress of each replicator")
                 .answers(STATUS),

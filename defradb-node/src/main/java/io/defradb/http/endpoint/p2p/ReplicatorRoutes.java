@@ -54,19 +54,19 @@ final class ReplicatorRoutes {
 
   private ReplicatorRoutes() {}
 
-  static List<Route> all() {
+  static List<P2pRoute> all() {
     return List.of(
-        new Route(
+        new P2pRoute(
             P2pEndpoints.api(Method.GET, PATH, "peer_replicator_list", "List replicators")
                 .answers(LIST),
             ReplicatorRoutes::list),
-        new Route(
+        new P2pRoute(
             P2pEndpoints.api(Method.POST, PATH, "peer_replicator_set", "Add or extend a replicator")
                 .jsonBody(TARGET + TRUSTED + FILTER + END),
             (replication, call) ->
                 new Response.Async(
                     replication.setReplicator(target(call)).thenApply(done -> Response.empty()))),
-        new Route(
+        new P2pRoute(
             P2pEndpoints.api(Method.DELETE, PATH, "peer_replicator_delete", "Remove a replicator")
                 .jsonBody(TARGET + END),
             (replication, call) ->

@@ -17,7 +17,7 @@ import java.util.function.Function;
 final class SubscriptionRoutes {
   private SubscriptionRoutes() {}
 
-  static List<Route> of(
+  static List<P2pRoute> of(
       String path, String noun, Function<Replication, Subscriptions> subscriptions) {
     String id = "peer_" + noun;
     Operation list =
@@ -26,19 +26,19 @@ final class SubscriptionRoutes {
     Operation remove =
         P2pEndpoints.api(Method.DELETE, path, id + "_remove", "End " + noun + " subscriptions");
     return List.of(
-        new Route(
+        new P2pRoute(
             list.answers(P2pEndpoints.NAMES),
             (replication, call) ->
                 Response.json(
                     PeerJson.write(new JsonWriter(), subscriptions.apply(replication).names()))),
-        new Route(
+        new P2pRoute(
             add.jsonBody(P2pEndpoints.NAMES),
             (replication, call) -> {
               subscriptions.apply(replication).add(PeerJson.texts(call.bodyJson()));
               return new Response.Async(
                   replication.subscriptionsAnnounced().thenApply(done -> Response.empty()));
             }),
-        new Route(
+        new P2pRoute(
             remove.jsonBody(P2pEndpoints.NAMES),
             (replication, call) -> {
               subscriptions.apply(replication).remove(PeerJson.texts(call.bodyJson()));

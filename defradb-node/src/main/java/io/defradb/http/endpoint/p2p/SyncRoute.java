@@ -33,9 +33,9 @@ final class SyncRoute {
 
   private SyncRoute() {}
 
-  static List<Route> all() {
+  static List<P2pRoute> all() {
     return List.of(
-        new Route(
+        new P2pRoute(
             P2pEndpoints.api(
                     Method.POST,
                     "/p2p/documents/sync",

@@ -1,0 +1,92 @@
+package io.defradb.graphql.sdl;
+
+import io.defradb.document.Value;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.graphql.parse.Literals;
+import io.defradb.graphql.syntax.Literal;
+import io.defradb.graphql.syntax.Node;
+import io.defradb.graphql.syntax.SdlDocument;
+import io.defradb.graphql.syntax.TypeRef;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Parses the {@code @default} directive in a GraphQL schema (SDL) into the default value of a
+ * field. The directive has exactly one argument, which depends on the type of the field.
+ */
+final class DefaultDirectiveReader {
+  private static final Map<String, String> ARGUMENTS =
+      Map.of(
+          "String", "string",
+          "Boolean", "bool",
+          "Int", "int",
+          "Float", "float",
+          "Float32", "float32",
+          "Float64", "float64",
+          "DateTime", "dateTime",
+          "JSON", "json",
+          "Blob", "blob");
+
+  private DefaultDirectiveReader() {}
+
+  static Value read(SdlDocument.Field field, Node.Directive directive) {
+    String typeName = field.type() instanceof TypeRef.Named named ? named.name() : "List";
+    String argumentName = ARGUMENTS.get(typeName);
+    if (argumentName == null) {
+      throw new DefraException(
+          ErrorCode.INVALID_SCHEMA,
+          "default value is not allowed for this field type",
+          "Name",
+          field.name(),
+          "Type",
+          typeName);
+    }
+    if (directive.arguments().size() != 1) {
+      throw new DefraException(
+          ErrorCode.INVALID_SCHEMA,
+          "default value must specify one argument",
+          "Field",
+          field.name());
+    }
+    Node.Argument argument = directive.arguments().get(0);
+    if (!argument.name().equals(argumentName)) {
+      throw mismatch(field.name(), argumentName, argument.name());
+    }
+    if (argument.value() instanceof Literal.Null) {
+      throw new DefraException(
+          ErrorCode.INVALID_SCHEMA,
+          "default value is invalid",
+          "Field",
+          field.name(),
+          "Arg",
+          argumentName);
+    }
+    return typeName.equals("JSON")
+        ? json(argument.value())
+        : Literals.scalar(typeName, argument.value());
+  }
+
+  private static DefraException mismatch(String field, String expected, String actual) {
+    var context = new LinkedHashMap<String, Object>();
+    context.put("Name", field);
+    context.put("Expected", expected);
+    context.put("Actual", actual);
+    return new DefraException(
+        ErrorCode.INVALID_SCHEMA, "default value type must match field type", context, null);
+  }
+
+  /** Converts a JSON literal. Strings stay strings; all numbers become floats. */
+  private static Value json(Literal literal) {
+    if (literal instanceof Literal.ListValue list) {
+      return new Value.Items(list.values().stream().map(DefaultDirectiveReader::json).toList());
+    }
+    if (literal instanceof Literal.ObjectValue object) {
+      var fields = new TreeMap<String, Value>();
+      object.members().forEach(member -> fields.put(member.name(), json(member.value())));
+      return new Value.Fields(fields);
+    }
+    return Literals.scalar("", literal);
+  }
+}

@@ -1,0 +1,193 @@
+package io.defradb.storage.rocksdb;
+
+import io.defradb.storage.ColumnFamily;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Properties;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.Cache;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompactionOptionsUniversal;
+import org.rocksdb.CompactionStyle;
+import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
+import org.rocksdb.DataBlockIndexType;
+import org.rocksdb.IndexType;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+import org.rocksdb.WALRecoveryMode;
+import org.rocksdb.WriteBufferManager;
+
+/**
+ * Creates and owns the native RocksDB options for the database and its column families, including
+ * the block cache and the memtable budget. All column families share one cache and one memtable
+ * budget, whose sum limits the native memory of a store. Opening reads only what it needs. Holds
+ * native objects: close it after the database.
+ */
+final class RocksDbOptions implements AutoCloseable {
+  private static final int KIB = 1024;
+  private static final long MIB = 1024 * 1024;
+  private static final double BLOOM_BITS_PER_KEY = 10;
+  private static final int LEVEL0_FILES_MAX = 36;
+
+  /** Number of sorted runs with permanent entries. A look-up searches one after the other. */
+  private static final int KEPT_FILES = 16;
+
+  /**
+   * Number of files at which writers wait. It is high, because an occasional merge of nearly all
+   * files takes minutes.
+   */
+  private static final int KEPT_FILES_MAX = 1000;
+
+  /**
+   * Percentage of obsolete data at which all files are merged into one. Never reached, because
+   * entries do not change.
+   */
+  private static final int NEVER_ALL_PERCENT = 1_000_000;
+
+  private static final long PENDING_COMPACTION_BYTES_MAX = 256 * 1024 * MIB;
+
+  /** Fraction of a memtable that its filter uses. */
+  private static final double MEMTABLE_FILTER_RATIO = 0.02;
+
+  /** Options without a setter. */
+  private static final Properties MORE_OPTIONS = new Properties();
+
+  static {
+    // The delay is in seconds. RocksDB rewrites a file on the last level as soon as there is no
+    // older snapshot, only to save a few bytes per key. For a log, that would rewrite everything.
+    MORE_OPTIONS.setProperty("bottommost_file_compaction_delay", "86400");
+    MORE_OPTIONS.setProperty("memtable_whole_key_filtering", "true"); // if there is a filter
+  }
+
+  private final List<AutoCloseable> owned = new ArrayList<>();
+  private final RocksDbSettings settings;
+  private final Cache cache;
+  private final BloomFilter bloom;
+
+  RocksDbOptions(RocksDbSettings settings) {
+    this.settings = settings;
+    this.cache = own(new LRUCache(settings.cacheBytes(), 2));
+    this.bloom = own(new BloomFilter(BLOOM_BITS_PER_KEY));
+  }
+
+  DBOptions database() {
+    var memtables = own(new WriteBufferManager(settings.memtableBytes(), cache));
+    return own(
+        new DBOptions()
+            .setCreateIfMissing(true)
+            .setCreateMissingColumnFamilies(true)
+            .setWriteBufferManager(memtables)
+            .setMaxTotalWalSize(settings.memtableBytes() * 3 / 4) // read again after a crash
+            .setAvoidFlushDuringRecovery(true) // data read then need not be written at once
+            .setMaxBackgroundJobs(
+                3) // one is for flushes, so that a large merge does not hold them up
+            .setMaxOpenFiles(512) // otherwise all are opened at start
+            .setMaxFileOpeningThreads(1)
+            .setSkipStatsUpdateOnDbOpen(true)
+            .setStatsDumpPeriodSec(0)
+            .setStatsPersistPeriodSec(0)
+            .setBytesPerSync(MIB)
+            .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
+            .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+            .setKeepLogFileNum(2)
+            .setMaxLogFileSize(MIB));
+  }
+
+  /**
+   * Returns the options of a column family.
+   *
+   * @param isSealed whether an encrypted store encrypts the values: then they are not compressed,
+   *     which takes more space in an unencrypted store
+   */
+  ColumnFamilyOptions column(ColumnFamily.Access access, boolean isSealed) {
+    var table =
+        new BlockBasedTableConfig()
+            .setBlockCache(cache)
+            .setCacheIndexAndFilterBlocks(true)
+            .setCacheIndexAndFilterBlocksWithHighPriority(true)
+            .setPinL0FilterAndIndexBlocksInCache(true)
+            .setPinTopLevelIndexAndFilter(true)
+            .setFormatVersion(5);
+    var options =
+        ColumnFamilyOptions.getColumnFamilyOptionsFromProps(MORE_OPTIONS)
+            .setWriteBufferSize(settings.memtableBytes() / 4)
+            .setMaxWriteBufferNumber(3)
+            .setArenaBlockSize(128 * KIB) // minimum memory of a hardly used column family
+            // Writers wait in RocksDbStore, which does not support slowing them down.
+            .setLevel0SlowdownWritesTrigger(LEVEL0_FILES_MAX)
+            .setLevel0StopWritesTrigger(LEVEL0_FILES_MAX)
+            .setSoftPendingCompactionBytesLimit(PENDING_COMPACTION_BYTES_MAX)
+            .setHardPendingCompactionBytesLimit(PENDING_COMPACTION_BYTES_MAX)
+            .setLevelCompactionDynamicLevelBytes(true)
+            .setTargetFileSizeBase(32 * MIB)
+            .setMaxBytesForLevelBase(128 * MIB);
+    switch (access) {
+      case POINT, KEPT -> {
+        table
+            .setFilterPolicy(bloom)
+            .setBlockSize(4 * KIB)
+            .setDataBlockIndexType(DataBlockIndexType.kDataBlockBinaryAndHash)
+            .setIndexType(IndexType.kTwoLevelIndexSearch)
+            .setPartitionFilters(true);
+        options
+            .setCompressionType(CompressionType.NO_COMPRESSION)
+            .setLevel0FileNumCompactionTrigger(12); // filters make many files cheap to search
+        if (access == ColumnFamily.Access.KEPT) {
+          compactRarely(options);
+        }
+      }
+      case SCAN -> {
+        table.setFilterPolicy(bloom).setBlockSize(16 * KIB);
+        options
+            .setCompressionType(
+                isSealed ? CompressionType.NO_COMPRESSION : CompressionType.LZ4_COMPRESSION)
+            .setLevel0FileNumCompactionTrigger(8)
+            .setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_RATIO); // new documents are looked up
+      }
+      case LOG -> {
+        // Keys only grow, so no key is in two files, and filters are useless.
+        table.setBlockSize(16 * KIB);
+        options.setCompressionType(CompressionType.NO_COMPRESSION);
+      }
+    }
+    return own(options.setTableFormatConfig(table));
+  }
+
+  /**
+   * Merges files of similar size when there are many, instead of level by level: an entry with a
+   * random key is then written two or three times, not six. Disables merging by age, which in this
+   * mode rewrites all files every month.
+   */
+  private void compactRarely(ColumnFamilyOptions options) {
+    var universal = own(new CompactionOptionsUniversal());
+    universal.setMaxSizeAmplificationPercent(NEVER_ALL_PERCENT);
+    options
+        .setCompactionStyle(CompactionStyle.UNIVERSAL)
+        .setCompactionOptionsUniversal(universal)
+        .setLevel0FileNumCompactionTrigger(KEPT_FILES)
+        .setLevel0SlowdownWritesTrigger(KEPT_FILES_MAX)
+        .setLevel0StopWritesTrigger(KEPT_FILES_MAX)
+        .setPeriodicCompactionSeconds(0)
+        .setTtl(0); // otherwise it replaces the period
+  }
+
+  <T extends AutoCloseable> T own(T closeable) {
+    owned.add(closeable);
+    return closeable;
+  }
+
+  /** Closes the objects in reverse order of creation. */
+  @Override
+  public void close() {
+    for (int i = owned.size() - 1; i >= 0; i--) {
+      try {
+        owned.get(i).close();
+      } catch (Exception e) {
+        throw new IllegalStateException("native objects close without exceptions", e);
+      }
+    }
+    owned.clear();
+  }
+}

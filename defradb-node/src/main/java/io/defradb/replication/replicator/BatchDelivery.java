@@ -1,0 +1,241 @@
+package io.defradb.replication.replicator;
+
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.pushlog.PushLog;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Pushes one batch of documents' commits to a peer, several concurrently, and reports which
+ * documents the peer did not acknowledge. Stops early if the peer is unreachable. Guarded by
+ * itself.
+ */
+final class BatchDelivery {
+  private static final int AT_ONCE = 32;
+
+  /**
+   * Number of short pushes that the push of a long history counts as, because of its load on the
+   * peer.
+   */
+  private static final int LONG_WEIGHT = 12;
+
+  /**
+   * Time within which a peer with a long history should have requested the parts of its newest
+   * commit, and again have merged it. The second constant is added for each commit.
+   */
+  private static final Duration TRIAL = Duration.ofSeconds(1);
+
+  private static final Duration TRIAL_EACH_COMMIT = Duration.ofMillis(10);
+
+  /** Peers accept at most a hundred concurrent calls. */
+  private static final int STAGES_AT_ONCE = 64;
+
+  private final PushTarget target;
+  private final PeerId peer;
+  private final BooleanSupplier isStopped;
+  private final Queue<DeliveryProgress> waiting = new ArrayDeque<>();
+  private final Set<String> failed = new HashSet<>();
+  private final Set<String> rejected = new HashSet<>();
+  private final CompletableFuture<Result> result = new CompletableFuture<>();
+  private int underWay;
+  private int weight;
+  private int stages;
+  private boolean isUnreachable;
+  private @Nullable Throwable failure;
+  private @Nullable Throwable rejection;
+
+  /** One of the pushes that deliver an item. */
+  private record Item(
+      DeliveryProgress deliveryProgress,
+      PushLog log,
+      Set<Cid> last,
+      Duration limit,
+      int weight,
+      boolean isPush) {
+    boolean isStage() {
+      return weight == 0;
+    }
+  }
+
+  /** The remaining pushes of one item: first all stages at once, then the logs in turn. */
+  private static final class DeliveryProgress {
+    private final String name;
+    private final Queue<Item> stages = new ArrayDeque<>();
+    private final Queue<Item> logs = new ArrayDeque<>();
+    private int openStages;
+
+    DeliveryProgress(PushItem pushItem, Duration limit) {
+      name = pushItem.name();
+      Duration each = limit.compareTo(pushItem.timeoutMin()) > 0 ? limit : pushItem.timeoutMin();
+      for (PushItem.Stage stage : pushItem.stages()) {
+        stages.add(new Item(this, stage.log(), stage.last(), HistoryStages.LIMIT, 0, false));
+      }
+      int weight = pushItem.isLong() ? LONG_WEIGHT : 1;
+      for (PushLog log : pushItem.logs()) {
+        if (pushItem.isLong()) {
+          Duration trial = TRIAL.plus(TRIAL_EACH_COMMIT.multipliedBy(pushItem.height()));
+          logs.add(new Item(this, log, Set.of(), trial, weight, false));
+        }
+        logs.add(new Item(this, log, Set.of(), each, weight, true));
+      }
+    }
+  }
+
+  /**
+   * The result of a delivery.
+   *
+   * @param failed names of the items that were not acknowledged
+   * @param isUnreachable whether the peer was unreachable or busy, so that the rest was not tried
+   * @param failure the first failure, {@code null} = none
+   * @param rejected names of the items with changes that the peer rejects permanently
+   * @param rejection reason of the first rejection
+   */
+  record Result(
+      Set<String> failed,
+      boolean isUnreachable,
+      @Nullable Throwable failure,
+      Set<String> rejected,
+      @Nullable Throwable rejection) {}
+
+  /**
+   * Creates a delivery of some items.
+   *
+   * @param limit timeout of a push with a short history
+   * @param isStopped returns true when no further push may start; running ones complete
+   */
+  BatchDelivery(
+      PushTarget target,
+      PeerId peer,
+      List<PushItem> items,
+      Duration limit,
+      BooleanSupplier isStopped) {
+    this.target = target;
+    this.peer = peer;
+    this.isStopped = isStopped;
+    for (PushItem pushItem : items) {
+      if (!pushItem.logs().isEmpty()) {
+        waiting.add(new DeliveryProgress(pushItem, limit));
+      }
+    }
+  }
+
+  CompletableFuture<Result> start() {
+    fill();
+    return result;
+  }
+
+  private void fill() {
+    while (true) {
+      Item next;
+      synchronized (this) {
+        if (isStopped.getAsBoolean() || isUnreachable) {
+          waiting.clear();
+        }
+        if (underWay == 0 && waiting.isEmpty()) {
+          rejected.removeAll(failed);
+          result.complete(
+              new Result(
+                  Set.copyOf(failed), isUnreachable, failure, Set.copyOf(rejected), rejection));
+          return;
+        }
+        if (weight >= AT_ONCE || stages >= STAGES_AT_ONCE || waiting.isEmpty()) {
+          return;
+        }
+        next = next(waiting.element());
+        underWay++;
+        weight += next.weight();
+      }
+      push(next).whenComplete((done, thrown) -> ended(next, thrown));
+    }
+  }
+
+  private CompletionStage<Void> push(Item item) {
+    if (item.isStage()) {
+      return target.stage(peer, item.log(), item.last(), item.limit());
+    }
+    return item.isPush()
+        ? target.push(peer, item.log(), item.limit())
+        : target.merge(peer, item.log(), item.limit());
+  }
+
+  /**
+   * Returns the next push of the first waiting item, which stays first until all its stages were
+   * sent.
+   */
+  private Item next(DeliveryProgress deliveryProgress) {
+    Item stage = deliveryProgress.stages.poll();
+    if (stage != null) {
+      deliveryProgress.openStages++;
+      stages++;
+    }
+    if (deliveryProgress.stages.isEmpty()) {
+      waiting.remove();
+    }
+    return stage == null ? deliveryProgress.logs.remove() : stage;
+  }
+
+  private void ended(Item item, @Nullable Throwable thrown) {
+    synchronized (this) {
+      underWay--;
+      weight -= item.weight();
+      DeliveryProgress deliveryProgress = item.deliveryProgress();
+      if (item.isStage()) {
+        stages--;
+        deliveryProgress.openStages--;
+      }
+      if (thrown == null && !item.isStage() && !item.isPush()) {
+        deliveryProgress.logs.remove(); // the peer has it already
+      }
+      if (thrown != null && item.isPush()) {
+        Throwable cause = cause(thrown);
+        if (cause instanceof DefraException known && known.code() == ErrorCode.FORBIDDEN) {
+          rejection = rejection == null ? cause : rejection;
+          rejected.add(deliveryProgress.name); // the peer may accept its other heads
+        } else {
+          failure = failure == null ? cause : failure;
+          isUnreachable |= isOfConnection(cause);
+          failed.add(deliveryProgress.name);
+          deliveryProgress.logs.clear();
+        }
+      }
+      if (deliveryProgress.stages.isEmpty()
+          && deliveryProgress.openStages == 0
+          && !deliveryProgress.logs.isEmpty()) {
+        waiting.add(deliveryProgress);
+      }
+    }
+    fill();
+  }
+
+  /** Returns the exception with which a stage failed, without its wrapper. */
+  static Throwable cause(Throwable thrown) {
+    return thrown instanceof CompletionException && thrown.getCause() != null
+        ? thrown.getCause()
+        : thrown;
+  }
+
+  /**
+   * Returns whether a failure concerns the whole connection. A timeout does not, because it may be
+   * caused by the long history of one document.
+   */
+  private static boolean isOfConnection(Throwable cause) {
+    return cause instanceof DefraException known
+        && (known.code() == ErrorCode.PEER_UNREACHABLE
+            || known.code() == ErrorCode.PEER_CLOSED
+            || known.code() == ErrorCode.STREAM_RESET
+            || known.code() == ErrorCode.BUSY
+            || known.code() == ErrorCode.PROTOCOL_NOT_SPOKEN);
+  }
+}

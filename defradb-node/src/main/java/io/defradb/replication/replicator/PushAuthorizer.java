@@ -1,0 +1,153 @@
+package io.defradb.replication.replicator;
+
+import io.defradb.acp.DocumentAccess.Permission;
+import io.defradb.acp.Principal;
+import io.defradb.db.Database;
+import io.defradb.db.Transaction;
+import io.defradb.document.DocId;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.schema.CollectionVersion;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies access control to replication: decides which documents this node may push to one peer. A
+ * protected document requires that the peer's identity may read it or that the administrator trusts
+ * the peer. Without any policies, no document is checked and the peer's identity is not requested.
+ * Thread-safe.
+ */
+final class PushAuthorizer {
+  private static final Logger LOG = LoggerFactory.getLogger("net");
+
+  private final Database database;
+  private final PeerId peer;
+  private final @Nullable ReplicatorStore replicators;
+  private volatile Known known = new Known(-1, false, false, Principal.ANONYMOUS);
+  private volatile boolean isWithholdingLogged;
+
+  /**
+   * The known properties of the peer.
+   *
+   * @param generation catalog generation for which {@code hasPolicies} was determined
+   */
+  private record Known(
+      long generation, boolean hasPolicies, boolean isTrusted, Principal identity) {}
+
+  /**
+   * Creates the check. {@code replicators} stores whether the peer is trusted, {@code null} = it is
+   * not.
+   */
+  PushAuthorizer(Database database, PeerId peer, @Nullable ReplicatorStore replicators) {
+    this.database = database;
+    this.peer = peer;
+    this.replicators = replicators;
+  }
+
+  /**
+   * Runs {@code next} on a worker when the peer's permissions are known. Call it on a worker.
+   *
+   * @param failed called if the peer cannot be asked for its identity; nothing may be pushed then
+   */
+  void identify(ReplicatorTask.Setting setting, Consumer<RuntimeException> failed, Runnable next) {
+    boolean hasPolicies = hasPolicies();
+    ReplicatorState state =
+        hasPolicies && replicators != null ? replicators.find(peer).orElse(null) : null;
+    boolean isTrusted = state != null && state.isTrusted();
+    known = new Known(known.generation, hasPolicies, isTrusted, known.identity);
+    if (!hasPolicies || isTrusted) {
+      next.run();
+      return;
+    }
+    var unused =
+        setting
+            .target()
+            .identity(peer)
+            .whenComplete(
+                (identity, failure) ->
+                    setting.onWorker(
+                        failed,
+                        () -> {
+                          if (failure != null) {
+                            throw unavailable(failure);
+                          }
+                          use(identity);
+                          next.run();
+                        }));
+  }
+
+  private boolean hasPolicies() {
+    try (Transaction transaction = database.begin(true)) {
+      long generation = transaction.catalog().generation();
+      Known last = known;
+      if (last.generation != generation) {
+        boolean hasPolicies =
+            transaction.catalog().all().stream().anyMatch(version -> version.policy() != null);
+        last = new Known(generation, hasPolicies, last.isTrusted, last.identity);
+        known = last;
+      }
+      return last.hasPolicies;
+    }
+  }
+
+  private static DefraException unavailable(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return cause instanceof DefraException expected
+        ? expected
+        : new DefraException(ErrorCode.PEER_UNREACHABLE, "cannot identify the peer", cause);
+  }
+
+  /**
+   * Stores the identity. If the peer had another one before, withheld documents are pushed again.
+   */
+  private void use(Principal identity) {
+    known = new Known(known.generation, known.hasPolicies, false, identity);
+    if (replicators != null) {
+      replicators.noteReader(peer, identity.did());
+    }
+  }
+
+  /**
+   * Returns whether the peer may receive a document. {@code docId} is {@code null} for the
+   * collection's own chain, which names all its documents.
+   */
+  boolean mayRead(Transaction transaction, String collectionId, @Nullable DocId docId) {
+    Known now = known;
+    if (!now.hasPolicies || now.isTrusted) {
+      return true;
+    }
+    CollectionVersion collection = collection(transaction, collectionId);
+    if (collection == null || collection.policy() == null) {
+      return true;
+    }
+    boolean mayRead =
+        docId != null
+            && transaction.access().isAllowed(now.identity, Permission.READ, collection, docId);
+    if (!mayRead && !isWithholdingLogged && replicators != null) {
+      isWithholdingLogged = true;
+      LOG.atWarn()
+          .addKeyValue("Peer", peer)
+          .addKeyValue("Identity", now.identity.isAnonymous() ? "anonymous" : now.identity.did())
+          .addKeyValue("Collection", collection.name())
+          .log("Not pushing protected documents that the peer may not read");
+    }
+    return mayRead;
+  }
+
+  private static @Nullable CollectionVersion collection(
+      Transaction transaction, String collectionId) {
+    return transaction
+        .catalog()
+        .activeById(collectionId)
+        .or(
+            () ->
+                transaction.catalog().all().stream()
+                    .filter(version -> version.collectionId().equals(collectionId))
+                    .findFirst())
+        .orElse(null);
+  }
+}
