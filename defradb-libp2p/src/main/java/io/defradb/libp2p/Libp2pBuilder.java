@@ -44,6 +44,7 @@ public final class Libp2pBuilder {
   private boolean hasGossip;
   private boolean hasDht;
   private boolean hasMdns;
+  private boolean hasPortMapping;
   private boolean isRelay;
   private boolean hasHolePunching = true;
 
@@ -124,6 +125,16 @@ public final class Libp2pBuilder {
   }
 
   /**
+   * Makes the home router forward the ports on which the peer listens, by UPnP or NAT-PMP, like
+   * {@code NATPortMap} of go-libp2p. The public addresses are in {@link Libp2p#addresses} once the
+   * router has accepted.
+   */
+  public Libp2pBuilder portMapping() {
+    hasPortMapping = true;
+    return this;
+  }
+
+  /**
    * Makes the peer reachable through a relay, as home routers usually do not let others dial it.
    * The relayed address is in {@link Libp2p#addresses} once the relay has accepted.
    *
@@ -172,6 +183,9 @@ public final class Libp2pBuilder {
     base.reach().start();
     if (hasMdns) {
       tcp.discover();
+    }
+    if (hasPortMapping) {
+      tcp.mapPorts();
     }
     threads("tls").newThread(tcp::warmUp).start();
     return peer;

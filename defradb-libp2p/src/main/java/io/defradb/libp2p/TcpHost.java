@@ -8,6 +8,7 @@ import io.defradb.libp2p.host.NetworkHost;
 import io.defradb.libp2p.muxer.yamux.Yamux;
 import io.defradb.libp2p.muxer.yamux.YamuxSettings;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.libp2p.portmap.PortMapping;
 import io.defradb.libp2p.protocol.mdns.MdnsDiscovery;
 import io.defradb.libp2p.quic.QuicTransport;
 import io.defradb.libp2p.security.noise.NoiseSecurity;
@@ -22,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -50,7 +52,9 @@ public final class TcpHost implements AutoCloseable {
   private final TlsSecurity tls;
   private final SecureRandom random;
   private final NetworkHost host;
+  private final Function<String, ThreadFactory> threads;
   private @Nullable MdnsDiscovery discovery;
+  private volatile @Nullable PortMapping portMapping;
 
   /**
    * Creates a host that does not listen yet. It cannot listen on secure WebSockets; see the other
@@ -72,7 +76,7 @@ public final class TcpHost implements AutoCloseable {
    * @param loopsMax maximum number of event loops, which share the connections; there is at most
    *     one per core
    * @param threads returns the factory for the threads of a purpose: {@code net} for event loops,
-   *     {@code lookup} for DNS queries
+   *     {@code lookup} for DNS queries, {@code portmap} for requests to the router
    * @param webSocketTls certificates of secure WebSockets
    */
   public TcpHost(
@@ -83,6 +87,7 @@ public final class TcpHost implements AutoCloseable {
       Function<String, ThreadFactory> threads,
       WebSocketTls webSocketTls) {
     this.random = random;
+    this.threads = threads;
     int cores = Runtime.getRuntime().availableProcessors();
     loops = new TcpLoops(Math.min(cores, loopsMax), threads.apply("net"));
     lookups = lookups(threads.apply("lookup"));
@@ -144,12 +149,26 @@ public final class TcpHost implements AutoCloseable {
     }
   }
 
+  /**
+   * Makes the router of the local network forward the ports of the host, by UPnP or NAT-PMP, until
+   * it is closed. Call it once, after the host listens.
+   */
+  public void mapPorts() {
+    portMapping = PortMapping.start(host, random, threads.apply("portmap"));
+  }
+
+  /** Returns the result of {@link #mapPorts}, or nothing if it was not called. */
+  public Optional<PortMapping.State> portMapping() {
+    return Optional.ofNullable(portMapping).map(PortMapping::state);
+  }
+
   /** Closes the host and stops its threads. */
   @Override
   public void close() {
     if (discovery != null) {
       discovery.close();
     }
+    Optional.ofNullable(portMapping).ifPresent(PortMapping::close);
     host.close();
     loops.close();
     lookups.shutdown();

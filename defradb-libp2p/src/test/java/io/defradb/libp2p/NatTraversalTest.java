@@ -45,9 +45,7 @@ class NatTraversalTest {
   }
 
   private static void awaitDirect(PeerProcess peer, String otherId) {
-    await()
-        .atMost(PATIENCE)
-        .untilAsserted(() -> assertThat(peer.call("ways " + otherId)).isEqualTo("direct"));
+    peer.awaitAnswer("ways " + otherId, "direct");
   }
 
   private static void awaitRelayed(PeerProcess peer) {

@@ -20,12 +20,6 @@ class ReachabilityInteropTest {
   private static final String PUBLIC = "/ip4/" + HomeNetworks.PUBLIC_IP + "/tcp/4001";
   private static final Map<String, String> JS = Map.of("LISTEN", LISTEN, "NAT", "autonat");
 
-  private static void awaitAnswer(PeerProcess peer, String command, String expected) {
-    await()
-        .atMost(PATIENCE)
-        .untilAsserted(() -> assertThat(peer.call(command)).isEqualTo(expected));
-  }
-
   @ParameterizedTest
   @EnumSource
   void givenGoAsServer_whenPeersAsk_thenOnlyTheOneWithAForwardedPortIsReachable(GoPeer version)
@@ -38,8 +32,8 @@ class ReachabilityInteropTest {
       go.call("remove /libp2p/autonat/2/dial-request");
       open.call("connect " + PUBLIC + "/p2p/" + go.id());
       closed.call("connect " + PUBLIC + "/p2p/" + go.id());
-      awaitAnswer(open, "reachable", forwarded);
-      awaitAnswer(closed, "reachability", "UNREACHABLE");
+      open.awaitAnswer("reachable", forwarded);
+      closed.awaitAnswer("reachability", "UNREACHABLE");
     }
   }
 
@@ -52,7 +46,7 @@ class ReachabilityInteropTest {
         PeerProcess own = networks.homePeer(1)) {
       String connect = "connect " + PUBLIC + "/p2p/" + js.id();
       assertThat(own.call(connect)).isEqualTo("direct");
-      awaitAnswer(own, "ways " + js.id(), "");
+      own.awaitAnswer("ways " + js.id(), "");
       assertThat(own.call(connect)).isEqualTo("direct");
       await()
           .during(Duration.ofSeconds(8))

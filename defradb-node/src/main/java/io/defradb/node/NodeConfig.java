@@ -195,12 +195,20 @@ public record NodeConfig(
    * @param relays addresses, with peer IDs, of relays through which this node is reachable
    * @param isRelay whether this node relays connections between other peers, within limits
    * @param hasHolePunching whether relayed connections are replaced by direct ones
+   * @param hasPortMapping whether the node makes its router forward the peer ports, by UPnP or
+   *     NAT-PMP
    */
-  public record Reach(List<String> relays, boolean isRelay, boolean hasHolePunching) {
+  public record Reach(
+      List<String> relays, boolean isRelay, boolean hasHolePunching, boolean hasPortMapping) {
     public static final Reach DEFAULT = new Reach(List.of(), false, true);
 
     public Reach {
       relays = List.copyOf(relays);
+    }
+
+    /** Creates settings without port mapping. */
+    public Reach(List<String> relays, boolean isRelay, boolean hasHolePunching) {
+      this(relays, isRelay, hasHolePunching, false);
     }
   }
 

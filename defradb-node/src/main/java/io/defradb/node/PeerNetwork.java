@@ -13,6 +13,7 @@ import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.host.NetworkHost;
 import io.defradb.libp2p.host.PersistentPeers;
 import io.defradb.libp2p.peer.PeerAddresses;
+import io.defradb.libp2p.portmap.PortMapping;
 import io.defradb.libp2p.protocol.kad.KadSettings;
 import io.defradb.libp2p.protocol.kad.Kademlia;
 import io.defradb.libp2p.transport.websocket.WebSocketTls;
@@ -24,10 +25,12 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,10 +53,16 @@ final class PeerNetwork implements AutoCloseable {
   private @Nullable PersistentPeers persistentPeers;
 
   /**
-   * The actions of a network with real sockets. In a simulated one, discovery and refresh do
-   * nothing.
+   * The actions of a network with real sockets. In a simulated one, discovery, port mapping and
+   * refresh do nothing.
    */
-  private record Sockets(Runnable warmUp, Runnable discovery, Runnable refresh, Runnable release) {}
+  private record Sockets(
+      Runnable warmUp,
+      Runnable discovery,
+      Runnable mapPorts,
+      Supplier<Optional<PortMapping.State>> portMapping,
+      Runnable refresh,
+      Runnable release) {}
 
   private PeerNetwork(
       NetworkHost host,
@@ -90,6 +99,8 @@ final class PeerNetwork implements AutoCloseable {
         new Sockets(
             tcp::warmUp,
             config.hasDiscovery() ? tcp::discover : () -> {},
+            config.reach().hasPortMapping() ? tcp::mapPorts : () -> {},
+            tcp::portMapping,
             certificate == null ? () -> {} : certificate::refresh,
             tcp::close);
     return new PeerNetwork(tcp.host(), base, addresses, peers, sockets);
@@ -123,7 +134,7 @@ final class PeerNetwork implements AutoCloseable {
       Runnable release) {
     KadSettings settings = KadSettings.lan().withUsable(address -> true);
     BaseProtocols base = serve(host, key, reachSettings, settings, random, clock);
-    var sockets = new Sockets(warmUp, () -> {}, () -> {}, release);
+    var sockets = new Sockets(warmUp, () -> {}, () -> {}, Optional::empty, () -> {}, release);
     return new PeerNetwork(host, base, addresses, peers, sockets);
   }
 
@@ -167,7 +178,8 @@ final class PeerNetwork implements AutoCloseable {
 
   /** Returns how peers can reach this node, for the API. */
   NetworkReach reach() {
-    return ReachReport.of(base.reach(), host.listenAddresses());
+    return ReachReport.of(
+        base.reach(), host.listenAddresses(), sockets.portMapping().get().orElse(null));
   }
 
   /**
@@ -182,6 +194,7 @@ final class PeerNetwork implements AutoCloseable {
         .log("Created LibP2P host");
     persistentPeers = PersistentPeers.keep(host, peers);
     base.reach().start();
+    sockets.mapPorts().run();
     if (host.addresses().stream().anyMatch(own -> own.reach() != AddressReach.LOOPBACK)) {
       sockets.discovery().run();
     }

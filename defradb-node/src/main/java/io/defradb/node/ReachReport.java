@@ -4,6 +4,7 @@ import io.defradb.libp2p.PeerReach;
 import io.defradb.libp2p.address.AddressReach;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.host.Connection;
+import io.defradb.libp2p.portmap.PortMapping;
 import io.defradb.libp2p.protocol.autonat.Reachability;
 import io.defradb.libp2p.protocol.relay.RelayReservations.RelayState;
 import io.defradb.replication.NetworkReach;
@@ -11,6 +12,7 @@ import io.defradb.replication.NetworkReach.OpenConnection;
 import io.defradb.replication.NetworkReach.Relay;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the connectivity report for users: whether peers can dial this node directly or through
@@ -19,8 +21,14 @@ import java.util.List;
 final class ReachReport {
   private ReachReport() {}
 
-  /** Describes the present state. {@code listening} are the addresses on which the node listens. */
-  static NetworkReach of(PeerReach reach, List<Multiaddr> listening) {
+  /**
+   * Describes the present state.
+   *
+   * @param listening the addresses on which the node listens
+   * @param mapping {@code null} = port mapping is off
+   */
+  static NetworkReach of(
+      PeerReach reach, List<Multiaddr> listening, PortMapping.@Nullable State mapping) {
     List<Relay> relays =
         reach.relays().stream()
             .map(
@@ -38,7 +46,7 @@ final class ReachReport {
         },
         relays,
         reach.connections().stream().map(ReachReport::describe).toList(),
-        notes(reach, listening));
+        notes(reach, listening, mapping));
   }
 
   private static OpenConnection describe(Connection connection) {
@@ -50,16 +58,25 @@ final class ReachReport {
         connection.isOutbound());
   }
 
-  private static List<String> notes(PeerReach reach, List<Multiaddr> listening) {
+  private static List<String> notes(
+      PeerReach reach, List<Multiaddr> listening, PortMapping.@Nullable State mapping) {
     List<String> notes = new ArrayList<>();
     notes.add(dialled(reach, listening));
+    if (mapping != null) {
+      notes.add(forwarded(mapping));
+    }
     long working = reach.relays().stream().filter(relay -> !relay.addresses().isEmpty()).count();
     boolean isDialled = reach.reachability() == Reachability.State.REACHABLE;
+    boolean mayBeForwarded =
+        mapping != null
+            && mapping.error() == null
+            && reach.reachability() == Reachability.State.UNKNOWN;
     if (working > 0) {
       notes.add("Peers can reach this node through " + count(working, "relay") + ".");
-    } else if (!isDialled && reach.relays().isEmpty()) {
+    } else if (!isDialled && !mayBeForwarded && reach.relays().isEmpty()) {
       notes.add(
-          "This node uses no relay. To be reachable behind a router, forward the peer port there,"
+          "This node uses no relay. To be reachable behind a router, forward the peer port there"
+              + (mapping == null ? " (--port-mapping asks the router for it)," : ",")
               + " or name a relay with --relay; any node started with --relay-service is one.");
     }
     for (RelayState relay : reach.relays()) {
@@ -83,6 +100,15 @@ final class ReachReport {
     return notes;
   }
 
+  private static String forwarded(PortMapping.State mapping) {
+    if (mapping.error() != null) {
+      return "Port mapping does not work: " + mapping.error() + ".";
+    }
+    return mapping.addresses().isEmpty()
+        ? "This node is searching for a router that maps ports."
+        : "The router forwards " + joined(mapping.addresses()) + " to this node.";
+  }
+
   private static String dialled(PeerReach reach, List<Multiaddr> listening) {
     if (listening.isEmpty()) {
       return "Peers cannot dial this node, because it listens on no address.";
@@ -104,8 +130,12 @@ final class ReachReport {
 
   /** Returns " at " and the addresses that peers have tried successfully. */
   private static String at(PeerReach reach) {
-    List<String> addresses = reach.reachableAddresses().stream().map(Multiaddr::toString).toList();
-    return addresses.isEmpty() ? "" : " at " + String.join(" and ", addresses);
+    List<Multiaddr> addresses = reach.reachableAddresses();
+    return addresses.isEmpty() ? "" : " at " + joined(addresses);
+  }
+
+  private static String joined(List<Multiaddr> addresses) {
+    return String.join(" and ", addresses.stream().map(Multiaddr::toString).toList());
   }
 
   private static String count(long number, String noun) {

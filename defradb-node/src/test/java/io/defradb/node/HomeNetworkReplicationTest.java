@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.libp2p.testing.HomeNetworks;
+import io.defradb.libp2p.testing.MappingRouter;
 import io.defradb.libp2p.testing.PeerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -57,17 +58,16 @@ class HomeNetworkReplicationTest {
                     .noneMatch(open -> open.get("Relayed").asBoolean()));
   }
 
-  /** Sets a replicator to the target's address at a relay, and waits until a note has arrived. */
-  private static void replicate(PeerProcess source, PeerProcess target, String relay)
+  /** Sets a replicator to the target's address once it announces it, and waits for a note. */
+  private static void replicateTo(PeerProcess source, PeerProcess target, String address)
       throws IOException {
     source.call("POST /schema type Note { text: String }");
     target.call("POST /schema type Note { text: String }");
-    String relayed = relay + "/p2p-circuit";
     await()
         .atMost(PATIENCE)
         .untilAsserted(
-            () -> assertThat(get(target, "info").get("Addrs").toString()).contains(relayed));
-    String info = "{\"ID\": \"" + target.id() + "\", \"Addrs\": [\"" + relayed + "\"]}";
+            () -> assertThat(get(target, "info").get("Addrs").toString()).contains(address));
+    String info = "{\"ID\": \"" + target.id() + "\", \"Addrs\": [\"" + address + "\"]}";
     source.call("POST /p2p/replicators {\"Info\": " + info + ", \"Collections\": [\"Note\"]}");
     create(source, "first");
     awaitNote(target, "first");
@@ -83,16 +83,36 @@ class HomeNetworkReplicationTest {
       try (PeerProcess source = networks.homeProgram(1, DirectedNode.class, options("one"));
           PeerProcess target =
               networks.homeProgram(2, DirectedNode.class, options("two", "--relay", address))) {
-        replicate(source, target, address);
-        await()
-            .atMost(PATIENCE)
-            .untilAsserted(
-                () ->
-                    assertThat(get(target, "reach").get("Notes").toString())
-                        .contains("1 peer stayed relayed"));
+        replicateTo(source, target, address + "/p2p-circuit");
+        awaitReachNote(target, "1 peer stayed relayed");
         create(source, "second");
         awaitNote(target, "second");
       }
+    }
+  }
+
+  private static void awaitReachNote(PeerProcess node, String text) {
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(() -> assertThat(get(node, "reach").get("Notes").toString()).contains(text));
+  }
+
+  @Test
+  void givenPortMapping_whenTheRouterSupportsIt_thenAnotherHomeReplicatesWithoutARelay()
+      throws Exception {
+    try (var networks = new HomeNetworks(true);
+        var router = new MappingRouter(networks, root, "");
+        PeerProcess target =
+            networks.homeProgram(1, DirectedNode.class, options("one", "--port-mapping"));
+        PeerProcess source =
+            networks.homeProgram(2, DirectedNode.class, options("two", "--port-mapping"))) {
+      String mapped = "/ip4/" + router.externalIp() + "/tcp/9171";
+      awaitReachNote(target, "The router forwards " + mapped + " to this node.");
+      awaitReachNote(source, "no router in the local network responds to UPnP or NAT-PMP");
+
+      replicateTo(source, target, mapped);
+
+      awaitDirect(source, target);
     }
   }
 
@@ -107,7 +127,7 @@ class HomeNetworkReplicationTest {
               networks.homeProgram(1, DirectedNode.class, options("one", "--relay", address));
           PeerProcess target =
               networks.homeProgram(2, DirectedNode.class, options("two", "--relay", address))) {
-        replicate(source, target, address);
+        replicateTo(source, target, address + "/p2p-circuit");
         awaitDirect(source, target);
 
         networks.changeAddress(1);

@@ -8,5 +8,7 @@ public enum AddressOrigin {
   /** Peers see this host at the address and can dial it there. */
   OBSERVED,
   /** A relay forwards connections. */
-  RELAYED
+  RELAYED,
+  /** The router forwards a port at the request of this host. */
+  MAPPED
 }

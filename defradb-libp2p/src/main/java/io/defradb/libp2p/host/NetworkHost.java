@@ -125,6 +125,11 @@ public final class NetworkHost implements Host {
     return own.listening();
   }
 
+  /** Returns the addresses of one origin that were last passed to {@link #announce}. */
+  public List<Multiaddr> announced(AddressOrigin origin) {
+    return own.of(origin);
+  }
+
   /** Replaces the further addresses of one origin at which peers can reach this host. */
   public void announce(AddressOrigin origin, List<Multiaddr> addresses) {
     own.replace(origin, addresses);

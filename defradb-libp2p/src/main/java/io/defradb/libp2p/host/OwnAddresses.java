@@ -37,6 +37,12 @@ final class OwnAddresses {
     return List.copyOf(all);
   }
 
+  List<Multiaddr> of(AddressOrigin origin) {
+    synchronized (found) {
+      return found.getOrDefault(origin, List.of());
+    }
+  }
+
   /** Replaces the addresses of one origin and notifies the listeners if they differ. */
   void replace(AddressOrigin origin, List<Multiaddr> addresses) {
     List<Multiaddr> before;

@@ -105,7 +105,8 @@ public final class HomeNetworks implements AutoCloseable {
     }
   }
 
-  private boolean run(String script, String mode) throws IOException, InterruptedException {
+  /** Runs a shell script, in which {@code $P} begins the names of the namespaces. */
+  boolean run(String script, String mode) throws IOException, InterruptedException {
     var builder =
         new ProcessBuilder("sh", "-c", script)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -171,7 +172,8 @@ public final class HomeNetworks implements AutoCloseable {
     return PeerProcess.startJava(inside(place), main, options);
   }
 
-  private List<String> inside(String place) {
+  /** Returns the beginning of a command that runs a program in a namespace. */
+  List<String> inside(String place) {
     return List.of("ip", "netns", "exec", prefix + "-" + place);
   }
 

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * A peer that answers each line of its input by one line. Options: {@code relay-service}, {@code
- * relay=ADDRESS}, {@code listen=ADDRESS} instead of TCP port 4001.
+ * relay=ADDRESS}, {@code port-mapping}, {@code listen=ADDRESS} instead of TCP port 4001.
  */
 public final class PeerMain {
   private static final String ECHO = "/echo/1.0.0";
@@ -32,6 +32,7 @@ public final class PeerMain {
       String value = option.substring(option.indexOf('=') + 1);
       switch (option.split("=")[0]) {
         case "relay-service" -> builder.relayService();
+        case "port-mapping" -> builder.portMapping();
         case "relay" -> builder.relay(value);
         case "listen" -> builder.listen(value);
         default -> throw new IllegalArgumentException(option);

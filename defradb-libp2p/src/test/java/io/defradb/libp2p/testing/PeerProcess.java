@@ -1,9 +1,13 @@
 package io.defradb.libp2p.testing;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +18,7 @@ import java.util.concurrent.TimeoutException;
 /** A peer in its own process, which can be in another network. Not thread-safe. */
 public final class PeerProcess implements AutoCloseable {
   private static final long ANSWER_SECONDS = 90;
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   private final Process process;
   private final BufferedReader answers;
@@ -63,6 +68,17 @@ public final class PeerProcess implements AutoCloseable {
     } catch (InterruptedException | ExecutionException | TimeoutException e) {
       throw new AssertionError("the peer does not answer: " + command, e);
     }
+  }
+
+  /** Repeats a command until it has the expected answer. */
+  public void awaitAnswer(String command, String expected) {
+    await().atMost(PATIENCE).untilAsserted(() -> assertThat(call(command)).isEqualTo(expected));
+  }
+
+  /** Ends the peer's input, and waits until it has shut down in order. */
+  public void stop() throws IOException, InterruptedException {
+    commands.close();
+    assertThat(process.waitFor(ANSWER_SECONDS, TimeUnit.SECONDS)).as("ended").isTrue();
   }
 
   @Override

@@ -132,6 +132,11 @@ public enum Setting {
       "Addresses of the peer-to-peer network"),
   NO_P2P("net.p2pdisabled", "no-p2p", false, "No peer-to-peer network"),
   PEERS("net.peers", "peers", List.of(), "Peers to connect to"),
+  PORT_MAPPING(
+      "net.portmapping",
+      "port-mapping",
+      false,
+      "Make the router forward the peer ports from the Internet, by UPnP or NAT-PMP"),
   PUB_SUB("net.pubsubenabled", null, true, "Gossip of commits among peers"),
   RELAY("net.relay", null, false, "Accepted for compatibility"),
   RELAYS("net.relays", "relay", List.of(), "Relays through which peers reach this node"),

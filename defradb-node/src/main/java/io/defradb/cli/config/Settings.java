@@ -48,6 +48,7 @@ public final class Settings {
           Setting.NO_HOLE_PUNCHING,
           Setting.NO_MDNS,
           Setting.NODE_ACP_SCOPE,
+          Setting.PORT_MAPPING,
           Setting.QUERY_TIMEOUT,
           Setting.RELAYS,
           Setting.RELAY_SERVICE,

@@ -57,7 +57,8 @@ final class NodeConfigs {
             new NodeConfig.Reach(
                 addresses(settings, Setting.RELAYS),
                 settings.isOn(Setting.RELAY_SERVICE),
-                !settings.isOn(Setting.NO_HOLE_PUNCHING)),
+                !settings.isOn(Setting.NO_HOLE_PUNCHING),
+                settings.isOn(Setting.PORT_MAPPING)),
             topics(settings)),
         new NodeConfig.Acp(
             settings.isOn(Setting.NODE_ACP),

@@ -61,6 +61,7 @@ public final class StartCommand {
           Setting.NODE_ACP_SCOPE,
           Setting.P2P_ADDRESSES,
           Setting.PEERS,
+          Setting.PORT_MAPPING,
           Setting.PRIVATE_KEY_PATH,
           Setting.PUBLIC_KEY_PATH,
           Setting.QUERY_TIMEOUT,

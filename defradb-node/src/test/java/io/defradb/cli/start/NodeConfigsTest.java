@@ -89,6 +89,13 @@ class NodeConfigsTest {
   }
 
   @Test
+  void givenPortMapping_thenOnlyThenTheRouterIsAskedToForwardPorts() {
+    assertThat(config().net().reach().hasPortMapping()).isFalse();
+    flags.put("port-mapping", List.of("true"));
+    assertThat(config().net().reach().hasPortMapping()).isTrue();
+  }
+
+  @Test
   void givenSettingsOfTopics_thenTheNodeHasThem() {
     assertThat(config().net().topics()).isEqualTo(NodeConfig.Topics.DEFAULT);
     flags.put("subnet", List.of("north-1"));

@@ -48,6 +48,11 @@ final class AddressVerdicts {
     }
   }
 
+  /** Discards the results of an address, so that it is checked again. */
+  void forget(Multiaddr address) {
+    verdicts.remove(address);
+  }
+
   boolean isReachable(Multiaddr address) {
     Verdict verdict = verdicts.get(address);
     return verdict != null && verdict.isReachable;

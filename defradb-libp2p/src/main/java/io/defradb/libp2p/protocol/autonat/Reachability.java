@@ -2,6 +2,7 @@ package io.defradb.libp2p.protocol.autonat;
 
 import io.defradb.libp2p.address.AddressReach;
 import io.defradb.libp2p.address.Multiaddr;
+import io.defradb.libp2p.host.AddressOrigin;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.host.NetworkHost;
@@ -85,6 +86,9 @@ public final class Reachability implements AutoCloseable {
 
   private long retryNanos;
 
+  /** The addresses that the router forwards by port mapping. */
+  private List<Multiaddr> mapped = List.of();
+
   private volatile State state = State.UNKNOWN;
   private volatile List<Multiaddr> reachable = List.of();
   private boolean isAsking;
@@ -132,6 +136,7 @@ public final class Reachability implements AutoCloseable {
     var reachability = new Reachability(host, observed, random, reachMin, listener);
     host.listen(reachability.new Servers());
     observed.onNewIp(reachability::moved);
+    host.onAddressesChanged(() -> host.loop().execute(reachability::updateMapped));
     return reachability;
   }
 
@@ -161,6 +166,17 @@ public final class Reachability implements AutoCloseable {
     resetRefusals();
     refusedPause = REFUSED_PAUSE_MIN;
     askSoon();
+  }
+
+  /** Checks addresses again whose port mapping has begun or ended. */
+  private void updateMapped() {
+    List<Multiaddr> current = host.announced(AddressOrigin.MAPPED);
+    if (!current.equals(mapped)) {
+      mapped.forEach(verdicts::forget);
+      current.forEach(verdicts::forget);
+      mapped = current;
+      moved();
+    }
   }
 
   private void resetRefusals() {
@@ -232,6 +248,7 @@ public final class Reachability implements AutoCloseable {
 
   private List<Multiaddr> addresses() {
     Set<Multiaddr> all = new LinkedHashSet<>(host.listenAddresses());
+    all.addAll(mapped);
     all.addAll(observed.candidates());
     return all.stream()
         .filter(address -> address.reach().compareTo(reachMin) >= 0)

@@ -1,0 +1,81 @@
+package io.defradb.libp2p.portmap;
+
+import io.defradb.libp2p.address.AddressReach;
+import io.defradb.libp2p.address.Multiaddr;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.PortUnreachableException;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds a router that has a public IP address and maps ports by NAT-PMP or UPnP. */
+final class RouterSearch {
+  private static final Logger LOG = LoggerFactory.getLogger("net");
+
+  private RouterSearch() {}
+
+  /**
+   * Returns the first usable router in the networks of this machine's addresses. Blocks for some
+   * seconds per address. If there is none, the exception's message is a reason for users.
+   */
+  static Router from(List<InetAddress> localIps) throws IOException {
+    var reason = new IOException("no router in the local network responds to UPnP or NAT-PMP");
+    for (InetAddress localIp : localIps) {
+      for (Router router : candidates(localIp)) {
+        try {
+          publicIp(router);
+          return router;
+        } catch (PortUnreachableException | SocketTimeoutException absent) {
+          LOG.atDebug().setCause(absent).log("A router does not respond");
+        } catch (IOException unusable) {
+          reason = unusable;
+        }
+      }
+    }
+    throw reason;
+  }
+
+  /** Requests the router's external address, and throws if the Internet cannot reach it. */
+  static InetAddress publicIp(Router router) throws IOException {
+    InetAddress ip = router.externalIp();
+    if (ip.isAnyLocalAddress()) {
+      throw new IOException("the router reports no external address");
+    }
+    if (Multiaddr.tcp(ip.getAddress(), 0).reach() != AddressReach.PUBLIC) {
+      throw new IOException(
+          "the router is itself behind another one, at the private address " + ip.getHostAddress());
+    }
+    return ip;
+  }
+
+  private static List<Router> candidates(InetAddress localIp) {
+    List<Router> routers = new ArrayList<>();
+    try {
+      Optional<InetAddress> gateway = DefaultGateways.of(localIp);
+      gateway.ifPresent(
+          ip ->
+              routers.add(new NatPmpRouter(localIp, new InetSocketAddress(ip, NatPmpRouter.PORT))));
+      for (URI location : SsdpSearch.from(localIp)) {
+        routers.addAll(servicesAt(location, localIp));
+      }
+    } catch (IOException failure) {
+      LOG.atDebug().setCause(failure).log("Cannot search for routers");
+    }
+    return routers;
+  }
+
+  private static List<Router> servicesAt(URI location, InetAddress localIp) {
+    try {
+      return UpnpRouter.describedAt(location, localIp);
+    } catch (IOException failure) {
+      LOG.atDebug().setCause(failure).log("Cannot read the description of a UPnP device");
+      return List.of();
+    }
+  }
+}
