@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class CountingRelay implements AutoCloseable {
   private static final int BUFFER_BYTES = 1 << 16;
-  private static final long RECONNECTION_MINUTES_MAX = 10;
+  private static final long RECONNECTION_MINUTES_MAX = 2;
 
   private final ServerSocket server;
   private final int port;

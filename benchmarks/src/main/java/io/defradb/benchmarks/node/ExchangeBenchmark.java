@@ -66,13 +66,19 @@ public final class ExchangeBenchmark {
             options.integer("--rounds"));
   }
 
-  private NodeProcess start(String name, int nodePort, String more) throws IOException {
-    return NodeProcess.start(command + more, folder.resolve(name), nodePort);
+  private NodeProcess startWriter() throws IOException {
+    return NodeProcess.start(command, folder.resolve("writer"), port);
+  }
+
+  /** Starts a node that listens for no peers, so that the writer cannot dial it past the relay. */
+  private NodeProcess startReader(String peer) throws IOException {
+    String dialling = command.replaceAll(" --p2paddr[ =]\\S+", "") + " --p2paddr= --peers " + peer;
+    return NodeProcess.start(dialling, folder.resolve("reader"), port + 2);
   }
 
   private void run(int documents, int changed, int rounds)
       throws IOException, InterruptedException {
-    NodeProcess first = start("writer", port, "");
+    NodeProcess first = startWriter();
     try {
       fill(first, documents);
       try (HttpConnection connection = first.connect()) {
@@ -85,9 +91,9 @@ public final class ExchangeBenchmark {
       first.stop();
     }
     copy(folder.resolve("writer"), folder.resolve("reader"));
-    NodeProcess writer = start("writer", port, "");
+    NodeProcess writer = startWriter();
     try (var relay = new CountingRelay(port + 1)) {
-      NodeProcess reader = start("reader", port + 2, " --peers " + address(writer, relay));
+      NodeProcess reader = startReader(address(writer, relay));
       try {
         long begin = System.nanoTime();
         digest(reader);

@@ -31,7 +31,7 @@ import java.util.concurrent.CompletableFuture;
  * warm-up. Command: {@code java -cp 'benchmarks/target/benchmarks.jar:benchmarks/target/lib/*'
  * io.defradb.benchmarks.peer.StreamRate [tcp|ws|quic|FOLDER ...]}. Without arguments all three
  * transports are measured. A folder that contains js-libp2p in its {@code node_modules}, like
- * {@code defradb-node/target/js-peer} after the tests, adds the measurements with it.
+ * {@code defradb-libp2p/target/js-peer} after the tests, adds the measurements with it.
  */
 public final class StreamRate {
   private static final String PROTOCOL = "/rate/1.0.0";

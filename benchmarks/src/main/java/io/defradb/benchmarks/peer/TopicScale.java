@@ -21,7 +21,7 @@ import java.util.Locale;
  * io.defradb.benchmarks.peer.TopicScale 100 10 1000 bounded}.
  */
 public final class TopicScale {
-  private static final Duration LIMIT = Duration.ofMinutes(5);
+  private static final Duration LIMIT = Duration.ofMinutes(15);
   private static final Duration IDLE = Duration.ofSeconds(30);
 
   private final List<LocalNode> nodes = new ArrayList<>();
