@@ -81,8 +81,8 @@ public final class StartCommand {
           "Another program, maybe a node, uses this address; choose others with --url and"
               + " --p2paddr",
           ErrorCode.DECRYPTION_FAILED,
-          "DEFRA_KEYRING_SECRET must hold the keyring's password, in the environment or a file"
-              + " .env",
+          "DEFRA_KEYRING_SECRET is missing, or is not the password of this node's first start; set"
+              + " it in the environment or in a file .env",
           ErrorCode.ENCRYPTION_KEY_MISMATCH,
           "The store uses another encryption-key, or none; the keyring's folder keeps replaced"
               + " keys as .encryption-key.1 and so on",
