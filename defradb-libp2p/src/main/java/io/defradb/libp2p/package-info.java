@@ -5,7 +5,8 @@
  * protocols; {@link io.defradb.libp2p.host.Host} is what protocols are written against. The
  * packages, from the bottom up: {@code address}, {@code protobuf}, {@code peer}, {@code transport}
  * (an ordered byte stream and its event loop), {@code multistream}, {@code security}, {@code
- * muxer}, {@code host}, {@code protocol}. Only the packages of {@code transport} use Netty;
+ * muxer}, {@code quic}, {@code host}, {@code protocol}, {@code portmap}. Only {@code transport} and
+ * {@code quic} use Netty, and {@code portmap} has a thread for its requests to the router;
  * everything else is a state machine driven by bytes and time.
  */
 @NullMarked

@@ -1,6 +1,7 @@
 /**
  * Implements database transactions: snapshot reads, optimistic conflict detection and group commit.
- * No other package writes to the store.
+ * Other packages write to the store directly only for maintenance, such as retention and derived
+ * indexes.
  */
 @NullMarked
 package io.defradb.db.txn;
