@@ -36,6 +36,11 @@ public record Call(
     return text(flag).map(Boolean::parseBoolean).orElse(false);
   }
 
+  /** Returns whether a flag was given, also as an empty list. */
+  public boolean isGiven(String flag) {
+    return flags.containsKey(flag);
+  }
+
   /** Returns all values of a flag, in order. */
   public List<String> list(String flag) {
     return flags.getOrDefault(flag, List.of());

@@ -176,7 +176,7 @@ public final class Settings {
   public List<String> list(Setting setting) {
     boolean isList = setting.initial() instanceof List<?>;
     String flag = setting.flag();
-    if (flag != null && !call.list(flag).isEmpty()) {
+    if (flag != null && call.isGiven(flag)) {
       List<String> given = call.list(flag);
       return isList ? given : given.subList(given.size() - 1, given.size());
     }

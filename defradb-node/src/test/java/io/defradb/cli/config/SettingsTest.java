@@ -43,6 +43,15 @@ class SettingsTest {
   }
 
   @Test
+  void givenAnEmptyListAsFlag_thenItReplacesTheListOfTheFileAndTheDefault() throws Exception {
+    write("api:\n  allowed-origins: ['*']\n");
+    flags.put("allowed-origins", List.of());
+    flags.put("p2paddr", List.of());
+    assertThat(settings().list(Setting.ALLOWED_ORIGINS)).isEmpty();
+    assertThat(settings().list(Setting.P2P_ADDRESSES)).isEmpty();
+  }
+
+  @Test
   void givenTrustedCertificates_thenTheSecretFileMayNameThem() throws Exception {
     assertThat(settings().trustedCertificates()).isNull();
     Files.writeString(folder.resolve(".env"), "SSL_CERT_FILE=server.crt\n");
