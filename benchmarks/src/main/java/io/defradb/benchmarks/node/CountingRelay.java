@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.ArrayList;
@@ -20,16 +21,16 @@ final class CountingRelay implements AutoCloseable {
   private static final long RECONNECTION_MINUTES_MAX = 2;
 
   private final ServerSocket server;
-  private final int port;
+  private final InetSocketAddress target;
   private final List<Socket> sockets = new ArrayList<>();
   private boolean isOpen;
   private long bytes;
   private long begin;
 
   /** Listens on any free port. */
-  CountingRelay(int port) throws IOException {
+  CountingRelay(InetSocketAddress target) throws IOException {
     this.server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-    this.port = port;
+    this.target = target;
     start(this::accept);
   }
 
@@ -82,7 +83,7 @@ final class CountingRelay implements AutoCloseable {
     while (!isOpen) {
       wait();
     }
-    Socket node = new Socket(InetAddress.getLoopbackAddress(), port);
+    Socket node = new Socket(target.getAddress(), target.getPort());
     client.setTcpNoDelay(true);
     node.setTcpNoDelay(true);
     sockets.addAll(List.of(client, node));

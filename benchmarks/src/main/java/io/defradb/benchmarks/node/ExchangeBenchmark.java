@@ -2,6 +2,7 @@ package io.defradb.benchmarks.node;
 
 import java.io.BufferedWriter;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -37,7 +38,7 @@ public final class ExchangeBenchmark {
   private final int port;
 
   private ExchangeBenchmark(String command, Path folder, int port) {
-    this.command = command;
+    this.command = command.replaceAll(" --p2paddr[ =]\\S+", "");
     this.folder = folder;
     this.port = port;
   }
@@ -66,14 +67,20 @@ public final class ExchangeBenchmark {
             options.integer("--rounds"));
   }
 
+  /**
+   * Starts the node that listens, by IPv6 only. Nodes learn each other's addresses, and would
+   * otherwise connect past the relay.
+   */
   private NodeProcess startWriter() throws IOException {
-    return NodeProcess.start(command, folder.resolve("writer"), port);
+    return NodeProcess.start(
+        command + " --p2paddr /ip6/::1/tcp/{p2p}", folder.resolve("writer"), port);
   }
 
-  /** Starts a node that listens for no peers, so that the writer cannot dial it past the relay. */
+  /** Starts the node that dials. It does not listen and has no IPv6, so it needs the relay. */
   private NodeProcess startReader(String peer) throws IOException {
-    String dialling = command.replaceAll(" --p2paddr[ =]\\S+", "") + " --p2paddr= --peers " + peer;
-    return NodeProcess.start(dialling, folder.resolve("reader"), port + 2);
+    String words = "env JAVA_TOOL_OPTIONS=-Djava.net.preferIPv4Stack=true " + command;
+    return NodeProcess.start(
+        words + " --p2paddr= --peers " + peer, folder.resolve("reader"), port + 2);
   }
 
   private void run(int documents, int changed, int rounds)
@@ -92,7 +99,7 @@ public final class ExchangeBenchmark {
     }
     copy(folder.resolve("writer"), folder.resolve("reader"));
     NodeProcess writer = startWriter();
-    try (var relay = new CountingRelay(port + 1)) {
+    try (var relay = new CountingRelay(new InetSocketAddress("::1", port + 1))) {
       NodeProcess reader = startReader(address(writer, relay));
       try {
         long begin = System.nanoTime();
