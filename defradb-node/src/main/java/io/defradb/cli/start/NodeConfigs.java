@@ -220,9 +220,12 @@ final class NodeConfigs {
     return service.equals("pubsub");
   }
 
+  /** Returns the pauses of replicators. An empty list means the default, as in the reference. */
   private static List<Duration> retryIntervals(Settings settings) {
+    List<?> given = settings.list(Setting.RETRY_INTERVALS);
     List<Duration> intervals = new ArrayList<>();
-    for (String seconds : settings.list(Setting.RETRY_INTERVALS)) {
+    for (Object each : given.isEmpty() ? (List<?>) Setting.RETRY_INTERVALS.initial() : given) {
+      String seconds = each.toString();
       if (!seconds.matches("\\d{1,9}") || Integer.parseInt(seconds) == 0) {
         throw new CommandException(
             "replicator retry intervals must only contain positive integers");

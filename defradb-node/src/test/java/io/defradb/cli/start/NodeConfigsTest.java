@@ -48,6 +48,13 @@ class NodeConfigsTest {
   }
 
   @Test
+  void givenAnEmptyListOfRetryIntervals_thenTheDefaultsApply() {
+    List<Duration> defaults = config().net().retryIntervals();
+    flags.put("replicator-retry-intervals", List.of());
+    assertThat(config().net().retryIntervals()).isNotEmpty().isEqualTo(defaults);
+  }
+
+  @Test
   void givenBothTlsPathsInEitherRole_orTheFlag_thenTlsIsOn() throws Exception {
     Path certs = Files.createDirectories(folder.resolve("root/certs"));
     Path key = Files.writeString(certs.resolve("server.key"), "key");
