@@ -5,7 +5,10 @@ import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionVersion.VectorEmbedding;
 import java.util.List;
 
-/** Computes the embedding vector of a text. Thread-safe; blocks until the provider responds. */
+/**
+ * Computes the embedding vector of a text with an external model provider, to fill a document's
+ * vector embedding field. Thread-safe; blocks until the provider responds.
+ */
 @FunctionalInterface
 public interface Embedder {
   /** Rejects every request; for databases without a provider. */

@@ -27,11 +27,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the embedding vector of a text by calling the HTTP API of Ollama or an OpenAI-compatible
- * provider ({@code POST {url}/embeddings}). For {@code ollama} the request is {@code {"model",
- * "prompt"}} and the response {@code {"embedding": [..]}}; for {@code openai} and compatible
- * providers they are {@code {"model", "input"}} and {@code {"data": [{"embedding": [..]}]}}.
- * Vectors from {@code ollama} are normalized to length 1; {@code openai} returns normalized ones.
- * Redirects are not followed.
+ * provider. It posts to {@code /embeddings} below the provider's URL. For {@code ollama} the
+ * request is {@code {"model", "prompt"}} and the response {@code {"embedding": [..]}}; for {@code
+ * openai} and compatible providers they are {@code {"model", "input"}} and {@code {"data":
+ * [{"embedding": [..]}]}}. Vectors from {@code ollama} are normalized to length 1; {@code openai}
+ * returns normalized ones. Redirects are not followed.
  */
 public final class HttpEmbedder implements Embedder {
   private static final String OPENAI = "openai";

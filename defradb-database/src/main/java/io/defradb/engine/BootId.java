@@ -5,8 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Reads the Linux kernel's boot ID, with which the database detects that the machine has rebooted
- * since its last run.
+ * Reads the Linux kernel's boot ID, so that the change feed can detect a reboot after a crash,
+ * which may have lost unsynced writes.
  */
 public final class BootId {
   private static final Path LINUX = Path.of("/proc/sys/kernel/random/boot_id");

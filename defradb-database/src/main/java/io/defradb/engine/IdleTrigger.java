@@ -3,8 +3,8 @@ package io.defradb.engine;
 import java.util.function.LongSupplier;
 
 /**
- * Runs a storage cleanup task once when the database becomes idle after a burst of commits. One
- * thread must call it at regular intervals.
+ * Detects that the database has become idle after a burst of commits, and then runs a maintenance
+ * task once, such as flushing the key-value store. One thread must call it at regular intervals.
  */
 final class IdleTrigger implements Runnable {
   /** The number of commits below which no table file is worth writing. */

@@ -7,8 +7,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps a Jackson parser to replace unpaired UTF-16 surrogates in JSON names and strings with
- * escape sequences, as documents store them. See {@link HalfSurrogates}.
+ * Wraps a Jackson parser to replace unpaired UTF-16 surrogates in JSON input with escape sequences,
+ * so that the text can be stored as UTF-8 without loss. See {@link HalfSurrogates}.
  */
 public final class EscapedHalfSurrogates extends JsonParserDelegate {
   public EscapedHalfSurrogates(JsonParser parser) {

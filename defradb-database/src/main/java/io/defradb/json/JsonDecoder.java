@@ -10,8 +10,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates a parsed JSON value against the expected types of its members, and returns typed access
- * to those members. The first value of a wrong type, in the order of the text, is an error.
+ * Validates parsed JSON input, such as an HTTP request body, against the expected types of its
+ * members, and returns typed access to those members. The first value of a wrong type, in the order
+ * of the text, is an error.
  *
  * @param wording words the errors
  * @param code the code of the errors

@@ -4,8 +4,9 @@ import io.defradb.json.JsonType.ObjectOf;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The path to a member in a JSON text, used to name the member in the message of a type error.
- * Elements of a list and values of a map have the place of their container.
+ * The path to a member of JSON input, such as an HTTP request body, with which a validation error
+ * names the member that has the wrong type. Elements of a list and values of a map have the place
+ * of their container.
  *
  * @param outer the place of the object that has the member; null for the outermost object
  * @param object the type of that object

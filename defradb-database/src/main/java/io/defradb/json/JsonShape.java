@@ -9,8 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simple schema for validating a JSON object: the names and types of its expected members. The
- * names are case-insensitive; unknown members are ignored. Immutable.
+ * Declares the expected member names and types of a JSON input object, such as an HTTP request
+ * body, so that the input can be validated. The names are case-insensitive; unknown members are
+ * ignored. Immutable.
  */
 public final class JsonShape {
   private final String name;

@@ -5,8 +5,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The type that a JSON value must have to pass validation, such as text, integer, list, map or
- * object. Null fits every type.
+ * The expected type of a value in JSON input, such as an HTTP request body or a backup file,
+ * against which the input is validated. Examples are text, integer, list, map and object. Null fits
+ * every type.
  */
 public sealed interface JsonType {
   /** Returns whether a value has this type, regardless of its elements and members. */

@@ -6,8 +6,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the error messages for JSON input that is malformed or has a value of the wrong type. The
- * default names the place, the expected and the actual type. Safe for use by many threads.
+ * Creates the error messages for JSON input, such as an HTTP request body or a backup file, that is
+ * malformed or has a value of the wrong type. The default names the place, the expected and the
+ * actual type. Safe for use by many threads.
  */
 public interface JsonWording {
   JsonWording PLAIN = new JsonWording() {};

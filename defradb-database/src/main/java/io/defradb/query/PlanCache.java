@@ -11,9 +11,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An LRU cache of the query plans of the {@value #PLANS_MAX} most recently used requests, keyed by
- * request identity. It holds requests weakly and plans a request again after the catalog has
- * changed. Safe for use by many threads.
+ * An LRU cache of query plans, so that a parsed request that runs repeatedly is planned only once.
+ * It holds the plans of the {@value #PLANS_MAX} most recently used requests, keyed by request
+ * identity. It holds requests weakly and plans a request again after the catalog has changed. Safe
+ * for use by many threads.
  */
 final class PlanCache {
   private static final int PLANS_MAX = 1024;

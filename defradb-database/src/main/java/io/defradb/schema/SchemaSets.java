@@ -11,10 +11,10 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Groups the types of one GraphQL schema text that refer to each other in cycles, so that each
- * group is hashed together to derive its version IDs. The steps do not find exactly the strongly
- * connected components. Their side effects are part of every version ID, on all nodes, and must not
- * change.
+ * Groups new collection schemas whose relations form cycles, because such schemas must be hashed
+ * together to derive their version IDs. All types come from one GraphQL schema text. The steps do
+ * not find exactly the strongly connected components. Their side effects are part of every version
+ * ID, on all nodes, and must not change.
  *
  * <p>The running time is proportional to the number of relations, and long chains need no deep call
  * stack. Use one object per text.

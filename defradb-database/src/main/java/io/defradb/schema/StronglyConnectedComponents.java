@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.SortedMap;
 
 /**
- * Finds the strongly connected components in the graph of relations between schema types, with
- * Kosaraju's algorithm. Two types have the same number if each can be reached from the other. It
- * uses no recursion.
+ * Finds the groups of collection types whose relations form cycles (strongly connected components),
+ * as a step in computing schema version IDs. It uses Kosaraju's algorithm. Two types have the same
+ * number if each can be reached from the other. It uses no recursion.
  */
 final class StronglyConnectedComponents {
   private StronglyConnectedComponents() {}

@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps the document IDs that foreign keys in a backup file use to the IDs of the imported documents
- * on this node. Not thread-safe.
+ * Records the ID that each document of a backup file gets during import, so that foreign keys in
+ * the file can be translated to the new IDs. Not thread-safe.
  */
 final class ImportedDocuments implements AutoCloseable {
   private final Map<DocId, Imported> uncommitted = new HashMap<>();

@@ -7,8 +7,8 @@ import io.defradb.schema.CollectionVersion;
 import java.util.Optional;
 
 /**
- * Finds the schema version of a collection with which the change feed and subscriptions interpret
- * an entry of the node's change log.
+ * Finds the collection schema version that the change feed and GraphQL subscriptions need to decode
+ * the document fields of a change log entry.
  */
 public final class EntryVersion {
   private EntryVersion() {}

@@ -19,8 +19,9 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Persists the ID of the node's change feed, and the sequence number up to which expired before and
- * after images of documents were removed. Thread-safe.
+ * Persists the change feed's metadata across restarts: the feed's ID and the progress of its
+ * retention cleanup. The progress is the sequence number up to which expired before and after
+ * images of documents were removed. Thread-safe.
  *
  * <p>Sequence numbers are meaningful only together with the {@code feedId}. It changes with a new
  * store, after {@link #renew}, and after a crash followed by a reboot if writes were not synced:

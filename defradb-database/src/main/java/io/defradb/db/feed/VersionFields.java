@@ -15,8 +15,8 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a document's field values as JSON for the change feed, using member names that are encoded
- * once for each schema version of a collection.
+ * Writes a document's field values as JSON for the change feed, with the field types and
+ * pre-encoded field names of one collection schema version.
  *
  * @param kinds of its scalar fields
  * @param names of the same fields, encoded as JSON member names

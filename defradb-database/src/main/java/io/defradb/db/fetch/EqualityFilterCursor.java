@@ -9,9 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Emulates an index look-up by filtering a document scan for documents whose leading index fields
- * equal the given values. Used where migrations change the values that readers see, because an
- * index has only the stored ones.
+ * Replaces a secondary index lookup with a filtered document scan when schema migrations change the
+ * values that readers see. An index has only the stored values. The scan returns the documents
+ * whose leading index fields equal the given values.
  */
 final class EqualityFilterCursor implements DocumentCursor {
   private final DocumentCursor source;

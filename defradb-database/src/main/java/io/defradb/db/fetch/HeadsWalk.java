@@ -17,9 +17,9 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over the heads (latest commits) of every document of several collections, in document ID
- * order. Keeps one page of each collection in memory. Holds no cursor between two steps, so it need
- * not be closed. Not thread-safe.
+ * Iterates over the heads (latest commits) of all documents in document ID order, for commit
+ * history queries and backups. Keeps one page of each collection in memory. Holds no cursor between
+ * two steps, so it need not be closed. Not thread-safe.
  */
 final class HeadsWalk implements Iterator<DocumentHeads> {
   private static final int PAGE = 256;

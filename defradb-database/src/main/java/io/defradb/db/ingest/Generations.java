@@ -12,10 +12,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Counts how often the document with a given business key was deleted and created again, so that
- * each re-created document gets a new document ID. Each re-creation is the key's next generation.
- * Generation 0 has the DocID of the key's fields alone, generation g above 0 the DocID of the key's
- * fields and {@code generation: g}.
+ * Counts how often ingestion from an external source, such as Kafka, has re-created a deleted
+ * document with the same business key, so that each re-creation gets a new document ID. Each
+ * re-creation is the key's next generation. Generation 0 has the DocID of the key's fields alone,
+ * generation g above 0 the DocID of the key's fields and {@code generation: g}.
  *
  * <p>The highest known generation is stored under the DocID of generation 0; without an entry it is
  * 0. Code that creates or merges a document can thus record it without knowing which of its fields

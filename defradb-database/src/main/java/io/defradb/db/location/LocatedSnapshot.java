@@ -10,9 +10,9 @@ import io.defradb.storage.Snapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps a store snapshot so that looking up a block's storage location by CID also finds recent
- * locations that are still only in memory. Older ones are in the column family {@code cid}. That
- * column family supports look-ups but no cursors.
+ * Wraps a key-value store snapshot so that lookups in the block index (CID to storage location)
+ * also find recent entries that are not yet flushed to disk. Older ones are in the column family
+ * {@code cid}. That column family supports look-ups but no cursors.
  */
 final class LocatedSnapshot implements Snapshot {
   private final BlockLocationIndex locations;

@@ -4,9 +4,9 @@ import io.defradb.db.keys.BlockLocation;
 import io.defradb.storage.Cursor;
 
 /**
- * Iterates over the in-memory table of block locations (CID digest to change log position) in key
- * order, to flush it to disk. A full {@link LocationMemtable} is stored as the end marker, followed
- * by locations sorted by digest.
+ * Iterates in key order over the in-memory part of the block index, which maps CIDs to change log
+ * entries, so that this part can be flushed to disk. A full {@link LocationMemtable} is stored as
+ * the end marker, followed by locations sorted by digest.
  */
 final class MemtableCursor implements Cursor {
   private final LocationMemtable table;

@@ -5,8 +5,8 @@ import io.defradb.storage.SortedChanges;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prepares sorted entries of the block index (CID digest to change log position) for a bulk write
- * by prepending a marker with the last indexed sequence number.
+ * Supplies the entries that a bulk write adds to the block index, which maps CIDs to change log
+ * entries. A marker with the last indexed sequence number precedes the sorted entries.
  */
 final class SortedLocations implements SortedChanges {
   private final SortedChanges locations;

@@ -3,9 +3,10 @@ package io.defradb.db.log;
 import java.util.Arrays;
 
 /**
- * A partial LZ4 decompressor that extracts only the leading length-prefixed parts of a compressed
- * change log value. An LZ4 block consists of sequences of a token, literals, and a match that
- * refers back. Reading the entry of a commit thus does not decompress its blocks.
+ * Decompresses only the beginning of an LZ4-compressed change log value, so that an entry can be
+ * read without decompressing the commit blocks stored after it. It extracts the leading
+ * length-prefixed parts. An LZ4 block consists of sequences of a token, literals, and a match that
+ * refers back.
  */
 final class Lz4Reader {
   private static final int FIRST_BYTES = 512;

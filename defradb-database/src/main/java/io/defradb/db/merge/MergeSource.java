@@ -24,8 +24,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up blocks by CID while a peer's commits are merged: among those just fetched, those stored
- * but not yet applied, and those already applied. Not thread-safe.
+ * Gives the code that merges a peer's commits one place to look up blocks by CID, whether they were
+ * just fetched or are already stored. Stored blocks may be applied or still pending. Not
+ * thread-safe.
  */
 final class MergeSource {
   private final Overlay overlay;

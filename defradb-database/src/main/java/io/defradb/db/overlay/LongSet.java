@@ -4,7 +4,10 @@ import java.util.Arrays;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 
-/** A hash set of primitive longs. Not thread-safe. */
+/**
+ * A hash set of primitive longs that holds the hashes of the keys that transactions read or write,
+ * for conflict detection. Not thread-safe.
+ */
 public final class LongSet {
   private long[] table = new long[32];
   private int size;

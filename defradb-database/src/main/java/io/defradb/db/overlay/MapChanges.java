@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates in key order over a copy of an in-memory map of key-value puts and deletes, as input for
- * a bulk write or a merging cursor.
+ * Iterates in key order over a copy of a transaction's buffered key-value puts and deletes, to
+ * write them in bulk or merge them into a scan.
  */
 public final class MapChanges implements SortedChanges {
   private final Iterator<Map.Entry<byte[], Change>> entries;

@@ -21,10 +21,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies a transaction that was spilled to disk into a bulk write of the store, replacing its
- * provisional change log sequence numbers with final ones. It writes the {@linkplain
- * SequenceRenumbering fixed} commits first, while other transactions can commit, then the rest. Not
- * thread-safe.
+ * Commits a transaction that was too large for memory by copying its writes from temporary disk
+ * storage into a bulk write of the key-value store. It replaces the provisional change log sequence
+ * numbers with final ones. It writes the {@linkplain SequenceRenumbering fixed} commits first,
+ * while other transactions can commit, then the rest. Not thread-safe.
  */
 final class LargeCommit {
   private static final long NO_NUMBER = -1;

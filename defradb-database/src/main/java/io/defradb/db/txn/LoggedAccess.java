@@ -8,9 +8,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps document access control to add a change log entry for every new grant, so that the change
- * feed delivers the document to the newly authorized reader. The reader receives it in its current
- * state.
+ * Wraps document access control to log each new permission grant in the node's change log, so that
+ * the change feed delivers the document to the newly authorized reader. The reader receives it in
+ * its current state.
  *
  * @param granted called with the collection and the document
  */

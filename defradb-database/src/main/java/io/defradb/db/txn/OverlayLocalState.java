@@ -12,8 +12,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements a transaction's node-local, never replicated key-value storage in a dedicated column
- * family, through the transaction's write buffer.
+ * Gives a transaction access to the node's local key-value data, which is never replicated to
+ * peers. The data has a dedicated column family and is accessed through the transaction's write
+ * buffer.
  *
  * <pre>
  * local: space u8 | key -> value

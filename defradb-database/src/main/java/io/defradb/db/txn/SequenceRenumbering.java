@@ -3,8 +3,9 @@ package io.defradb.db.txn;
 import io.defradb.db.log.LogKeys;
 
 /**
- * Maps the provisional change log sequence numbers of a transaction that was spilled to disk to its
- * final ones, so that the log has no gaps.
+ * Assigns final, gapless sequence numbers in the node's change log to the commits of a transaction
+ * that was too large for memory. They replace the provisional numbers with which the commits were
+ * spilled to disk.
  *
  * <p>Most of its commits are fixed: they get consecutive numbers that start slightly ahead of the
  * log, while others still commit. How many numbers those leave unused is known only at the end. The

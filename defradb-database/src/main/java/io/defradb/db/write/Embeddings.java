@@ -11,7 +11,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Adds vector embeddings to written documents. A vector is recalculated if one of its source fields
+ * Fills a document's vector embedding fields when the document is written, by passing the text of
+ * their source fields to an embedding model. A vector is recalculated if one of its source fields
  * is written, but not if the vector itself is given.
  */
 final class Embeddings {

@@ -11,9 +11,9 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the independent items of a list, such as signed blocks, in parallel on the calling
- * thread and on helper threads. Each thread takes the next free item. The owner waits for items in
- * progress, but never for a helper that has not started.
+ * Splits the independent work items of a document write, such as signing its blocks, between the
+ * calling thread and helper threads. Each thread takes the next free item. The owner waits for
+ * items in progress, but never for a helper that has not started.
  */
 final class ParallelTask<T> implements Runnable {
   private final int size;

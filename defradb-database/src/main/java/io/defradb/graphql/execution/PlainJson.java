@@ -10,8 +10,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts JSON to the maps, lists, strings, numbers, booleans and nulls that the GraphQL parser
- * accepts.
+ * Converts Jackson JSON trees, such as GraphQL variables, filters and results, to plain Java maps,
+ * lists and scalars. The GraphQL parser accepts values in this form.
  */
 public final class PlainJson {
   private PlainJson() {}

@@ -4,7 +4,10 @@ import io.defradb.graphql.syntax.TypeRef;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Factory methods for GraphQL type definitions. */
+/**
+ * Static factory methods that build the types, fields and arguments of the GraphQL schema that the
+ * database generates.
+ */
 final class TypeBuilders {
   private TypeBuilders() {}
 

@@ -4,8 +4,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Constants shared by the converters between a database view's GraphQL query and its stored JSON:
- * aggregate names and the pattern of valid names.
+ * Constants for converting a database view's query between GraphQL and its stored JSON form: the
+ * names of the aggregates and the pattern of a valid GraphQL name.
  */
 final class ViewQueryNames {
   static final String SIMILARITY = "_similarity";

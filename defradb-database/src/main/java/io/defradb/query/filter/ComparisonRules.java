@@ -4,8 +4,9 @@ import io.defradb.document.Value;
 import io.defradb.request.Filter.Condition;
 
 /**
- * A hook with which a dialect of the query language rewrites filter comparisons and chooses the
- * names of operand types in error messages. The default methods leave comparisons unchanged.
+ * Lets a dialect of the query language rewrite filter comparisons, such as {@code _gt}, and choose
+ * how error messages name the types of their operands. The default methods leave comparisons
+ * unchanged.
  */
 public interface ComparisonRules {
   ComparisonRules PLAIN = new ComparisonRules() {};

@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compiles a query filter into a predicate on a document's own field values, for filtering
- * documents without a query plan.
+ * Compiles a GraphQL filter into a predicate on a document's own field values, so that the change
+ * feed and replication can filter documents without a query plan.
  */
 public final class FilterTests {
   private FilterTests() {}

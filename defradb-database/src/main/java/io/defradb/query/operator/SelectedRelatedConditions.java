@@ -6,10 +6,9 @@ import io.defradb.query.plan.RowCondition;
 import java.util.Map;
 
 /**
- * Evaluates a query's filter on related documents when the query also selects that relation, in
- * which case only the selected related documents are tested. Results are cached, because every
- * level of a request evaluates those below it again; without the cache the work would double with
- * each level.
+ * Evaluates a query's filter on a relation against only those related documents that the query also
+ * selects for its response. Results are cached, because every level of a request evaluates those
+ * below it again; without the cache the work would double with each level.
  */
 final class SelectedRelatedConditions {
   /** Maximum number of cached results, about 8 MB. */

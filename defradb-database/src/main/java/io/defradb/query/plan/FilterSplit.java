@@ -8,8 +8,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A query filter split by the plan stage that can evaluate each part: conditions on stored
- * documents, on vector similarities, and on other computed values.
+ * Splits a query filter into parts that the query plan evaluates at different stages: conditions on
+ * stored documents, on vector similarities, and on other computed values.
  */
 record FilterSplit(
     @Nullable Filter ofDocuments,

@@ -1,8 +1,8 @@
 package io.defradb.query.plan;
 
 /**
- * The kinds of lists that a query's {@code limit} and {@code offset} can paginate: result rows, the
- * members of a group, or array elements.
+ * Identifies the kind of list that a query's {@code limit} and {@code offset} apply to, so that a
+ * query dialect can paginate rows, group members and array elements differently.
  */
 public enum PagedList {
   /** Documents or commits that are selected by themselves or through a relation. */

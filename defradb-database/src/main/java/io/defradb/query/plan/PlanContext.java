@@ -12,8 +12,9 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * The state shared while one query is planned: the catalog of collections, the optimizer's rewrite
- * function, and the numbering of slots for computed values.
+ * The state that the parts of the query planner share while they plan one query, such as the
+ * catalog of collections and the optimizer's rewrite function. It also numbers the slots in which
+ * rows hold computed values.
  */
 final class PlanContext {
   /**

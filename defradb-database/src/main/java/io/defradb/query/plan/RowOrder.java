@@ -7,9 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A strategy that gives the query planner extra sort keys for rows whose order a query leaves
- * unspecified. Rows that are equal by all keys are ordered by DocID. The default methods add no
- * keys.
+ * Lets a dialect of the query language define the order of result rows that a query leaves
+ * unspecified, by giving the planner extra sort keys. Rows that are equal by all keys are ordered
+ * by DocID. The default methods add no keys.
  */
 public interface RowOrder {
   RowOrder BY_DOC_ID = new RowOrder() {};

@@ -6,8 +6,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code groupBy} settings that a nested GraphQL selection inherits from its enclosing
- * selections during query planning.
+ * Carries two {@code groupBy} rules from a GraphQL selection to its nested selections during query
+ * planning: which fields they may group by, and whether groups ignore their {@code limit}.
  *
  * @param areGroupsUnlimited whether groups return all their members, whatever limit {@code _group}
  *     has; aggregates apply it
