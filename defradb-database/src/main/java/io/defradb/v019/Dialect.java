@@ -7,8 +7,8 @@ import io.defradb.v019.explain.Explainer;
 import io.defradb.v019.query.ReferenceSemantics;
 
 /**
- * Creates a query engine that interprets and explains GraphQL requests as DefraDB v0.19 does, for
- * compatibility with its clients.
+ * Creates a query engine that runs and explains GraphQL requests as the Go implementation of
+ * DefraDB (v0.19) does, so that existing clients get the same responses.
  */
 public final class Dialect {
   private Dialect() {}

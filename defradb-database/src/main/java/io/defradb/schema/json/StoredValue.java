@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.TreeMap;
 
 /**
- * Converts the default values of schema fields to and from the JSON pair {@code [type, value]} in
- * the database's catalog, which preserves their types. Floats are stored as bits, so that
+ * Serializes and parses the default value of a schema field for storage in the database's catalog,
+ * as a JSON pair {@code [type, value]} that preserves its type. Floats are stored as bits, so that
  * infinities and negative zero survive.
  */
 final class StoredValue {

@@ -10,9 +10,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A collection's description paired with its schema, as the input of schema validation rules. A
- * description that a patch adds has an empty schema, and a schema on its own has an empty
- * description.
+ * A collection's definition as schema validation rules inspect it: the schema of its fields, and
+ * its settings such as name, indexes and access policy. A description that a patch adds has an
+ * empty schema, and a schema on its own has an empty description.
  */
 public record Definition(CollectionDescription version, Schema schema) {
   private static final CollectionDescription NO_DESCRIPTION =

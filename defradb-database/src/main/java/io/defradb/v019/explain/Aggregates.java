@@ -14,9 +14,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the aggregates of a query, and the sub-selections that they imply, for building the query
- * plan that {@code @explain} shows. An average includes only set values, and needs a count and a
- * sum.
+ * Lists the aggregates, such as {@code _count}, that the Go implementation's query plan would
+ * compute for a query, only to produce GraphQL {@code @explain} output. It also lists the
+ * sub-selections that they imply. An average includes only set values, and needs a count and a sum.
  */
 final class Aggregates {
   static final String AVERAGE = "_avg";

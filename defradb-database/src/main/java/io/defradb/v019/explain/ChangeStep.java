@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The mutation node in the query plan that {@code @explain} shows: reads the matching documents,
+ * Imitates the Go implementation's query plan operators for create, update, upsert and delete, only
+ * for GraphQL mutations with the {@code @explain} directive. It reads the matching documents,
  * applies the mutation, and returns the changed documents.
  */
 final class ChangeStep extends UnaryStep {

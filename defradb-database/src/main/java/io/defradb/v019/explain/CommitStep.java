@@ -8,8 +8,9 @@ import io.defradb.request.CommitSelect;
 import java.util.List;
 
 /**
- * The {@code dagScanNode} in the query plan that {@code @explain} shows: reads the commits that a
- * query selects, or those of given documents.
+ * Imitates the Go implementation's {@code dagScanNode}, the query plan operator that reads commits,
+ * only to produce GraphQL {@code @explain} output. It reads the commits that a query selects, or
+ * those of given documents.
  */
 final class CommitStep extends Step {
   private static final String COMPOSITE = "_C";

@@ -38,9 +38,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Gives the nodes of an {@code @explain} query plan access to the real query engine, to read,
- * filter, group, count and change documents. This work is not included in the reported counts. Not
- * thread-safe.
+ * Lets the plan operators of a GraphQL {@code @explain} request, which imitate the Go
+ * implementation and never run ordinary queries, call the real query engine. They use the engine to
+ * read, filter, group, count and change documents. This work is not included in the reported
+ * counts. Not thread-safe.
  */
 final class ExplainContext implements AutoCloseable {
   private final Transaction transaction;

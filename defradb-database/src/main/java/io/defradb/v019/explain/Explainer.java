@@ -22,9 +22,10 @@ import java.util.Optional;
 
 /**
  * Produces the response to a GraphQL {@code @explain} request, with the query plan and execution
- * counts that DefraDB v0.19 would report. The mode {@code simple} returns the plan with attributes,
- * {@code debug} the bare plan, and {@code execute} runs the plan step by step and returns it with
- * counts. Requests that are not explained run with optimized plans, which read less.
+ * counts that the Go implementation of DefraDB (v0.19) would report. The mode {@code simple}
+ * returns the plan with attributes, {@code debug} the bare plan, and {@code execute} runs the plan
+ * step by step and returns it with counts. Requests that are not explained run with optimized
+ * plans, which read less.
  */
 public final class Explainer implements RequestExplainer {
   private final QueryLimits limits;

@@ -18,10 +18,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code groupNode} in the query plan that {@code @explain} shows: groups all input rows and
- * returns one row per group. The first selection of group members reads the rows as they are
- * grouped and adds one call at the end; each further selection reads all rows again. Selections
- * inside a grouped selection add their own calls at the end.
+ * Imitates the Go implementation's {@code groupNode}, the query plan operator that returns one row
+ * per group of input rows, only to produce GraphQL {@code @explain} output. The first selection of
+ * group members reads the rows as they are grouped and adds one call at the end; each further
+ * selection reads all rows again. Selections inside a grouped selection add their own calls at the
+ * end.
  */
 final class GroupStep extends UnaryStep {
   private final ExplainContext context;

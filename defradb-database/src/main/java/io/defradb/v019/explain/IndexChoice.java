@@ -11,8 +11,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The access path chosen for a scan in the query plan that {@code @explain} shows: the secondary
- * index, if any, with the filter and sort order.
+ * The secondary index, if any, that the Go implementation would choose for a scan's filter and sort
+ * order, used only for GraphQL {@code @explain} output.
  *
  * @param index the index to read if the filter or the order allow it; null for none
  * @param filter the filter that the scan tests

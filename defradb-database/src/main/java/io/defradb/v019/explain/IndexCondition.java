@@ -16,8 +16,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The filter condition on one field of a secondary index, which determines the entries that an
- * index scan reads in an {@code @explain} query plan.
+ * The filter condition on one indexed field, which selects the entries that the Go implementation's
+ * index scan would read, used only for GraphQL {@code @explain} output.
  *
  * @param operator name of the operator; empty without a condition
  * @param path path of the tested value inside JSON

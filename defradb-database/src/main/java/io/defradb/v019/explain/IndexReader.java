@@ -23,9 +23,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Emulates an index scan of the Go implementation of DefraDB, so that {@code @explain} reports the
- * same counts. It reads the entries that the first conditions select, in the order of their values.
- * The engine's entries are not in that order, so they are sorted here.
+ * Imitates the Go implementation's scan of a secondary index, only so that GraphQL {@code @explain}
+ * output reports the same counts. It reads the entries that the first conditions select, in the
+ * order of their values. The engine's entries are not in that order, so they are sorted here.
  */
 final class IndexReader {
   private final ExplainContext context;

@@ -15,9 +15,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code typeIndexJoin} node in the query plan that {@code @explain} shows: joins documents to
- * their related documents. It reads the selected documents first and looks up the related ones. If
- * an index of the related collection serves the filter or the order, it is the reverse.
+ * Imitates the Go implementation's {@code typeIndexJoin}, the query plan operator that joins
+ * documents to related documents, only to produce GraphQL {@code @explain} output. It reads the
+ * selected documents first and looks up the related ones. If an index of the related collection
+ * serves the filter or the order, it is the reverse.
  */
 final class JoinStep extends Step {
   private final Joins.Join join;

@@ -18,10 +18,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines which joins a selection of documents needs in the query plan that {@code @explain}
- * shows. These are selected related documents, relations that only the filter or the order uses,
- * relations that aggregates run over unless an equal selection exists, and relations of which only
- * the key is used.
+ * Determines which joins the Go implementation's query plan would contain for a selection of
+ * documents, only to produce GraphQL {@code @explain} output. These are selected related documents,
+ * relations that only the filter or the order uses, relations that aggregates run over unless an
+ * equal selection exists, and relations of which only the key is used.
  */
 final class Joins {
   private static final String KEY_SUFFIX = "_id";

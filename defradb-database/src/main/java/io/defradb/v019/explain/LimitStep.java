@@ -5,8 +5,9 @@ import io.defradb.request.Page;
 import io.defradb.v019.query.UnsignedPages;
 
 /**
- * The {@code limitNode} in the query plan that {@code @explain} shows: skips {@code offset} rows
- * and returns the next {@code limit} rows. A limit of 0 means unlimited.
+ * Imitates the Go implementation's {@code limitNode}, the query plan operator for pagination, only
+ * to produce GraphQL {@code @explain} output. It skips {@code offset} rows and returns the next
+ * {@code limit} rows. A limit of 0 means unlimited.
  */
 final class LimitStep extends UnaryStep {
   private final long offset;

@@ -13,9 +13,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code orderNode} in the query plan that {@code @explain} shows: represents a sort by reading
- * all input rows before it returns the first. It does not sort them, because their order affects no
- * count.
+ * Imitates the Go implementation's {@code orderNode}, the query plan's sort operator, only to
+ * produce GraphQL {@code @explain} output. It reads all input rows before it returns the first. It
+ * does not sort them, because their order affects no count.
  */
 final class OrderStep extends UnaryStep {
   private final ExplainContext context;

@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code parallelNode} in the query plan that {@code @explain} shows: combines several child
- * nodes, such as joins, that contribute to the same result row.
+ * Imitates the Go implementation's {@code parallelNode}, the query plan operator that combines
+ * several joins or other inputs into one row, only to produce GraphQL {@code @explain} output.
  */
 final class ParallelStep extends Step {
   private final List<Step> rows;

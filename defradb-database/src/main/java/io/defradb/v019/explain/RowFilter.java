@@ -10,9 +10,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A query's filter, split for the {@code @explain} query plan into the part that the scan evaluates
- * and the part evaluated after the joins. Conditions on computed values are in neither part: the
- * nodes that compute these values test them.
+ * A query filter split as the Go implementation's query plan splits it, only for GraphQL
+ * {@code @explain} output: one part for the scan, one for after the joins. Conditions on computed
+ * values are in neither part: the nodes that compute these values test them.
  *
  * @param scanned the part that the scan tests
  * @param joined the part that the select node tests after the joins

@@ -16,9 +16,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code scanNode} in the query plan that {@code @explain} shows: reads and filters the
- * documents of a collection. It finds them by the key of a relation, by DocID, by commit CID, or by
- * an index that serves the filter or the order. Otherwise it scans the whole collection.
+ * Imitates the Go implementation's {@code scanNode}, the query plan operator that reads and filters
+ * a collection's documents, only to produce GraphQL {@code @explain} output. It finds them by the
+ * key of a relation, by DocID, by commit CID, or by an index that serves the filter or the order.
+ * Otherwise it scans the whole collection.
  */
 final class ScanStep extends Step {
   private final ExplainContext context;

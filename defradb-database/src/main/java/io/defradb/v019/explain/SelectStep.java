@@ -8,8 +8,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code selectNode} in the query plan that {@code @explain} shows: applies the filter
- * conditions that can only be evaluated after the joins.
+ * Imitates the Go implementation's {@code selectNode}, the query plan operator that filters rows
+ * after the joins, only to produce GraphQL {@code @explain} output.
  */
 final class SelectStep extends UnaryStep {
   private final @Nullable List<String> docIds;

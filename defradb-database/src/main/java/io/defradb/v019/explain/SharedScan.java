@@ -6,8 +6,9 @@ import io.defradb.request.Request.Explain;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code multiScanNode} in the query plan that {@code @explain} shows: one collection scan
- * whose rows several joins share. It advances when all of them have read its row.
+ * Imitates the Go implementation's {@code multiScanNode}, a collection scan whose rows several
+ * joins share, only to produce GraphQL {@code @explain} output. It advances when all of them have
+ * read its row.
  */
 final class SharedScan extends Step {
   private final ScanStep scan;

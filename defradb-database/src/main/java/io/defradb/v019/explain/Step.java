@@ -6,9 +6,9 @@ import io.defradb.request.Request.Explain;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Base class of the nodes in the query plan that a GraphQL {@code @explain} request shows. A node
- * describes itself in the requested explain mode; when it runs, it returns rows and counts its
- * calls. Not thread-safe.
+ * Base class of the operators that imitate the Go implementation's query plan to produce GraphQL
+ * {@code @explain} output; they never run ordinary queries. A node describes itself in the
+ * requested explain mode; when it runs, it returns rows and counts its calls. Not thread-safe.
  */
 abstract class Step {
   private final String name;

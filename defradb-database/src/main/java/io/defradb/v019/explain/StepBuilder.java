@@ -30,9 +30,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the tree of plan nodes that {@code @explain} shows for one top-level field of a GraphQL
- * request. The nodes of a selection are, from the outside in: limit, order, aggregates, group,
- * similarities, select, joins and scan.
+ * Builds an imitation of the Go implementation's query plan for one top-level field of a request,
+ * only to produce GraphQL {@code @explain} output. The nodes of a selection are, from the outside
+ * in: limit, order, aggregates, group, similarities, select, joins and scan.
  */
 final class StepBuilder {
   private final ExplainContext context;

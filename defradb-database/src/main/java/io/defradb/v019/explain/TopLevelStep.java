@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The {@code topLevelNode} in the query plan that {@code @explain} shows: computes a top-level
- * aggregate, such as {@code _count}, over collections. The steps of the collections run one after
- * the other.
+ * Imitates the Go implementation's {@code topLevelNode}, the query plan operator for an aggregate
+ * over collections, such as {@code _count}, only to produce GraphQL {@code @explain} output. The
+ * steps of the collections run one after the other.
  */
 final class TopLevelStep extends Step {
   private final List<Step> steps;

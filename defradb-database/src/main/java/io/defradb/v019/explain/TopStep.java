@@ -1,8 +1,9 @@
 package io.defradb.v019.explain;
 
 /**
- * The {@code selectTopNode} in the query plan that {@code @explain} shows: a wrapper around the
- * nodes of one selection, which reports no counts of its own.
+ * Imitates the Go implementation's {@code selectTopNode}, the root of a selection's query plan,
+ * only to produce GraphQL {@code @explain} output. It wraps the nodes of one selection and reports
+ * no counts of its own.
  */
 final class TopStep extends UnaryStep {
   TopStep(Step source) {

@@ -7,8 +7,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node with a single input in the query plan that {@code @explain} shows, which forwards the
- * input rows that match an optional predicate.
+ * A single-input operator in the imitation of the Go implementation's query plan, used only to
+ * produce GraphQL {@code @explain} output. It forwards the input rows that match an optional
+ * predicate.
  */
 class UnaryStep extends Step {
   private final Step source;

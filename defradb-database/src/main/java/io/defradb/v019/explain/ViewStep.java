@@ -6,8 +6,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code viewNode} in the query plan that {@code @explain} shows: reads the rows of a database
- * view.
+ * Imitates the Go implementation's {@code viewNode}, the query plan operator that reads the rows of
+ * a database view, only to produce GraphQL {@code @explain} output.
  */
 final class ViewStep extends Step {
   private final @Nullable Step query;

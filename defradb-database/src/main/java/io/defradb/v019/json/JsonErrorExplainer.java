@@ -12,8 +12,8 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * Explains what is wrong with an invalid JSON text, with the messages of Go's {@code
- * encoding/json}.
+ * Produces the syntax error message for invalid JSON in an HTTP request or CLI argument, worded
+ * like Go's {@code encoding/json} for compatibility.
  */
 public final class JsonErrorExplainer {
   /** The message for a text that ends inside a value. */

@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the sibling field of a GraphQL query whose rows an aggregate, such as {@code _count}, must
- * reuse to return the same result as DefraDB v0.19. That version reads a list once for all
- * selections and aggregates that seem alike.
+ * Makes a GraphQL aggregate, such as {@code _count}, reuse the rows of a similar selection in the
+ * same query, as the Go implementation of DefraDB (v0.19) does. That version reads a list once for
+ * all selections and aggregates that seem alike.
  */
 final class AggregatedSelection {
   private static final String ALIAS = "_alias";

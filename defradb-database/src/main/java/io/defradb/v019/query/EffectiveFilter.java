@@ -12,9 +12,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rewrites a query's filter into the one that DefraDB v0.19 actually applies, so that queries
- * return the same documents. That version splits a filter for every join and every computed field
- * next to it and drops parts that are then empty: {@code _or: []} then matches everything.
+ * Drops the parts of a query's filter that the Go implementation of DefraDB (v0.19) ignores, so
+ * that queries return the same documents. That version splits a filter for every join and every
+ * computed field next to it and drops parts that are then empty: {@code _or: []} then matches
+ * everything.
  */
 public final class EffectiveFilter {
   private final Relations relations;

@@ -15,9 +15,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines which {@code groupBy} keys take effect, for compatibility with DefraDB v0.19, by
- * collecting the fields that the query uses elsewhere. That version reads only these fields, so
- * grouping ignores a key that the request names nowhere else.
+ * Determines which {@code groupBy} fields of a query take effect, imitating the Go implementation
+ * of DefraDB (v0.19). It collects the fields that the query uses elsewhere. That version reads only
+ * these fields, so grouping ignores a key that the request names nowhere else.
  */
 final class GroupFields {
   private final Set<String> names = new HashSet<>();

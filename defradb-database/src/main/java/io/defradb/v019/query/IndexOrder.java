@@ -24,8 +24,9 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the sort keys that make query results come in the same order as in DefraDB v0.19 when it
- * reads them from a secondary index. The rules are:
+ * Computes sort keys for a query on indexed fields, so that its rows come in the same order as in
+ * the Go implementation of DefraDB (v0.19). That version returns rows in the order of the secondary
+ * index that it reads. The rules are:
  *
  * <ul>
  *   <li>If a filter names the first field of an index, rows follow that index, and equal values

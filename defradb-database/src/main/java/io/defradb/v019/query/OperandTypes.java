@@ -7,9 +7,9 @@ import io.defradb.request.Filter.Condition;
 import java.util.List;
 
 /**
- * Adjusts equality comparisons in query filters to match DefraDB v0.19, where an integer inside a
- * list operand never equals a stored JSON number. That version compares operands by their Go types,
- * and its stored JSON has floats.
+ * Reproduces a quirk of query filters in the Go implementation of DefraDB (v0.19): an integer
+ * inside a list operand never equals a number stored in a JSON field. That version compares
+ * operands by their Go types, and its stored JSON has floats.
  */
 public final class OperandTypes implements ComparisonRules {
   /** Replaces comparisons with operands that no stored value equals. */

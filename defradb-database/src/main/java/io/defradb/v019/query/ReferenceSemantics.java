@@ -23,8 +23,8 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the query planner interpret filters, row order, pagination and grouping as DefraDB v0.19
- * does, so that queries return the same results.
+ * Makes the query planner interpret filters, row order, pagination and grouping as the Go
+ * implementation of DefraDB (v0.19) does, so that queries return the same results.
  */
 public final class ReferenceSemantics implements Semantics {
   private final ComparisonRules comparisons = new OperandTypes();

@@ -6,9 +6,9 @@ import io.defradb.request.Page;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Interprets a query's {@code limit} and {@code offset} as unsigned integers, as DefraDB v0.19
- * does. Negative numbers therefore exceed any number of rows. A limit of 0 means all rows, but no
- * elements of an array and no documents of a group.
+ * Interprets a query's {@code limit} and {@code offset} as unsigned integers, so that pagination
+ * matches the Go implementation of DefraDB (v0.19). Negative numbers therefore exceed any number of
+ * rows. A limit of 0 means all rows, but no elements of an array and no documents of a group.
  */
 public final class UnsignedPages {
   private UnsignedPages() {}

@@ -17,8 +17,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses and applies a JSON Patch (RFC 6902), with the error messages of DefraDB v0.19. All copy
- * operations together can add at most {@value #COPIED_NODES_MAX} nodes.
+ * Parses and applies a JSON Patch (RFC 6902) with which a client changes a schema or collection,
+ * using the error messages of the Go implementation of DefraDB (v0.19). All copy operations
+ * together can add at most {@value #COPIED_NODES_MAX} nodes.
  */
 final class JsonPatch {
   private static final int COPIED_NODES_MAX = 1_000_000;

@@ -14,8 +14,8 @@ import io.defradb.v019.json.GoJsonWording;
 import io.defradb.v019.json.LensShapes;
 
 /**
- * Declares the expected JSON members and types of schema and collection descriptions, which the
- * decoder uses to type-check patched descriptions.
+ * Declares the expected members and types of the JSON that describes schemas and collections, to
+ * type-check that JSON after a client has patched it.
  */
 final class Shapes {
   static final JsonDecoder DECODER = GoJsonWording.decoder(ErrorCode.INVALID_PATCH);

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Serializes a Jackson JSON tree, such as part of a collection description, as compact text
- * formatted like the responses of the HTTP API.
+ * Writes the Jackson tree of a schema, collection or index description as compact JSON for HTTP API
+ * responses. It also formats JSON Patch operations for error messages.
  */
 final class TreeText {
   private TreeText() {}

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Formats and parses IP addresses: dotted decimal for IPv4, RFC 5952 for IPv6. Never resolves
- * names.
+ * Formats and parses the IP addresses in libp2p multiaddrs: dotted decimal for IPv4, RFC 5952 for
+ * IPv6. Never resolves names.
  */
 final class IpText {
   private static final int GROUPS = 8;

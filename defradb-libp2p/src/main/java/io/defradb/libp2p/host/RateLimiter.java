@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A fixed-window rate limiter with one limit per source, such as a peer, and one for all sources
- * together. Thread-safe.
+ * A fixed-window rate limiter for libp2p events such as AutoNAT requests, with one limit per peer
+ * or network and one overall limit. Thread-safe.
  *
  * @param <T> identifies the source, such as a peer or a network
  */

@@ -11,8 +11,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Reads the default gateway of a network interface from the routing table of Linux. Java has no API
- * for it, so other systems yield none.
+ * Reads a network interface's default gateway from Linux's routing table, to find the NAT router
+ * from which libp2p requests port forwarding. Java has no API for the gateway, so other systems
+ * yield none.
  */
 final class DefaultGateways {
   private static final Path ROUTES = Path.of("/proc/net/route");

@@ -12,7 +12,10 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates, renews and removes this host's port mappings on one router. Not thread-safe. */
+/**
+ * Creates, renews and removes the port forwardings on a NAT router that let peers reach this libp2p
+ * host's listen ports. Not thread-safe.
+ */
 final class MappedPorts {
   private static final Logger LOG = LoggerFactory.getLogger("net");
 

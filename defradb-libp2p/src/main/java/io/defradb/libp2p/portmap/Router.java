@@ -5,8 +5,9 @@ import java.net.InetAddress;
 import java.time.Duration;
 
 /**
- * A NAT router that forwards public ports to this machine on request. All requests block for a
- * bounded time, and throw {@link RouterRefusedException} if the router responds with an error.
+ * A client that requests port forwarding from the local NAT router, by UPnP or NAT-PMP, so that
+ * peers can dial this libp2p host. All requests block for a bounded time, and throw {@link
+ * RouterRefusedException} if the router responds with an error.
  */
 interface Router {
   /** Returns the address of this machine to which the router forwards. */

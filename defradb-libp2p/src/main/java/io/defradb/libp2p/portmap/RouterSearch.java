@@ -14,7 +14,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds a router that has a public IP address and maps ports by NAT-PMP or UPnP. */
+/**
+ * Searches the local networks for a NAT router that has a public IP address and can forward ports
+ * to this libp2p host by NAT-PMP or UPnP.
+ */
 final class RouterSearch {
   private static final Logger LOG = LoggerFactory.getLogger("net");
 

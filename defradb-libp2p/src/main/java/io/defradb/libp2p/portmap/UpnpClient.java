@@ -19,8 +19,9 @@ import org.xml.sax.SAXException;
 import org.xml.sax.helpers.DefaultHandler;
 
 /**
- * Exchanges XML with a UPnP device over HTTP: its description, and SOAP calls. Devices are not
- * trusted, so responses are limited in size and time, and neither redirects nor DTDs are followed.
+ * An HTTP client that fetches a NAT router's UPnP device description and makes the SOAP calls that
+ * set up port forwarding for libp2p. Devices are not trusted, so responses are limited in size and
+ * time, and neither redirects nor DTDs are followed.
  */
 final class UpnpClient {
   static final int RESPONSE_BYTES_MAX = 65_536;

@@ -9,9 +9,9 @@ import java.security.SecureRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Punches a hole in this host's NAT for a QUIC connection that a peer is dialling (libp2p DCUtR
- * specification). It sends random packets from a listening socket to the peer until it is
- * cancelled. The peer ignores their content.
+ * Sends random UDP packets to a peer to open this host's NAT for that peer's incoming QUIC
+ * connection (libp2p hole punching, DCUtR). The packets are sent from a listening socket until this
+ * timer is cancelled. The peer ignores their content.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // packets may be lost
 final class PunchingPackets implements EventLoop.Timer {

@@ -3,8 +3,9 @@ package io.defradb.libp2p.transport;
 import io.defradb.libp2p.address.Multiaddr;
 
 /**
- * One end of a transport-level connection between two libp2p hosts, such as TCP or QUIC, exposing
- * its addresses and event loop. Used on its {@link #loop} only.
+ * The common interface of libp2p's transport connections, such as TCP or QUIC: gives the host a
+ * connection's local and remote address and event loop, and closes the connection. Represents this
+ * host's end, and is used on its {@link #loop} only.
  */
 public interface Link {
   EventLoop loop();

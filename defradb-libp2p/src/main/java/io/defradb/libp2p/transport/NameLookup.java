@@ -15,8 +15,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.Stream;
 
 /**
- * Resolves the host of a multiaddr to IP addresses. Names are resolved by the operating system, on
- * a thread that may block.
+ * Resolves the DNS name in a libp2p multiaddr to IP addresses, for the TCP and QUIC transports.
+ * Names are resolved by the operating system, on a thread that may block.
  *
  * @param blocking runs the resolution; its queue must be bounded
  */

@@ -14,8 +14,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the arguments and environment variables of this process as UTF-8. Java decodes them by the
- * locale, and replaces what it cannot express by U+FFFD; Linux still has the original bytes.
+ * Reads the CLI's arguments and environment variables as UTF-8, so that non-ASCII text is not
+ * corrupted under a Linux locale with another encoding. Java decodes both by the locale, and
+ * replaces what it cannot express by U+FFFD; Linux still has the original bytes.
  */
 public final class ProcessText {
   private static final char LOST = '\ufffd';

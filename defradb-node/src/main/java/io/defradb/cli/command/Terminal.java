@@ -8,7 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Detects whether this process is connected to a terminal. */
+/**
+ * Detects whether the CLI's output goes to a terminal, and which character encoding and log colours
+ * that terminal supports.
+ */
 public final class Terminal {
   private static final Path LINUX_OUTPUT = Path.of("/proc/self/fd/1");
   private static final boolean IS_WINDOWS = File.separatorChar == '\\';

@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Copies collection-level commit histories from the old node to the new one in {@code defradb
- * migrate}, if their heads differ. Branchable collections have these commits in addition to those
+ * Copies the commit history of each branchable collection, which versions the collection as a
+ * whole, from the old node to the new one for {@code defradb migrate}. A history is copied only if
+ * its heads differ on the two nodes. Branchable collections have these commits in addition to those
  * of their documents.
  */
 record CollectionCommitMove(

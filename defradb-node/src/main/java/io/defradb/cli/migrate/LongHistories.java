@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Lists the CIDs in a document's long commit history for {@code defradb migrate}, so that the new
- * node can fetch the commits in parallel. Otherwise each commit costs a round trip.
+ * Lists the commit CIDs of a document with a long history, so that the target node of {@code
+ * defradb migrate} can fetch these commits in parallel. Otherwise each commit costs a round trip.
  */
 record LongHistories(NodeApi source) {
   /** The length up to which commits are fetched one by one. */

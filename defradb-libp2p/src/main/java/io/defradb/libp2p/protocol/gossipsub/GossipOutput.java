@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The callbacks through which the gossipsub router acts, such as sending messages, subscriptions,
- * GRAFTs and PRUNEs to peers. Called while the router is deciding, so implementations must not call
- * it back.
+ * The interface through which the gossipsub router sends published messages, subscription changes
+ * and control messages, such as GRAFT and PRUNE, to peers. Called while the router is deciding, so
+ * implementations must not call it back.
  */
 interface GossipOutput {
   void announce(PeerId peer, SubscriptionChange change);
