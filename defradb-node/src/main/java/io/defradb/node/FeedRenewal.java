@@ -6,9 +6,10 @@ import io.defradb.storage.KeyValueStore;
 import java.security.SecureRandom;
 
 /**
- * Gives a stopped node a new change feed after a restore from a backup, so that feed consumers do
- * not silently skip commits. After a restore from an older backup, new commits get sequence numbers
- * that were used before, so that existing readers would skip them.
+ * Implements {@code defradb renew-feed}, which starts a new change feed in a store restored from a
+ * backup, so that feed consumers do not silently skip commits. The node must be stopped. After a
+ * restore from an older backup, new commits get sequence numbers that were used before, so that
+ * existing readers would skip them.
  */
 public final class FeedRenewal {
   private FeedRenewal() {}

@@ -13,9 +13,9 @@ import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Lets the code that announces commits inspect the peers connected to the libp2p host and push
- * commits to them directly. It implements {@link ConnectedSubscribers} with the node's host,
- * replicators and pusher to subscribers.
+ * Gives the publisher of new commits on pub/sub topics access to the libp2p host's connected peers,
+ * to check their capabilities and push commits to them directly. It implements {@link
+ * ConnectedSubscribers} with the node's host, replicators and pusher to subscribers.
  */
 record HostSubscribers(
     Host host,

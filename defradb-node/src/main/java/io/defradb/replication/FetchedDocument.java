@@ -1,7 +1,8 @@
 package io.defradb.replication;
 
 /**
- * The result of fetching a document from a peer.
+ * The outcome, for one document, of fetching its commits from a peer: applied, waiting for an
+ * encryption key, or failed.
  *
  * @param docId the requested document
  * @param error reason of a failure; empty for the other states

@@ -3,7 +3,8 @@ package io.defradb.replication;
 import java.util.List;
 
 /**
- * The ID and addresses of a peer in the form that users see.
+ * The libp2p peer ID and multiaddresses of a node as text, as users pass them to and receive them
+ * from the replication API.
  *
  * @param id base58 peer ID; empty if it is not known yet
  * @param addresses multiaddrs as text, without the peer ID; may be empty

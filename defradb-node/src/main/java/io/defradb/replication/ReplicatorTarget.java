@@ -5,7 +5,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user's request to start or stop replicating to a peer.
+ * The parameters of a user's request to add or remove a replicator: the peer to which this node
+ * pushes commits, and which collections or documents it pushes.
  *
  * @param peer ID, addresses or both; an address without an ID is dialled to obtain the ID, and an
  *     ID without addresses must belong to a known peer

@@ -7,8 +7,8 @@ import io.defradb.quickstart.server.Servers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the DefraDB nodes that the quickstart runs: a client of its HTTP API, and its child
- * process, which a restart replaces.
+ * Starts, kills and restarts one DefraDB node of the quickstart as a child process, and provides a
+ * client of the node's HTTP API.
  */
 final class BridgeNode implements AutoCloseable {
   private final LocalNode place;

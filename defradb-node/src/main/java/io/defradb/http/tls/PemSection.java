@@ -7,8 +7,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A section of a PEM file that begins with {@code -----BEGIN title-----} (RFC 7468, with the header
- * lines of RFC 1421 that older key generators write).
+ * One certificate, private key or other section of a PEM file, parsed to configure TLS for the HTTP
+ * server. A section begins with {@code -----BEGIN title-----} (RFC 7468, with the header lines of
+ * RFC 1421 that older key generators write).
  *
  * @param headers lines such as {@code Proc-Type: 4,ENCRYPTED}; empty for most
  * @param der decoded content of the section

@@ -4,8 +4,9 @@ import io.defradb.document.DocId;
 import java.util.function.Predicate;
 
 /**
- * Scans the heads (newest commits) of a collection's documents in ID order, for computing the
- * hashes that two nodes compare. Some documents can be invisible to a peer.
+ * Scans the heads (newest commits) of a collection's documents in ID order, to compute the hashes
+ * by which two nodes find the documents that differ between them. Some documents can be invisible
+ * to a peer.
  */
 @FunctionalInterface
 interface HeadScan {

@@ -12,11 +12,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches additive hashes of a collection's documents by ID range, so that comparing any range with
- * a peer reads only a few documents. It holds the sums of consecutive ranges, at least 64 documents
- * each. The sum of any range is then computed from these and from the few documents at both ends.
- * Ranges with changed documents are read again when they are needed, or earlier by {@link
- * #refresh}. Takes about four bytes of memory a document, and at most 20 MiB. Not thread-safe.
+ * Caches the hashes of one collection's documents by ID range, so that set reconciliation with a
+ * peer can hash any range by reading only a few documents. The hashes are additive. It holds the
+ * sums of consecutive ranges, at least 64 documents each. The sum of any range is then computed
+ * from these and from the few documents at both ends. Ranges with changed documents are read again
+ * when they are needed, or earlier by {@link #refresh}. Takes about four bytes of memory a
+ * document, and at most 20 MiB. Not thread-safe.
  */
 final class SumIndex {
   private static final int RANGES_MAX = 65_536;

@@ -12,9 +12,9 @@ import java.util.Iterator;
 import java.util.Map;
 
 /**
- * Caches the range hashes of the collections recently compared with peers, and keeps them current
- * by reading the node's commit log. The hashes of large collections are also stored from time to
- * time, so that a restarted node continues with them. Not thread-safe.
+ * Caches the hashes of document ID ranges for the collections recently reconciled with peers, and
+ * keeps the hashes current by reading the node's commit log. The hashes of large collections are
+ * also stored from time to time, so that a restarted node continues with them. Not thread-safe.
  */
 final class SumIndexes {
   private static final int INDEXES_MAX = 256;

@@ -7,9 +7,9 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A serial, round-robin executor that runs long tasks in short slices, so that one long task does
- * not block the others. An unfinished task continues after all waiting ones. The tasks never occupy
- * more than one worker, and never run at the same time.
+ * Runs the long scans that hash collections for comparison with peers, one at a time in round-robin
+ * slices, so that a large collection does not block the others. An unfinished task continues after
+ * all waiting ones. The tasks never occupy more than one worker, and never run at the same time.
  */
 final class TurnExecutor {
   private static final int WAITING_MAX = 1024;

@@ -27,10 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings one connected, subscribing peer up to date: compares the documents that this node has
- * changed with the peer's, and pushes the commits that it lacks. Each step handles some documents
- * of the log. While too many are unacknowledged, the log is not read further. One step runs at a
- * time.
+ * Pushes to one connected, subscribing peer the commits that the peer has missed. It finds them by
+ * comparing the documents that this node has changed with the peer's. Each step handles some
+ * documents of the log. While too many are unacknowledged, the log is not read further. One step
+ * runs at a time.
  */
 final class CatchUpTask {
   private static final Logger LOG = LoggerFactory.getLogger("net");

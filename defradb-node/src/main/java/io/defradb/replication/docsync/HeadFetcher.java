@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Fetches a commit and its whole history from a peer and applies them. */
+/**
+ * Fetches a document's or collection's head (newest commit) and its whole history from a peer, and
+ * merges them into this node's database.
+ */
 @FunctionalInterface
 public interface HeadFetcher {
   /**

@@ -15,8 +15,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A checkpoint of how far a subscribing peer has received this node's changes, from which catching
- * up resumes after a disconnection or restart. Stored in the node's local state.
+ * A stored checkpoint of which of this node's changes a subscribing peer has received, so that
+ * pushing missed changes can resume after a disconnection or restart. Stored in the node's local
+ * state.
  *
  * <pre>
  * 'f' | peer ID text -> 01 | seq varint | count varint, (DocID text or collection ID text)*

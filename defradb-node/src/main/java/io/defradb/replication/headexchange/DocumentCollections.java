@@ -11,8 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up the collection to which each document ID belongs, with an LRU cache of the results.
- * Thread-safe.
+ * Looks up and caches the collection of each individually subscribed document, because anti-entropy
+ * with peers works collection by collection. The cache is an LRU cache. Thread-safe.
  */
 final class DocumentCollections {
   /** Maximum number of remembered documents, to limit memory. */

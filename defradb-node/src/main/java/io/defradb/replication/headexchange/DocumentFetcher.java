@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Fetches the documents that set reconciliation found missing or outdated from a peer, given their
- * heads (newest commits), and merges them. Must not block.
+ * Fetches from a peer, and merges, the documents that set reconciliation found to be missing or
+ * outdated on this node. Each is fetched from its given heads (newest commits). Must not block.
  */
 @FunctionalInterface
 public interface DocumentFetcher {

@@ -4,8 +4,8 @@ import io.defradb.replication.digest.ChainHeads;
 import java.util.Set;
 
 /**
- * Describes a collection to reconcile with one peer: which of its documents this node fetches, and
- * whether it offers its own to the peer.
+ * Describes how one collection takes part in anti-entropy with a peer: which documents this node
+ * fetches from the peer, and whether this node offers its documents in return.
  *
  * @param followed the documents to which this node subscribes, so that it fetches what it lacks of
  *     them

@@ -4,8 +4,8 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 
 /**
- * Counts the documents that changed through a fetch from a peer, and records whether some were
- * skipped because a node was busy.
+ * The outcome of fetching missing commits during anti-entropy with a peer: how many documents
+ * changed, and whether some were skipped because a node was busy.
  *
  * @param documents number of documents that have changed
  * @param isBusy whether some were not fetched because a node was busy

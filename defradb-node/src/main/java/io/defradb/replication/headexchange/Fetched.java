@@ -4,8 +4,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The two-part result of fetching missing documents from a peer: those fetched immediately, and a
- * future for those already being downloaded from other peers.
+ * The result of fetching missing documents from a peer during anti-entropy: a count of those
+ * fetched, and a future count of those that other peers were already sending.
  *
  * @param now the documents that were fetched
  * @param later completes with the documents that other peers were sending at the same time. Those

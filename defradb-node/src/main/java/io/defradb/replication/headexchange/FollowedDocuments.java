@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A snapshot of the documents to which this node subscribes, grouped by collection, which decides
- * what it fetches when it reconciles with a peer. It reflects one transaction.
+ * A snapshot of this node's document subscriptions, grouped by collection, which determines the
+ * documents that anti-entropy fetches from a peer. It reflects one transaction.
  */
 final class FollowedDocuments {
   private final Set<String> collectionIds;

@@ -21,10 +21,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Fetches the commits that a peer has and this node lacks. A commit is fetched from one peer at a
- * time, unless that takes long. Commits that repeatedly could not be applied, such as changes that
- * this node rejects, are not fetched again from the same peer before another one connects.
- * Thread-safe and non-blocking.
+ * Fetches the commits that anti-entropy found on a peer but not on this node, while avoiding
+ * duplicate downloads and endless retries. A commit is fetched from one peer at a time, unless that
+ * takes long. Commits that repeatedly could not be applied, such as changes that this node rejects,
+ * are not fetched again from the same peer before another one connects. Thread-safe and
+ * non-blocking.
  */
 final class MissingDocuments {
   private static final int ATTEMPTS_MAX = 5;

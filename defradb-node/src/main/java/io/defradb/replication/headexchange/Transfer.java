@@ -10,9 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Transfers the documents of one collection that differ between this node and a peer: fetches
- * subscribed ones, and offers replicated ones for the peer to fetch. Documents are offered only if
- * a replicator pushes the collection to that peer.
+ * Resolves the differences that set reconciliation with a peer found in one collection: fetches the
+ * commits that this node lacks, and offers those that the peer lacks. Only subscribed documents are
+ * fetched. Documents are offered only if a replicator pushes the collection to that peer.
  */
 final class Transfer {
   /** Time for the peer to fetch the offered documents, which can have long histories. */

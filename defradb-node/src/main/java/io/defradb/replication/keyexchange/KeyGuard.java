@@ -4,8 +4,8 @@ import io.defradb.libp2p.peer.PeerId;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Selects the access check for a peer that requests document encryption keys, based on the peer's
- * identity. The check is a {@link KeyAccess}.
+ * Determines the identity of a peer that requests document encryption keys, and returns the check
+ * that decides which keys the peer may receive. The check is a {@link KeyAccess}.
  */
 @FunctionalInterface
 public interface KeyGuard {

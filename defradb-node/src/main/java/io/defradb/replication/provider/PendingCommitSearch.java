@@ -21,9 +21,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches the DHT for providers of the data that received commits still lack, and connects to
- * them, after the connected peers could not supply it. The new connection then causes a retry. For
- * one thread at a time.
+ * Searches the DHT for peers that have the missing blocks of commits waiting to be merged, and
+ * connects to those peers. It searches only after the connected peers could not supply the blocks.
+ * The new connection then causes a retry. For one thread at a time.
  */
 public final class PendingCommitSearch {
   /** Maximum number of commits searched by one call. */

@@ -18,8 +18,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tracks which blocks peers request, to detect how far they have processed a pushed commit.
- * Thread-safe.
+ * Records which blocks peers request from this node, so that the sender of a commit can detect when
+ * a peer has fetched the blocks that the commit links to. Thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // the caller handles the result
 public final class BlockRequestTracker implements BlockSource {

@@ -7,8 +7,9 @@ import io.defradb.multiformats.Bytes;
 import java.util.Locale;
 
 /**
- * Iterates over the fields of a message encoded as a CBOR map. Names are case-insensitive, and
- * unknown fields can be skipped. Not thread-safe.
+ * Iterates over the fields of a CBOR map, for decoding the replication messages that peers
+ * exchange, such as pushed commits and key requests. Names are case-insensitive, and unknown fields
+ * can be skipped. Not thread-safe.
  */
 public final class CborFields {
   private static final int DEPTH_MAX = 16;

@@ -13,9 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Prefetches in parallel the blocks that are expected in the history of a commit being fetched from
- * a peer. Discovering them one by one would take a round trip for each commit of a long history.
- * Blocks that do not arrive or exceed the memory limit are omitted.
+ * Speeds up fetching a commit's history from a peer by downloading, in parallel, the ancestor
+ * blocks whose CIDs are already known. Discovering them one by one would take a round trip for each
+ * commit of a long history. Blocks that do not arrive or exceed the memory limit are omitted.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure concerns a single block
 final class ExpectedBlocks {

@@ -9,9 +9,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Submits commits received from peers to the database's merge queue, and authenticates the sending
- * peer if unsigned commits need its permission. A peer's identity is requested only if the
- * permission for unsigned commits depends on it. Thread-safe and non-blocking.
+ * Submits commits received from peers to the database's merge queue, and retries unsigned commits
+ * that access control rejected with the sending peer's proven identity. A peer's identity is
+ * requested only if the permission for unsigned commits depends on it. Thread-safe and
+ * non-blocking.
  */
 final class PeerMerges {
   private final MergeQueue merges;

@@ -5,8 +5,8 @@ import io.defradb.libp2p.peer.PeerId;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Authenticates a peer by requesting proof of its identity, so that its permission to send unsigned
- * commits can be checked.
+ * Requests proof of identity from a peer that has sent unsigned commits, so that access control can
+ * check whether that peer may change the documents.
  */
 @FunctionalInterface
 public interface PeerProof {

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Selects in round-robin order which received commits that still lack blocks or keys are retried
- * next, so that unavailable ones do not delay the others. Commits that wait for keys and those that
- * wait for blocks are selected separately. Thread-safe; reads the store.
+ * Selects the next commits to retry among those that cannot be merged for lack of blocks or
+ * encryption keys, in round-robin order so that none is starved. Commits that wait for keys and
+ * those that wait for blocks are selected separately. Thread-safe; reads the store.
  */
 final class RetryRoundRobin {
   /** Maximum number of commits of one kind per round. */

@@ -12,10 +12,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Decides which documents of one batch a filtered replicator pushes to its peer, and records which
- * of them enter or leave the peer's replicated set. In a filtered collection it selects documents
- * that match, those that have ceased to match since they were pushed, and deleted ones that the
- * peer has. All documents of other collections are selected. If a filter does not fit its
+ * Applies a replicator's filters to a batch of documents to decide which are pushed to the peer,
+ * and records which documents start or stop being replicated. In a filtered collection it selects
+ * documents that match, those that have ceased to match since they were pushed, and deleted ones
+ * that the peer has. All documents of other collections are selected. If a filter does not fit its
  * collection, no document of that collection is selected; they are tested later.
  */
 final class DocumentSelection {

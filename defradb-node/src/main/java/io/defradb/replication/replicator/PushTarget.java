@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The network interface through which replicators push commits to a peer and query the peer's
- * identity and newest commits.
+ * The network operations that a replicator performs on the peer to which it replicates: pushing
+ * commits, and querying the peer's identity and newest commits.
  */
 public interface PushTarget {
   /**

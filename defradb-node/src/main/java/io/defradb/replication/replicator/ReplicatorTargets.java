@@ -10,8 +10,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up which collections and documents this node is configured to push to a peer, and whether
- * that peer is trusted to read them regardless of its identity.
+ * Reads the stored replicator settings for access control and anti-entropy: which collections and
+ * documents this node pushes to a peer, and whether that peer is trusted. A trusted peer may read
+ * them regardless of its identity.
  */
 public final class ReplicatorTargets {
   private ReplicatorTargets() {}

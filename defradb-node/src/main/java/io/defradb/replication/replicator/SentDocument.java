@@ -1,8 +1,8 @@
 package io.defradb.replication.replicator;
 
 /**
- * Records that filtered replication has pushed a document to a peer, and whether the peer still
- * receives its changes.
+ * A record that a replicator with a document filter has pushed a given document to its peer, and
+ * whether the peer still receives that document's changes.
  *
  * @param isUpdated whether the peer receives its changes; false after it has ceased to match
  */

@@ -7,8 +7,8 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * Encodes and decodes a gRPC message in HTTP/2 DATA frames: {@code 00 | length u32be | bytes}. Not
- * thread-safe.
+ * Adds and removes the length prefix that frames a gRPC message in calls between peers. The format
+ * in HTTP/2 DATA frames is {@code 00 | length u32be | bytes}. Not thread-safe.
  */
 final class GrpcMessage {
   /** Maximum size of a request or response in bytes. */

@@ -4,8 +4,9 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Percent-encodes and decodes the text of gRPC headers: everything except printable ASCII becomes
- * {@code %XX}. See "Percent-Encoded" in the specification of gRPC over HTTP/2.
+ * Percent-encodes and decodes the error text in the {@code grpc-message} trailer of gRPC calls
+ * between peers. Everything except printable ASCII becomes {@code %XX}. See "Percent-Encoded" in
+ * the specification of gRPC over HTTP/2.
  */
 final class PercentText {
   private PercentText() {}

@@ -9,8 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes and decodes the varint-length-prefixed blocks in one message of the response that streams
- * a sub-DAG (a part of a commit history) to a peer.
+ * Packs the blocks of a commit history into messages for streaming to a peer, and unpacks received
+ * messages. Each block has a varint length prefix. The messages form the response to a sub-DAG
+ * request.
  */
 final class BlockFrames {
   /** Size at which a message is full. A larger block gets a message of its own. */

@@ -7,8 +7,9 @@ import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Gives the code that announces commits by gossip access to the connected peers: their
- * capabilities, the blocks they request, and direct pushes to them. Thread-safe and non-blocking.
+ * The interface through which the publisher of new commits on pub/sub topics checks the
+ * capabilities of connected peers, awaits their block requests and pushes commits to them directly.
+ * Thread-safe and non-blocking.
  */
 public interface ConnectedSubscribers {
   boolean isEmpty();

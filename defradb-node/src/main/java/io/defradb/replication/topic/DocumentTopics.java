@@ -8,9 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Keeps this node subscribed to the pub/sub topics of a bounded number of individual documents, and
- * leaves the least recently used ones. Only the documents used last have one, up to a limit. Not
- * thread-safe.
+ * Limits the number of per-document pub/sub topics on which this node receives new commits, by
+ * leaving the topics of the least recently used documents. Not thread-safe.
  */
 final class DocumentTopics {
   private final CommitTopics topics;

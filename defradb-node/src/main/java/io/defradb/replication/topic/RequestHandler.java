@@ -4,7 +4,10 @@ import io.defradb.libp2p.protocol.gossipsub.TopicMessage;
 import io.defradb.multiformats.Bytes;
 import java.util.concurrent.CompletionStage;
 
-/** Handles a request that a peer has published on a pub/sub topic, and returns the response. */
+/**
+ * A callback that handles a peer's request on a libp2p pub/sub topic, such as a request for
+ * encryption keys or a commit announcement, and returns the response.
+ */
 @FunctionalInterface
 public interface RequestHandler {
   /**

@@ -23,9 +23,10 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 
 /**
- * Sends requests on pub/sub topics and receives the responses. Every subscriber of such a topic
- * also subscribes to its own response topic. A response is sent to the peer that delivered the
- * request, so only directly connected peers can respond. Thread-safe and non-blocking.
+ * Implements request and response messaging between peers over libp2p pub/sub topics, for document
+ * sync, encryption key exchange and commit announcements. Every subscriber of such a topic also
+ * subscribes to its own response topic. A response is sent to the peer that delivered the request,
+ * so only directly connected peers can respond. Thread-safe and non-blocking.
  */
 public final class RequestReplyTopics implements AutoCloseable {
   private static final String RESPONSE = "/_response";

@@ -17,8 +17,8 @@ import java.time.Duration;
 
 /**
  * The HTTP endpoint {@code PUT /api/v0/changes/consumers/{name}}, which registers a change feed
- * consumer or updates its position, so that the node retains the document images it has yet to
- * read.
+ * consumer or updates its position, so that the node retains the before and after images of unread
+ * changes.
  */
 final class PutConsumerEndpoint implements Endpoint {
   private static final JsonShape SHAPE =

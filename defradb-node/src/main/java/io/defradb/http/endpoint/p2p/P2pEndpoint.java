@@ -7,8 +7,8 @@ import io.defradb.http.Response;
 import io.defradb.replication.Replication;
 
 /**
- * Adapts one route below {@code /api/v0/p2p} to an HTTP endpoint by binding its handler to the
- * node's replication service.
+ * An HTTP endpoint below {@code /api/v0/p2p}, which passes each request to its operation's handler
+ * together with the node's replication service.
  */
 record P2pEndpoint(P2pRoute route, Replication replication) implements Endpoint {
   @Override

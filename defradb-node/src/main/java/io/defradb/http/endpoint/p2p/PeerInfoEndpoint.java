@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /**
  * The HTTP endpoint {@code GET /api/v0/p2p/info}, which returns the node's libp2p peer ID and
- * addresses, in the variant for a node that has peers but does not replicate.
+ * addresses when the API is set up without a replication service.
  */
 record PeerInfoEndpoint(Operation operation, Supplier<PeerInfo> peer) implements Endpoint {
   @Override
