@@ -16,10 +16,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exposes a response body of the JDK's HTTP client as an {@code InputStream} with a deadline,
- * readable while the rest still arrives. Received parts are buffered in memory. For one reader. An
- * interrupt ends its wait, which the JDK's own body stream does not support. Read it to its end, or
- * the connection cannot be reused.
+ * An {@code InputStream} with a deadline, through which the DefraDB client reads an HTTP response
+ * body while it is still arriving. It is a body subscriber for the JDK's HTTP client. Received
+ * parts are buffered in memory. For one reader. An interrupt ends its wait, which the JDK's own
+ * body stream does not support. Read it to its end, or the connection cannot be reused.
  */
 final class StreamingBody extends InputStream implements BodySubscriber<InputStream> {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);

@@ -10,9 +10,9 @@ import javax.crypto.spec.ChaCha20ParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Encrypts and decrypts the messages of one direction of a connection with ChaCha20-Poly1305 (RFC
- * 8439) and one key. The cipher text ends with a tag of {@value #TAG_BYTES} bytes. Each message
- * needs a new nonce. Not thread-safe.
+ * The ChaCha20-Poly1305 cipher (RFC 8439) that encrypts libp2p Noise connections. An instance has
+ * one key and serves one direction of a connection. The cipher text ends with a tag of {@value
+ * #TAG_BYTES} bytes. Each message needs a new nonce. Not thread-safe.
  */
 public final class ChaChaPoly {
   public static final int KEY_BYTES = 32;

@@ -7,8 +7,8 @@ import org.bouncycastle.crypto.signers.StandardDSAEncoding;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts ECDSA signatures on 256-bit curves between two forms: compact, r and s with 32 bytes
- * each, and minimal DER, {@code 30 len 02 len r 02 len s}.
+ * Converts ECDSA signatures between the compact 64-byte form and ASN.1 DER. On 256-bit curves, the
+ * compact form is r and s with 32 bytes each, and minimal DER is {@code 30 len 02 len r 02 len s}.
  */
 final class DerSignature {
   static final int COMPACT_BYTES = 64;

@@ -6,7 +6,8 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * The Poly1305 authenticator of RFC 8439, section 2.5, for whole blocks of 16 bytes. It computes
+ * Computes the Poly1305 message authentication code for the ChaCha20-Poly1305 cipher of libp2p
+ * Noise connections. It follows RFC 8439, section 2.5, for whole blocks of 16 bytes. It computes
  * modulo 2^130 - 5 in five limbs of 26 bits. No branch and no memory access depends on secret data.
  *
  * <p>The JDK's implementation takes three times as long on processors without AVX-512.

@@ -4,10 +4,10 @@ import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Formats floating-point numbers with the shortest decimal digits that read back as the same
- * number, and the closest of those. ({@code Double.toString} of this Java version sometimes returns
- * a digit too many, JDK-4511638.) An object holds the digits of its last number and is not
- * thread-safe.
+ * Formats a floating-point number as the shortest decimal text that parses back to the same number,
+ * for JSON output and messages. Among equally short texts it chooses the closest. ({@code
+ * Double.toString} of this Java version sometimes returns a digit too many, JDK-4511638.) An object
+ * holds the digits of its last number and is not thread-safe.
  *
  * <p>The algorithm is Schubfach (R. Giulietti, "The Schubfach way to render doubles", 2021). The
  * largest decimal exponent that is fine enough leaves at most four candidates. A multiplication

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A JSON parser for documents that preserves what other parsers lose: numbers as written, the
- * escapes of unpaired surrogates, and {@code nan} and {@code inf} in any case. The last one of
+ * Parses the JSON of input documents into a syntax tree, keeping numbers as written so that they
+ * can be converted to each field's type later. It also preserves the escapes of unpaired
+ * surrogates, and accepts {@code nan} and {@code inf} in upper or lower case. The last one of
  * repeated keys wins. Nesting is limited.
  */
 final class JsonText {

@@ -2,7 +2,10 @@ package io.defradb.document;
 
 import java.util.Comparator;
 
-/** Orders strings by their UTF-8 bytes. This is the order of code points, not of Java's chars. */
+/**
+ * A string comparator in UTF-8 byte order, which sorts the keys of maps when document values are
+ * encoded. This is the order of code points, not of Java's chars.
+ */
 public enum Utf8Order implements Comparator<String> {
   INSTANCE;
 

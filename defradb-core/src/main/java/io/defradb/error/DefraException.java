@@ -7,7 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The base class of this product's exceptions: an error code, a fixed text and variable context.
+ * The base class of DefraDB's exceptions, with an error code, a fixed message text and key-value
+ * details.
  *
  * <p>{@link #getMessage()} returns {@code <text>. Key: value, Key2: value2}, and with another such
  * exception as its cause {@code <text>: <cause's message>. Key: value}. Clients receive texts in

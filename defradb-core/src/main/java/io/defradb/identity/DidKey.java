@@ -6,8 +6,9 @@ import io.defradb.multiformats.Varint;
 import java.util.Arrays;
 
 /**
- * Computes the {@code did:key} of a public key: {@code z} and the base58btc text of its multicodec
- * and the key. Unlike in most did:key texts, elliptic curve points are uncompressed.
+ * Derives the decentralized identifier ({@code did:key}) of a user or node from its public key. The
+ * prefix is followed by {@code z} and the base58btc text of the key's multicodec and the key.
+ * Unlike in most did:key texts, elliptic curve points are uncompressed.
  */
 final class DidKey {
   private DidKey() {}

@@ -9,9 +9,10 @@ import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Converts bytes that are not valid UTF-8 to a Java string and back without loss. Existing blocks
- * have such field names and must be encoded again byte by byte. Each undecodable byte becomes an
- * unpaired surrogate U+DC80 … U+DCFF in the string.
+ * Converts CBOR text strings to Java strings and back without loss, even if they are not valid
+ * UTF-8, so that re-encoded blocks keep their CIDs. Existing blocks have field names with invalid
+ * UTF-8 and must be encoded again byte by byte. Each undecodable byte becomes an unpaired surrogate
+ * U+DC80 … U+DCFF in the string.
  */
 final class InvalidUtf8 {
   private static final int FIRST = 0xdc00;

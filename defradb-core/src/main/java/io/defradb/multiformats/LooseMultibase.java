@@ -8,9 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 /**
- * Decodes texts in any multibase encoding that clients of DefraDB may use. It is less strict than
- * {@link Multibase}: encodings with one case accept both, and unused bits in the last digit are
- * ignored. Throws {@code INVALID_ARGUMENT}.
+ * A lenient multibase decoder for the CIDs and document IDs that clients send, which accepts many
+ * encodings, such as hex, base32, base36, base58 and base64. It is less strict than {@link
+ * Multibase}: encodings with one case accept both, and unused bits in the last digit are ignored.
+ * Throws {@code INVALID_ARGUMENT}.
  */
 public final class LooseMultibase {
   private static final String BASE32 = "abcdefghijklmnopqrstuvwxyz234567";

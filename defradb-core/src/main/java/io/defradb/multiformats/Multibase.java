@@ -5,8 +5,8 @@ import io.defradb.error.ErrorCode;
 import java.util.Base64;
 
 /**
- * The multibase encodings of CIDs, DocIDs, DIDs and public keys in DefraDB. A text starts with the
- * letter of its encoding.
+ * Encodes and decodes multibase text (base32, base58btc, base64url), the string form of identifiers
+ * such as CIDs, DocIDs, DIDs and public keys. A text starts with the letter of its encoding.
  */
 public enum Multibase {
   /** RFC 4648, in lower case, without padding. */

@@ -1,8 +1,8 @@
 package io.defradb.acp;
 
 /**
- * Provides each transaction with the {@link DocumentAccess} that checks and changes document
- * permissions. Safe for use by many threads.
+ * The database's extension point for document access control, which gives each transaction its
+ * permission checker ({@link DocumentAccess}). Safe for use by many threads.
  */
 @FunctionalInterface
 public interface AccessControl {

@@ -4,8 +4,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A cache of the {@code entriesMax} most recently used entries. For one thread at a time, because
- * reads change the order, too.
+ * A map for use as a bounded LRU cache, which evicts the least recently used entry when it holds
+ * more than {@code entriesMax}. For one thread at a time, because reads change the order, too.
  */
 public final class LruMap<K, V> extends LinkedHashMap<K, V> {
   private static final long serialVersionUID = 1L;

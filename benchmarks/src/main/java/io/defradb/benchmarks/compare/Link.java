@@ -1,8 +1,8 @@
 package io.defradb.benchmarks.compare;
 
 /**
- * One side of a relation between two collections in a randomly generated schema for differential
- * testing of two nodes.
+ * Describes a relation field, which points to another collection, in the random GraphQL schema of a
+ * differential test that compares two database nodes.
  *
  * @param target name of the other type
  * @param isMany whether this side is a list

@@ -3,8 +3,8 @@ package io.defradb.benchmarks.node;
 import java.util.List;
 
 /**
- * A named benchmark case that is measured on each database node, such as {@code startup.fresh},
- * with its unit and its target relative to the baseline node.
+ * Defines one measurement of the node benchmark suite, such as {@code startup.fresh}: its name, its
+ * unit, and the performance required relative to a baseline node.
  *
  * @param unit of its value; operations and documents per second are better when higher, all other
  *     units when lower

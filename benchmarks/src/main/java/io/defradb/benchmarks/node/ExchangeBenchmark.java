@@ -13,9 +13,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
- * A benchmark of how fast two reconnected nodes with the same documents find and transfer the few
- * that one of them changed while they were disconnected. Prints the time from the connection until
- * both nodes have equal digests, and the bytes that they have exchanged, with all handshakes.
+ * A benchmark of how fast two nodes synchronize after a network outage, during which one of them
+ * changed a few of their many shared documents. Prints the time from the connection until both
+ * nodes have equal digests, and the bytes that they have exchanged, with all handshakes.
  *
  * <pre>
  * --node COMMAND        starts a node, see {@link NodeCommand}

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * A group of benchmark cases that one piece of code measures together, run on each of the compared
- * database nodes in turn.
+ * A step of the node benchmark suite: one workload that yields the results of one or more benchmark
+ * cases. It runs on each of the compared database nodes in turn.
  *
  * @param isRepeated whether it is measured in every round; false if it starts with an empty store
  */

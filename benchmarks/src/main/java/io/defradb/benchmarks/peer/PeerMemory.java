@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A benchmark of how much more memory a node needs for {@value #PEERS} connected libp2p peers than
- * for one.
+ * A benchmark of the memory that a node needs for libp2p connections, which compares many connected
+ * peers with one.
  *
- * <p>The peers are hosts in this process. Each supports identify, ping, gossipsub, bitswap and
- * Kademlia, subscribes to {@value #TOPICS} topics and publishes a message every second for {@value
- * #SECONDS} seconds. The result is the node's resident memory. Command, for a running node: {@code
- * java -cp 'benchmarks/target/benchmarks.jar:benchmarks/target/lib/*'
+ * <p>The {@value #PEERS} peers are hosts in this process. Each supports identify, ping, gossipsub,
+ * bitswap and Kademlia, subscribes to {@value #TOPICS} topics and publishes a message every second
+ * for {@value #SECONDS} seconds. The result is the node's resident memory. Command, for a running
+ * node: {@code java -cp 'benchmarks/target/benchmarks.jar:benchmarks/target/lib/*'
  * io.defradb.benchmarks.peer.PeerMemory /ip4/127.0.0.1/tcp/9171/p2p/12D3… PID}.
  */
 public final class PeerMemory {

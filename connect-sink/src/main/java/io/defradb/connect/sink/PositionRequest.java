@@ -14,11 +14,11 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies an operator's request to alter or reset the sink's offsets in Kafka Connect to the
- * offsets (positions) that the DefraDB node stores. The node's position decides where a sink
- * resumes, so it must move with them: forwards always, backwards only if the settings allow records
- * to be applied again. A reset that would keep the position is rejected: Kafka would deliver the
- * records again, and the node would ignore them.
+ * Handles an operator's Kafka Connect request to alter or reset the sink connector's offsets, by
+ * updating the copy of those offsets (positions) in the DefraDB node. The node's position decides
+ * where a sink resumes, so it must move with them: forwards always, backwards only if the settings
+ * allow records to be applied again. A reset that would keep the position is rejected: Kafka would
+ * deliver the records again, and the node would ignore them.
  */
 final class PositionRequest {
   private static final long NOTHING_STORED = -1;

@@ -10,10 +10,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
- * Detects records of revoked partitions among those that Kafka Connect redelivers to the sink task
- * after a failure. If a transform renames a topic, Connect also repeats records of partitions that
- * were revoked meanwhile (as of Kafka 4.3.1). Such records are stale: the task that owns the
- * partition now reads them from the topic. For one thread.
+ * Detects stale records that Kafka Connect redelivers to the sink task after a failure although
+ * their partitions have been revoked, so that the task can skip them. If a transform renames a
+ * topic, Connect also repeats records of partitions that were revoked meanwhile (as of Kafka
+ * 4.3.1). Such records are stale: the task that owns the partition now reads them from the topic.
+ * For one thread.
  */
 final class RedeliveryFilter {
   private final Set<SinkRecord> stale = Collections.newSetFromMap(new IdentityHashMap<>());

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Periodically renews the Kafka source task's lease on the node's change feed, so that the node
- * retains the before and after images that the task still needs. The task needs the images after
+ * keeps the old document states (images) needed for change events. The task needs the images after
  * the offsets that Connect has stored. For one thread.
  */
 final class FeedRetention {

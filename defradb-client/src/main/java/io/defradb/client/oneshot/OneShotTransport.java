@@ -22,8 +22,10 @@ import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A minimal HTTP/1.1 transport with one socket per request and {@code Connection: close} (RFC
- * 9112). A command ends before the JDK's client would have loaded its classes. Not interruptible.
+ * Sends the HTTP requests of short-lived CLI commands to a node over plain JDK sockets, to avoid
+ * the startup time of the JDK's HTTP client. It uses HTTP/1.1 with one socket per request and
+ * {@code Connection: close} (RFC 9112). A command ends before the JDK's client would have loaded
+ * its classes. Not interruptible.
  */
 final class OneShotTransport {
   private static final int HEAD_LINE_MAX = 8192;

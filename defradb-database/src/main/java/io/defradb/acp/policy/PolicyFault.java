@@ -4,8 +4,8 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 
 /**
- * The kinds of access control errors, such as unauthorized or bad input, each of which creates
- * exceptions in a fixed message format. A message has a text, a number, a type and context.
+ * The categories of access control errors, such as unauthorized or bad input, with a factory for
+ * their exceptions. A message has a text, a number, a type and context.
  */
 public enum PolicyFault {
   UNAUTHORIZED(3, ErrorCode.FORBIDDEN),

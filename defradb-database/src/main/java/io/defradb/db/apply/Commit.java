@@ -6,8 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Merkle-CRDT commit that an open transaction has applied: its blocks, its document image and its
- * change log entry, which has no sequence number yet.
+ * A Merkle-CRDT commit that is buffered in an open database transaction until it is stored: its
+ * blocks, the resulting document state (image) and its change log entry. The entry has no sequence
+ * number yet.
  *
  * @param entry with seq, index and size still zero
  * @param blocks the bytes of its blocks, with their CIDs

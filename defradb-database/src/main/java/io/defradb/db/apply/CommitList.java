@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Buffers the Merkle-CRDT commits that an open transaction has applied, in order, so that it can
- * read their blocks before they are stored. Not thread-safe.
+ * Buffers the Merkle-CRDT commits of an open database transaction in order, and lets the
+ * transaction read their blocks before they are stored. Not thread-safe.
  */
 public final class CommitList {
   /** Approximate memory of a commit without its blocks and its image, in bytes. */

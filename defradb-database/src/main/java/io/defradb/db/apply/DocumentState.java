@@ -22,9 +22,9 @@ import java.util.Map;
 import java.util.function.ToIntFunction;
 
 /**
- * Computes a document's field values and heads in memory by applying Merkle-CRDT blocks to its
- * record. Apply parents before children, and each block once. Does not access the store. Not
- * thread-safe.
+ * The in-memory state of one document (field values and latest commits), which is updated by
+ * applying Merkle-CRDT blocks from local writes or from peers. Apply parents before children, and
+ * each block once. Does not access the store. Not thread-safe.
  */
 public final class DocumentState {
   private static final Field UNSET = new Field(ValueCbor.NULL, 0, List.of());

@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a collection's field values and foreign keys for JSON backup export and import, and derives
- * document IDs from those values.
+ * Extracts the field values and foreign keys of one collection's documents when a JSON backup is
+ * exported or imported. It also derives document IDs from those values.
  */
 final class BackupFields implements FieldKinds {
   private static final String KEY_SUFFIX = "_id";

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Converts Kafka record values to the integers, floats and booleans of DefraDB fields, also from
- * databases that send them as numbers or texts.
+ * Converts values of Kafka records to the integers, floats and booleans of DefraDB fields for the
+ * sink connector. It also accepts numbers sent as text, and booleans sent as numbers or text.
  */
 final class NumberValues {
   private static final JsonNodeFactory JSON = new JsonNodeFactory(true);

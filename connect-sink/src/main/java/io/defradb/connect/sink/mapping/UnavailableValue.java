@@ -9,9 +9,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognizes Debezium's placeholder for a value that an update did not change and the database did
- * not send, as PostgreSQL does for large values (Debezium, "Toasted values"). It is a text, its
- * bytes in any binary handling mode, or a list of either.
+ * Recognizes Debezium's placeholder for an unchanged column value that is missing from an update
+ * event, so that the Kafka sink does not store the placeholder as data. PostgreSQL omits large
+ * values in this way (Debezium, "Toasted values"). The placeholder is a text, its bytes in any
+ * binary handling mode, or a list of either.
  */
 final class UnavailableValue {
   private static final String TEXT = "__debezium_unavailable_value";

@@ -3,8 +3,8 @@ package io.defradb.connect.sink.write;
 import java.util.OptionalLong;
 
 /**
- * The last offset of a Kafka partition that the DefraDB node has stored, and the offset at which
- * the sink connector therefore resumes consuming.
+ * The Kafka sink's resume point for one topic partition: the last offset that the DefraDB node has
+ * stored, and the offset from which to consume.
  *
  * @param identity current identity of the topic in the cluster
  * @param feedId feed of the node; a purged node gets a new one

@@ -9,8 +9,9 @@ import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records, within a Kafka source offset, which documents an old shard had already sent before the
- * shard count ({@code defradb.shards}) was changed. As text: {@code i/n=seq:lastDocID,…}.
+ * The part of a Kafka source offset that records which documents were already published before the
+ * shard count ({@code defradb.shards}) changed, for one of the old shards. As text: {@code
+ * i/n=seq:lastDocID,…}.
  *
  * @param shard from 0 to {@code shards - 1}
  * @param parts as in {@link SnapshotParts}: the feed position up to which each document was sent

@@ -8,11 +8,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records, within a Kafka source offset, the change feed position at which each range of document
- * IDs was read during a possibly interrupted snapshot. The ranges, called parts, are in DocID
- * order. Each contains the documents after the previous part, up to and including its last DocID,
- * as of its own {@code seq}. An uninterrupted snapshot has one part. The text is {@code
- * seq:lastDocID,…}; the open or last part has no last DocID and contains the rest.
+ * The part of a Kafka source offset that records when each range of documents was read by a
+ * snapshot, so that streaming can skip changes already published. The time of a range is a change
+ * feed position. The ranges, called parts, are in DocID order. Each contains the documents after
+ * the previous part, up to and including its last DocID, as of its own {@code seq}. An
+ * uninterrupted snapshot has one part. The text is {@code seq:lastDocID,…}; the open or last part
+ * has no last DocID and contains the rest.
  *
  * @param former documents sent before {@code defradb.shards} was changed, which are in no part
  */

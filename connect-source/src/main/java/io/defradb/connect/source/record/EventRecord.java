@@ -9,11 +9,12 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Kafka Connect {@code SourceRecord} for change events that has a cheap hash code and no
- * timestamp. Kafka's producer sets the time of sending. Brokers reject records that are an hour
- * ahead of them and delete those older than their retention, so the node's time is only in the
- * value. The hash is cheap, because an exactly-once worker keeps each record in a hash map until
- * its transaction commits, and the inherited hash reads every schema and value.
+ * The Kafka Connect {@code SourceRecord} in which the source connector publishes a change event. It
+ * has a cheap hash code, and does not use the commit's time as its timestamp. The timestamp is the
+ * worker's clock when the record is created. Brokers reject records that are an hour ahead of them
+ * and delete those older than their retention, so the node's time is only in the value. The hash is
+ * cheap, because an exactly-once worker keeps each record in a hash map until its transaction
+ * commits, and the inherited hash reads every schema and value.
  */
 final class EventRecord extends SourceRecord {
   private final int hash;
