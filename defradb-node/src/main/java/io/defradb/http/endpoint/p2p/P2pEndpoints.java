@@ -7,10 +7,8 @@ import io.defradb.http.Endpoint;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.endpoint.RefusedEndpoint;
-import io.defradb.replication.PeerInfo;
 import io.defradb.replication.Replication;
 import java.util.List;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -33,20 +31,6 @@ public final class P2pEndpoints {
    */
   public static List<Endpoint> disabled() {
     return routes().map(P2pEndpoints::refused).toList();
-  }
-
-  /**
-   * Returns the endpoints of a node that has peers but does not replicate: only its peer
-   * information is available.
-   */
-  public static List<Endpoint> informing(Supplier<PeerInfo> peer) {
-    return routes()
-        .map(
-            route ->
-                route.operation().id().equals("peer_info")
-                    ? new PeerInfoEndpoint(route.operation(), peer)
-                    : refused(route))
-        .toList();
   }
 
   private static Endpoint refused(P2pRoute route) {
