@@ -286,7 +286,9 @@ class MigrationTest {
       MigrationRun merged = MigrationRun.of(address(other), address(old));
 
       assertThat(merged.exit()).isEqualTo(1);
-      assertThat(merged.out()).contains("changed on one of the nodes");
+      assertThat(merged.out())
+          .contains("changed on one of the nodes")
+          .contains("on the new one, which has all commits of the old one");
     }
 
     assertThat(migrate().exit()).isZero();

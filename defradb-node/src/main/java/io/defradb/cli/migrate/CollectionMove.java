@@ -135,22 +135,38 @@ final class CollectionMove {
       if (Objects.equals(atSource, now)) {
         equal++;
       } else {
-        findings.differs(collection.name(), docId, reason(problems.get(docId), atSource, now));
+        JsonNode fetched = NodeApi.JSON.valueToTree(different.get(docId));
+        findings.differs(
+            collection.name(), docId, reason(problems.get(docId), fetched, atSource, now));
       }
     }
     return equal;
   }
 
+  /**
+   * Explains a difference.
+   *
+   * @param problem the reason why the last fetch failed; {@code null} = the new node applied it
+   * @param fetched the heads of that fetch
+   */
   private static String reason(
-      @Nullable String problem, @Nullable JsonNode atSource, @Nullable JsonNode target) {
+      @Nullable String problem,
+      JsonNode fetched,
+      @Nullable JsonNode atSource,
+      @Nullable JsonNode target) {
     if (problem != null) {
       return problem;
     }
     if (target == null || atSource == null) {
       return atSource == null ? "the old node does not show it" : "the new node does not show it";
     }
-    return atSource.path("_heads").equals(target.path("_heads"))
-        ? "other values"
-        : "changed on one of the nodes since it was fetched";
+    JsonNode heads = atSource.path("_heads");
+    if (heads.equals(target.path("_heads"))) {
+      return "other values";
+    }
+    return "changed on one of the nodes since it was fetched: "
+        + (heads.equals(fetched)
+            ? "on the new one, which has all commits of the old one"
+            : "on the old one, so run this command again");
   }
 }
