@@ -19,6 +19,12 @@ import org.slf4j.LoggerFactory;
 final class ReplicatorProgress implements RetryQueue {
   private static final Logger LOG = LoggerFactory.getLogger("net");
 
+  /** The error text of peers that do not have a pushed collection's ID. */
+  private static final String NO_COLLECTION = "collection not found";
+
+  private static final String SAME_TYPE =
+      "The peer needs the type as it was first added on this node, followed by the same changes";
+
   private final PeerId peer;
   private final ReplicatorStore store;
   private final InstantSource clock;
@@ -141,10 +147,23 @@ final class ReplicatorProgress implements RetryQueue {
     setLastFailure(failure);
   }
 
-  /** Records the reason of a failed push. */
+  /**
+   * Records the reason of a failed push. A missing collection is also logged, once, because retries
+   * do not help until the operator acts.
+   */
   synchronized void setLastFailure(@Nullable Throwable failure) {
     String text = failure == null ? null : failure.getMessage();
-    lastFailure = text == null ? "unknown" : text;
+    if (text == null || !text.contains(NO_COLLECTION)) {
+      lastFailure = text == null ? "unknown" : text;
+      return;
+    }
+    if (lastFailure == null || !lastFailure.endsWith(SAME_TYPE)) {
+      LOG.atWarn()
+          .addKeyValue("Peer", peer)
+          .addKeyValue("Error", text)
+          .log("Pushing to a peer without the collection failed. " + SAME_TYPE);
+    }
+    lastFailure = text + ". " + SAME_TYPE;
   }
 
   @Override

@@ -113,6 +113,34 @@ class PeersGuideTest {
   }
 
   @Test
+  void givenAnExtendedType_whenThePeerAddsItInOneStep_thenTheStatusSaysHowToGetTheDocuments()
+      throws Exception {
+    String extension = "'extend type Books { year: Int }'";
+    Path log = startA();
+    startB("127.0.0.1", "");
+    newcomer.succeed("defradb client schema add " + BOOKS);
+    newcomer.succeed("defradb client schema add " + extension);
+    newcomer.succeed("defradb client collection create --name Books '{\"year\": 1851}'");
+    newcomer.succeed(onB("defradb client schema add") + "'type Books { title: String year: Int }'");
+    String set = "defradb client p2p replicator set -c Books /ip4/127.0.0.1/tcp/" + p2pPortB;
+    newcomer.succeed(set);
+    Awaitility.await()
+        .atMost(WAIT)
+        .untilAsserted(
+            () ->
+                assertThat(newcomer.succeed("defradb client p2p status").out())
+                    .contains("needs the type as it was first added"));
+    assertThat(Files.readString(log)).containsOnlyOnce("needs the type as it was first added");
+
+    newcomer.succeed(onB("defradb client collection drop") + "--name Books --force");
+    newcomer.succeed(onB("defradb client schema add") + BOOKS);
+    newcomer.succeed(onB("defradb client schema add") + extension);
+    newcomer.succeed(set);
+
+    awaitOnB("query { Books { year } }", "1851");
+  }
+
+  @Test
   void givenTwoNodes_whenTheFirstReplicatesToTheSecond_thenAllItsArticlesAreThere()
       throws Exception {
     startA();
