@@ -70,7 +70,7 @@ public final class StreamRate {
   private static void print(String name, List<String> sender, List<String> receiver, String address)
       throws IOException, InterruptedException {
     double best = Collections.max(measure(sender, receiver, address));
-    System.out.printf(Locale.ROOT, "%s: %.0f MB/s%n", name, best);
+    System.out.printf(Locale.ROOT, "%s: %.0f MiB/s%n", name, best);
   }
 
   private static List<String> java() {
