@@ -63,6 +63,9 @@ public final class Reachability implements AutoCloseable {
 
   private record Refusal(PeerId peer, String protocol) {}
 
+  /** The state and the addresses that justify it, which other threads see change together. */
+  private record Result(State state, List<Multiaddr> reachable) {}
+
   private final NetworkHost host;
   private final ObservedAddresses observed;
   private final AddressReach reachMin;
@@ -89,8 +92,7 @@ public final class Reachability implements AutoCloseable {
   /** The addresses that the router forwards by port mapping. */
   private List<Multiaddr> mapped = List.of();
 
-  private volatile State state = State.UNKNOWN;
-  private volatile List<Multiaddr> reachable = List.of();
+  private volatile Result result = new Result(State.UNKNOWN, List.of());
   private boolean isAsking;
   private boolean isAskingSoon;
   private boolean isClosed;
@@ -142,12 +144,12 @@ public final class Reachability implements AutoCloseable {
 
   /** Returns the latest state. Thread-safe. */
   public State state() {
-    return state;
+    return result.state();
   }
 
   /** Returns the addresses at which peers have dialled this host. Thread-safe. */
   public List<Multiaddr> reachable() {
-    return reachable;
+    return result.reachable();
   }
 
   /** Asks soon after a peer that can answer has connected, if something is to be checked. */
@@ -300,27 +302,26 @@ public final class Reachability implements AutoCloseable {
    * @param isComplete whether no peer can check the addresses that are still unknown
    */
   private void conclude(List<Multiaddr> addresses, boolean isComplete) {
-    reachable = addresses.stream().filter(verdicts::isReachable).toList();
+    List<Multiaddr> reachable = addresses.stream().filter(verdicts::isReachable).toList();
     List<Multiaddr> unreachable = addresses.stream().filter(verdicts::isUnreachable).toList();
-    observed.setTried(reachable, unreachable);
     boolean isJudged = isComplete || unreachable.size() == addresses.size();
+    State before = result.state();
+    State state = before;
     if (!reachable.isEmpty()) {
-      change(State.REACHABLE);
+      state = State.REACHABLE;
     } else if (!unreachable.isEmpty() && isJudged) {
-      change(State.UNREACHABLE);
-    } else if (unreachable.isEmpty() && isComplete && state == State.REACHABLE) {
-      change(State.UNKNOWN); // the addresses that worked are gone
+      state = State.UNREACHABLE;
+    } else if (unreachable.isEmpty() && isComplete && before == State.REACHABLE) {
+      state = State.UNKNOWN; // the addresses that worked are gone
     }
-  }
-
-  private void change(State result) {
-    if (result != state) {
-      state = result;
+    observed.setTried(reachable, unreachable);
+    result = new Result(state, reachable);
+    if (state != before) {
       LOG.atInfo()
-          .addKeyValue("State", result)
+          .addKeyValue("State", state)
           .addKeyValue("Addresses", reachable)
           .log("Reachability from other networks");
-      listener.accept(result);
+      listener.accept(state);
     }
   }
 
