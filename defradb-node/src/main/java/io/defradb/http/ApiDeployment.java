@@ -37,11 +37,11 @@ final class ApiDeployment {
     notifyAll();
   }
 
-  /** Registers a stream until {@link #remove}, and cancels it at once during draining. */
+  /** Registers a stream until {@link #remove}, and cuts it at once during draining. */
   void add(StreamPump stream) {
     streams.add(stream);
     if (isLeaving) {
-      stream.cancel();
+      stream.cut();
     }
   }
 

@@ -252,4 +252,31 @@ class StreamTest {
       assertThat(client.exchange("GET", "/api/v0/who").body()).isEqualTo("new");
     }
   }
+
+  @Test
+  void givenAStreamThatBeginsDuringAMove_thenItsConnectionIsClosedToo() throws IOException {
+    var first = new Given();
+    var isRequested = new AtomicBoolean();
+    Endpoint events =
+        TestServer.endpoint(TestServer.get("/events"), call -> Response.events(first, false));
+    Endpoint late =
+        TestServer.endpoint(
+            TestServer.get("/late"),
+            call -> {
+              isRequested.set(true);
+              await().untilAsserted(() -> assertThat(first.isClosed).isTrue());
+              return Response.events(new Given(), false);
+            });
+    try (var server = new TestServer(events, late);
+        RawClient reader = server.connect();
+        RawClient lateReader = server.connect()) {
+      reader.request("GET", "/api/v0/events", "", "").readHead();
+      lateReader.request("GET", "/api/v0/late", "", "");
+      await().untilTrue(isRequested);
+
+      assertThat(server.move(events)).isTrue();
+
+      assertThat(lateReader.readAll()).doesNotEndWith("\r\n0\r\n\r\n");
+    }
+  }
 }
