@@ -84,7 +84,7 @@ final class MappedPorts {
         (port, externalPort) -> {
           try {
             router.unmap(port, externalPort);
-          } catch (IOException failure) {
+          } catch (IOException | RouterRefusedException failure) {
             LOG.atDebug().setCause(failure).log("Cannot remove a port mapping");
           }
         });

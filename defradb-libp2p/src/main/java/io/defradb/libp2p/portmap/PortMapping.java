@@ -99,7 +99,8 @@ public final class PortMapping implements AutoCloseable {
     if (ports != null) {
       try {
         return ports.renew(at(ports.localIp(), listening));
-      } catch (IOException failure) { // a restarted router may have other URLs
+      } catch (IOException | RouterRefusedException failure) {
+        // A restarted router may have other URLs.
         LOG.atDebug().setCause(failure).log("Cannot renew the port mappings");
         release();
       }

@@ -1,19 +1,27 @@
 package io.defradb.libp2p.portmap;
 
-import java.io.IOException;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 
 /** Signals that a router responded to a port mapping request with an error code. */
-final class RouterRefusedException extends IOException {
+final class RouterRefusedException extends DefraException {
   private static final long serialVersionUID = 1L;
 
-  private final int code;
+  private final int routerCode;
 
-  RouterRefusedException(String protocol, int code) {
-    super("the router refused with " + protocol + " error " + code);
-    this.code = code;
+  RouterRefusedException(String protocol, int routerCode) {
+    super(
+        ErrorCode.PEER_FAULT,
+        "the router refused the request",
+        "Protocol",
+        protocol,
+        "Code",
+        routerCode);
+    this.routerCode = routerCode;
   }
 
-  int code() {
-    return code;
+  /** Returns the error number of UPnP or NAT-PMP. */
+  int routerCode() {
+    return routerCode;
   }
 }

@@ -38,6 +38,8 @@ final class RouterSearch {
           LOG.atDebug().setCause(absent).log("A router does not respond");
         } catch (IOException unusable) {
           reason = unusable;
+        } catch (RouterRefusedException refused) {
+          reason = new IOException(refused.getMessage(), refused);
         }
       }
     }
@@ -76,7 +78,7 @@ final class RouterSearch {
   private static List<Router> servicesAt(URI location, InetAddress localIp) {
     try {
       return UpnpRouter.describedAt(location, localIp);
-    } catch (IOException failure) {
+    } catch (IOException | RouterRefusedException failure) {
       LOG.atDebug().setCause(failure).log("Cannot read the description of a UPnP device");
       return List.of();
     }

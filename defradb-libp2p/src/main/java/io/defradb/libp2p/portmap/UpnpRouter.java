@@ -73,7 +73,7 @@ record UpnpRouter(InetAddress localIp, String service, URI control) implements R
     try {
       add(port, externalPort, lease);
     } catch (RouterRefusedException refused) {
-      if (refused.code() != ONLY_PERMANENT_LEASES) {
+      if (refused.routerCode() != ONLY_PERMANENT_LEASES) {
         throw refused;
       }
       add(port, externalPort, Duration.ZERO);
