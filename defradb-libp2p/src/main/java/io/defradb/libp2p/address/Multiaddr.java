@@ -212,6 +212,22 @@ public record Multiaddr(List<Part> parts) {
     return new Multiaddr(longer);
   }
 
+  /** Returns this address with an IP address as its first part, instead of the present one. */
+  public Multiaddr withIp(byte[] ip) {
+    return replace(0, ip(ip));
+  }
+
+  /** Returns this address with another port. Its second part must be a TCP or UDP port. */
+  public Multiaddr withPort(int port) {
+    return replace(1, port(parts.get(1).protocol(), port));
+  }
+
+  private Multiaddr replace(int index, Part part) {
+    var changed = new ArrayList<>(parts);
+    changed.set(index, part);
+    return new Multiaddr(changed);
+  }
+
   /** Returns this address without its last part; empty if there is only one part. */
   public Optional<Multiaddr> withoutLast() {
     return parts.size() == 1

@@ -36,7 +36,7 @@ final class ListenAddresses {
       if (isWildcard) {
         for (InetAddress own : ownAddresses()) {
           if (own instanceof Inet6Address == (first.protocol() == AddressProtocol.IP6)) {
-            Multiaddr reachable = with(address, own);
+            Multiaddr reachable = address.withIp(own.getAddress());
             resolved.putIfAbsent(reachable.toString(), reachable);
           }
         }
@@ -45,12 +45,6 @@ final class ListenAddresses {
       }
     }
     return List.copyOf(resolved.values());
-  }
-
-  private static Multiaddr with(Multiaddr address, InetAddress own) {
-    var parts = new ArrayList<>(address.parts());
-    parts.set(0, new Multiaddr.Part(parts.get(0).protocol(), Bytes.wrap(own.getAddress())));
-    return new Multiaddr(parts);
   }
 
   /** Returns the addresses of this machine without link-local ones, loopback first. */

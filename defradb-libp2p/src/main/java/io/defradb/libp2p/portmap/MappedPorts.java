@@ -50,7 +50,7 @@ final class MappedPorts {
     RouterRefusedException refusal = null;
     for (Multiaddr address : listening) {
       try {
-        mapped.add(LocalPort.external(address, ip, map(LocalPort.of(address))));
+        mapped.add(address.withIp(ip.getAddress()).withPort(map(LocalPort.of(address))));
       } catch (RouterRefusedException refused) {
         refusal = refused;
       }

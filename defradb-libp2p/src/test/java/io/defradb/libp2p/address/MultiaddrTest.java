@@ -26,6 +26,14 @@ class MultiaddrTest {
   }
 
   @Test
+  void givenAnAddress_whenItsIpAndPortAreReplaced_thenItsTransportStays() {
+    Multiaddr address = Multiaddr.parse("/ip6/::/udp/9171/quic-v1");
+
+    assertThat(address.withIp(new byte[] {(byte) 203, 0, 113, 7}).withPort(50_000))
+        .hasToString("/ip4/203.0.113.7/udp/50000/quic-v1");
+  }
+
+  @Test
   void givenProtocolsOfTheReference_whenNamed_thenTheCodesAreTheSame() {
     vectors
         .get("protocols")
