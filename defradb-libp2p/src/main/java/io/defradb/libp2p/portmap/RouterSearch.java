@@ -21,6 +21,10 @@ import org.slf4j.LoggerFactory;
 final class RouterSearch {
   private static final Logger LOG = LoggerFactory.getLogger("net");
 
+  /** The reason why no router was usable so far. */
+  private IOException reason =
+      new IOException("no router in the local network responds to UPnP or NAT-PMP");
+
   private RouterSearch() {}
 
   /**
@@ -28,22 +32,32 @@ final class RouterSearch {
    * seconds per address. If there is none, the exception's message is a reason for users.
    */
   static Router from(List<InetAddress> localIps) throws IOException {
-    var reason = new IOException("no router in the local network responds to UPnP or NAT-PMP");
+    var search = new RouterSearch();
     for (InetAddress localIp : localIps) {
-      for (Router router : candidates(localIp)) {
-        try {
-          publicIp(router);
-          return router;
-        } catch (PortUnreachableException | SocketTimeoutException absent) {
-          LOG.atDebug().setCause(absent).log("A router does not respond");
-        } catch (IOException unusable) {
-          reason = unusable;
-        } catch (RouterRefusedException refused) {
-          reason = new IOException(refused.getMessage(), refused);
-        }
+      // NAT-PMP responds at once, while a search by UPnP waits for all devices.
+      Optional<Router> router =
+          search.firstUsable(byNatPmp(localIp)).or(() -> search.firstUsable(byUpnp(localIp)));
+      if (router.isPresent()) {
+        return router.get();
       }
     }
-    throw reason;
+    throw search.reason;
+  }
+
+  private Optional<Router> firstUsable(List<Router> routers) {
+    for (Router router : routers) {
+      try {
+        publicIp(router);
+        return Optional.of(router);
+      } catch (PortUnreachableException | SocketTimeoutException absent) {
+        LOG.atDebug().setCause(absent).log("A router does not respond");
+      } catch (IOException unusable) {
+        reason = unusable;
+      } catch (RouterRefusedException refused) {
+        reason = new IOException(refused.getMessage(), refused);
+      }
+    }
+    return Optional.empty();
   }
 
   /** Requests the router's external address, and throws if the Internet cannot reach it. */
@@ -59,13 +73,21 @@ final class RouterSearch {
     return ip;
   }
 
-  private static List<Router> candidates(InetAddress localIp) {
+  private static List<Router> byNatPmp(InetAddress localIp) {
+    try {
+      return DefaultGateways.of(localIp).stream()
+          .map(gateway -> new InetSocketAddress(gateway, NatPmpRouter.PORT))
+          .<Router>map(gateway -> new NatPmpRouter(localIp, gateway))
+          .toList();
+    } catch (IOException failure) {
+      LOG.atDebug().setCause(failure).log("Cannot read the default gateway");
+      return List.of();
+    }
+  }
+
+  private static List<Router> byUpnp(InetAddress localIp) {
     List<Router> routers = new ArrayList<>();
     try {
-      Optional<InetAddress> gateway = DefaultGateways.of(localIp);
-      gateway.ifPresent(
-          ip ->
-              routers.add(new NatPmpRouter(localIp, new InetSocketAddress(ip, NatPmpRouter.PORT))));
       for (URI location : SsdpSearch.from(localIp)) {
         routers.addAll(servicesAt(location, localIp));
       }
