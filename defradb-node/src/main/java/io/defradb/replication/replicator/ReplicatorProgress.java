@@ -36,6 +36,9 @@ final class ReplicatorProgress implements RetryQueue {
   private @Nullable String lastFailure;
   private @Nullable String lastRejection;
 
+  /** Whether a missing collection was logged since the peer last had all documents. */
+  private boolean hasLoggedNoCollection;
+
   ReplicatorProgress(PeerId peer, ReplicatorStore store, InstantSource clock) {
     this.peer = peer;
     this.store = store;
@@ -108,6 +111,7 @@ final class ReplicatorProgress implements RetryQueue {
       }
       if (isAll) {
         lastFailure = null;
+        hasLoggedNoCollection = false;
       }
     }
   }
@@ -157,7 +161,8 @@ final class ReplicatorProgress implements RetryQueue {
       lastFailure = text == null ? "unknown" : text;
       return;
     }
-    if (lastFailure == null || !lastFailure.endsWith(SAME_TYPE)) {
+    if (!hasLoggedNoCollection) {
+      hasLoggedNoCollection = true;
       LOG.atWarn()
           .addKeyValue("Peer", peer)
           .addKeyValue("Error", text)
