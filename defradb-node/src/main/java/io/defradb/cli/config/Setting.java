@@ -4,7 +4,6 @@ import io.defradb.cli.command.Flag;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -205,8 +204,8 @@ public enum Setting {
     if (isSwitch) {
       return Flag.on(name, summary);
     }
-    if (initial instanceof List<?> items) {
-      String shown = items.stream().map(String::valueOf).collect(Collectors.joining(","));
+    if (initial instanceof List<?>) {
+      String shown = String.join(",", initialItems());
       Flag list = this == RETRY_INTERVALS ? Flag.numbers(name, summary) : Flag.list(name, summary);
       return list.withDefault(shown.isEmpty() ? "" : "[" + shown + "]");
     }
@@ -219,6 +218,12 @@ public enum Setting {
   /** Returns the default: a string, a {@code Boolean}, a {@code Long} or a list of strings. */
   public Object initial() {
     return initial;
+  }
+
+  /** Returns the default as a list of texts, which has one item for settings that are no lists. */
+  public List<String> initialItems() {
+    List<?> items = initial instanceof List<?> list ? list : List.of(initial);
+    return items.stream().map(String::valueOf).toList();
   }
 
   /** Returns the environment variable, such as {@code DEFRA_API_ADDRESS}. */

@@ -222,10 +222,9 @@ final class NodeConfigs {
 
   /** Returns the pauses of replicators. An empty list means the default, as in the reference. */
   private static List<Duration> retryIntervals(Settings settings) {
-    List<?> given = settings.list(Setting.RETRY_INTERVALS);
+    List<String> given = settings.list(Setting.RETRY_INTERVALS);
     List<Duration> intervals = new ArrayList<>();
-    for (Object each : given.isEmpty() ? (List<?>) Setting.RETRY_INTERVALS.initial() : given) {
-      String seconds = each.toString();
+    for (String seconds : given.isEmpty() ? Setting.RETRY_INTERVALS.initialItems() : given) {
       if (!seconds.matches("\\d{1,9}") || Integer.parseInt(seconds) == 0) {
         throw new CommandException(
             "replicator retry intervals must only contain positive integers");
