@@ -7,13 +7,11 @@ import io.defradb.http.tls.TlsSettings;
 import io.defradb.libp2p.BaseProtocols;
 import io.defradb.libp2p.PeerReach;
 import io.defradb.libp2p.TcpHost;
-import io.defradb.libp2p.address.AddressReach;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.host.NetworkHost;
 import io.defradb.libp2p.host.PersistentPeers;
 import io.defradb.libp2p.peer.PeerAddresses;
-import io.defradb.libp2p.portmap.PortMapping;
 import io.defradb.libp2p.protocol.kad.KadSettings;
 import io.defradb.libp2p.protocol.kad.Kademlia;
 import io.defradb.libp2p.transport.websocket.WebSocketTls;
@@ -25,12 +23,10 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,27 +45,15 @@ final class PeerNetwork implements AutoCloseable {
   private final BaseProtocols base;
   private final List<Multiaddr> addresses;
   private final List<PeerAddresses> peers;
-  private final Sockets sockets;
+  private final PeerSockets sockets;
   private @Nullable PersistentPeers persistentPeers;
-
-  /**
-   * The actions of a network with real sockets. In a simulated one, discovery, port mapping and
-   * refresh do nothing.
-   */
-  private record Sockets(
-      Runnable warmUp,
-      Runnable discovery,
-      Runnable mapPorts,
-      Supplier<Optional<PortMapping.State>> portMapping,
-      Runnable refresh,
-      Runnable release) {}
 
   private PeerNetwork(
       NetworkHost host,
       BaseProtocols base,
       List<Multiaddr> addresses,
       List<PeerAddresses> peers,
-      Sockets sockets) {
+      PeerSockets sockets) {
     this.host = host;
     this.base = base;
     this.addresses = addresses;
@@ -95,14 +79,7 @@ final class PeerNetwork implements AutoCloseable {
             : new WebSocketTls(WebSocketTls.DEFAULT.client(), certificate::newEngine);
     var tcp = new TcpHost(key, random, clock, LOOPS_MAX, DaemonThreads::new, tls);
     BaseProtocols base = serve(tcp.host(), key, reachSettings, KadSettings.lan(), random, clock);
-    var sockets =
-        new Sockets(
-            tcp::warmUp,
-            config.hasDiscovery() ? tcp::discover : () -> {},
-            config.reach().hasPortMapping() ? tcp::mapPorts : () -> {},
-            tcp::portMapping,
-            certificate == null ? () -> {} : certificate::refresh,
-            tcp::close);
+    var sockets = new SystemSockets(tcp, config, certificate);
     return new PeerNetwork(tcp.host(), base, addresses, peers, sockets);
   }
 
@@ -119,8 +96,6 @@ final class PeerNetwork implements AutoCloseable {
    * @param addresses addresses to listen on
    * @param peers peers that are dialled at the start, and again after a disconnect
    * @param reachSettings how peers that cannot dial this node reach it
-   * @param warmUp action of {@link #warmUp}
-   * @param release runs after everything is closed
    */
   static PeerNetwork over(
       NetworkHost host,
@@ -129,13 +104,10 @@ final class PeerNetwork implements AutoCloseable {
       List<PeerAddresses> peers,
       PeerReach.Settings reachSettings,
       RandomGenerator random,
-      InstantSource clock,
-      Runnable warmUp,
-      Runnable release) {
+      InstantSource clock) {
     KadSettings settings = KadSettings.lan().withUsable(address -> true);
     BaseProtocols base = serve(host, key, reachSettings, settings, random, clock);
-    var sockets = new Sockets(warmUp, () -> {}, () -> {}, Optional::empty, () -> {}, release);
-    return new PeerNetwork(host, base, addresses, peers, sockets);
+    return new PeerNetwork(host, base, addresses, peers, PeerSockets.NONE);
   }
 
   /** Registers the basic protocols. {@code local} is the DHT of the local network. */
@@ -178,8 +150,7 @@ final class PeerNetwork implements AutoCloseable {
 
   /** Returns how peers can reach this node, for the API. */
   NetworkReach reach() {
-    return ReachReport.of(
-        base.reach(), host.listenAddresses(), sockets.portMapping().get().orElse(null));
+    return ReachReport.of(base.reach(), host.listenAddresses(), sockets.portMapping().orElse(null));
   }
 
   /**
@@ -194,10 +165,7 @@ final class PeerNetwork implements AutoCloseable {
         .log("Created LibP2P host");
     persistentPeers = PersistentPeers.keep(host, peers);
     base.reach().start();
-    sockets.mapPorts().run();
-    if (host.addresses().stream().anyMatch(own -> own.reach() != AddressReach.LOOPBACK)) {
-      sockets.discovery().run();
-    }
+    sockets.advertise();
   }
 
   /**
@@ -205,12 +173,12 @@ final class PeerNetwork implements AutoCloseable {
    * can connect meanwhile.
    */
   void warmUp() {
-    sockets.warmUp().run();
+    sockets.warmUp();
   }
 
   /** Loads the certificate of secure WebSockets again if its files have changed. Blocks. */
   void refreshCertificate() {
-    sockets.refresh().run();
+    sockets.refreshCertificate();
   }
 
   /** Waits until every configured peer is connected or has failed, at most {@code limit}. */
@@ -238,6 +206,6 @@ final class PeerNetwork implements AutoCloseable {
     }
     base.close();
     host.close();
-    sockets.release().run();
+    sockets.close();
   }
 }

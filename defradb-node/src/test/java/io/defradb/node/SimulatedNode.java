@@ -152,9 +152,7 @@ final class SimulatedNode {
             peers,
             PeerReach.Settings.DEFAULT,
             random,
-            clock,
-            () -> {},
-            () -> {});
+            clock);
     var services =
         new PeerServices(
             met,
