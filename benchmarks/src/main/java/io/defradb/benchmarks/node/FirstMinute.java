@@ -55,7 +55,7 @@ final class FirstMinute {
       long begin = System.nanoTime();
       for (int i = 0; i < READS; i++) {
         connection.graphql(
-            "{ latestCommits(docID: \"" + ids.get(i % ids.size()) + "\") { cid height } }");
+            "{ latestCommits(docID: \"" + ids.get(i % ids.size()) + "\")" + History.FIELDS + " }");
       }
       return rate(READS, begin);
     }

@@ -8,8 +8,10 @@ import java.util.List;
  * updates.
  */
 final class History {
-  private static final String FIELDS =
+  /** The selected fields. Without the signature, the reference fails on signed commits. */
+  static final String FIELDS =
       " { cid height fieldName delta signature { type identity value } links { cid } }";
+
   private static final String DEEP = "Deep";
   private static final int DEEP_DOCUMENTS = 4;
   private static final int DEEP_UPDATES = 50;

@@ -30,6 +30,9 @@ final class Workload {
       type Pet { name: String  owner: Person }
       """;
 
+  private static final String COMMIT_FIELDS =
+      " { cid height fieldName delta links { cid } signature { type identity value } }";
+
   private static final int KINDS_OF_REQUESTS = 12;
 
   private static final Pattern CREATED = Pattern.compile("\"_docID\":\\s*\"(bae-[0-9a-f-]+)\"");
@@ -74,7 +77,7 @@ final class Workload {
       case 6 -> "query { Person(order: {age: DESC}, limit: 10) { name points pets { name } } }";
       case 7 -> "query { _commits(limit: 5) { cid height links { cid name } } }";
       case 8, 10 -> "{ Person" + document + " { name age points city } }";
-      case 11 -> "{ _latestCommits" + document + " { cid height } }";
+      case 11 -> "{ _latestCommits" + document + COMMIT_FIELDS + " }";
       default -> "mutation { create_Person(input: [{" + person(number) + "}]) { _docID name } }";
     };
   }
