@@ -32,7 +32,23 @@ public final class Main {
       System.err.println("Error: " + notUtf8.getMessage());
       code = 1;
     }
-    System.exit(code);
+    // Since Java 21, exit searches all jars for a logger, which takes a quarter of a client
+    // command.
+    if (code != 0 || hasOtherUserThreads()) {
+      System.exit(code);
+    }
+  }
+
+  /** Returns whether other threads would keep the JVM running after {@code main} returns. */
+  private static boolean hasOtherUserThreads() {
+    var threads = new Thread[Thread.activeCount() + 1];
+    int count = Thread.enumerate(threads);
+    for (int i = 0; i < count; i++) {
+      if (!threads[i].isDaemon() && !threads[i].equals(Thread.currentThread())) {
+        return true;
+      }
+    }
+    return count == threads.length; // more have started meanwhile
   }
 
   static Group root() {
