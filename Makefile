@@ -39,7 +39,7 @@ install: program
 	@rm -rf "$(PREFIX)/lib/defradb"
 	@mkdir -p "$(PREFIX)/lib/defradb/lib"
 	@cp -R defradb-node/target/defradb/bin defradb-node/target/defradb/LICENSE "$(PREFIX)/lib/defradb"
-	@cp defradb-node/target/defradb/lib/*.jar "$(PREFIX)/lib/defradb/lib"
+	@cp -R defradb-node/target/defradb/lib/*.jar defradb-node/target/defradb/lib/jvm "$(PREFIX)/lib/defradb/lib"
 	@ln -sf "$(PREFIX)/lib/defradb/bin/defradb" "$(PREFIX)/bin/defradb"
 	@"$(PREFIX)/bin/defradb" --prepare || $(slower)
 	@echo "installed $(PREFIX)/bin/defradb"

@@ -19,6 +19,14 @@
       </includes>
     </dependencySet>
   </dependencySets>
+  <fileSets>
+    <fileSet>
+      <directory>src/main/jvm</directory>
+      <outputDirectory>lib/jvm</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+  </fileSets>
   <files>
     <file>
       <source>target/defradb.jar</source>

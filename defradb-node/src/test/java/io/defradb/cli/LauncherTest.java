@@ -8,15 +8,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks what {@code bin/defradb} starts; a script replaces Java and prints its arguments. */
+/**
+ * Checks what {@code bin/defradb} starts. A script replaces Java and prints its arguments, with
+ * those from files of options.
+ */
 class LauncherTest {
-  private static final Path LAUNCHER =
-      Path.of(System.getProperty("defradb.home", "..")).resolve("bin/defradb");
+  private static final Path CHECKOUT = Path.of(System.getProperty("defradb.home", ".."));
+  private static final Path LAUNCHER = CHECKOUT.resolve("bin/defradb");
+  private static final Path OPTIONS = CHECKOUT.resolve("defradb-node/src/main/jvm");
 
   @TempDir Path folder;
 
@@ -25,6 +30,12 @@ class LauncherTest {
     Files.createDirectories(folder.resolve("lib"));
     Files.copy(LAUNCHER, folder.resolve("bin/defradb"));
     Files.writeString(folder.resolve("lib/defradb.jar"), "");
+    Path options = Files.createDirectories(folder.resolve("lib/jvm"));
+    try (Stream<Path> files = Files.list(OPTIONS)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, options.resolve(file.getFileName()));
+      }
+    }
     Path java = folder.resolve("bin/java");
     Files.writeString(
         java,
@@ -33,7 +44,11 @@ class LauncherTest {
         if [ "$1" = -version ]; then
           echo "openjdk version \\"$JAVA_VERSION\\" 2026-01-01" >&2
         else
-          echo "arenas=$MALLOC_ARENA_MAX locale=$LC_ALL $*"
+          for word in "$@"; do
+            case $word in @*) word=$(grep -v '^#' "${word#@}") || exit 1 ;; esac
+            words="$words $word"
+          done
+          echo arenas=$MALLOC_ARENA_MAX locale=$LC_ALL $words
         fi
         """);
     Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));

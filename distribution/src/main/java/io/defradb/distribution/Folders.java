@@ -6,9 +6,17 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** Deletes directories recursively while a release package is built. */
+/** Copies and deletes directories recursively while a release package is built. */
 final class Folders {
   private Folders() {}
+
+  static void copy(Path from, Path to) throws IOException {
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, to.resolve(from.relativize(file)));
+      }
+    }
+  }
 
   static void delete(Path folder) throws IOException {
     if (Files.notExists(folder)) {

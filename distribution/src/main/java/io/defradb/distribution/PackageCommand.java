@@ -54,6 +54,7 @@ public final class PackageCommand {
     Platform platform = Platform.current();
     Folders.delete(target);
     Libraries.copy(program.resolve("lib"), target.resolve("lib"), platform);
+    Folders.copy(program.resolve("lib/jvm"), target.resolve("lib/jvm"));
     Files.copy(program.resolve("LICENSE"), target.resolve("LICENSE"));
     Path bin = Files.createDirectory(target.resolve("bin"));
     JavaRuntime.link(target.resolve("runtime"), platform);

@@ -1,6 +1,5 @@
 package io.defradb.cli.training;
 
-import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -87,7 +86,6 @@ final class RunningNode implements AutoCloseable {
     var builder =
         new ProcessBuilder(words)
             .directory(work.toFile())
-            .redirectInput(new File("/dev/null"))
             .redirectErrorStream(true)
             .redirectOutput(output.toFile());
     var environment = builder.environment();
@@ -96,6 +94,7 @@ final class RunningNode implements AutoCloseable {
     environment.put("DEFRA_KEYRING_SECRET", "training");
     environment.put("DEFRADB_JAVA_OPTS", javaOptions);
     Process process = builder.start();
+    process.getOutputStream().close();
     // An interrupted training leaves no processes behind.
     Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
     return process;

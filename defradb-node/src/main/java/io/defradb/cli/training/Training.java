@@ -48,6 +48,12 @@ record Training(Path command, Path work, int requests) {
     return List.of(archive("node", "start"), archive("client", "client"));
   }
 
+  /** Returns whether a folder has the archives for this version of Java. */
+  static boolean hasArchives(Path folder) {
+    return Files.exists(folder.resolve(file("node")))
+        && Files.exists(folder.resolve(file("client")));
+  }
+
   private static boolean hasProfiles() {
     return Runtime.version().feature() >= PROFILES_SINCE;
   }

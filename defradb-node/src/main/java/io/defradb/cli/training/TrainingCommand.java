@@ -36,6 +36,14 @@ public final class TrainingCommand {
     }
     int requests = arguments.length == 3 ? Integer.parseInt(arguments[2]) : REQUESTS;
     Path target = Path.of(arguments[1]);
+    if (Training.hasArchives(target)) {
+      return;
+    }
+    if (!Files.isWritable(target)) {
+      System.err.println(
+          "Error: you may not write to " + target + ": run this as the user who installed DefraDB");
+      System.exit(1);
+    }
     Path work = Files.createTempDirectory("defradb-training");
     try {
       store(new Training(Path.of(arguments[0]), work, requests).run(), target);
