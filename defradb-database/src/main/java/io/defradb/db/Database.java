@@ -3,8 +3,8 @@ package io.defradb.db;
 import io.defradb.db.log.Origin;
 
 /**
- * Opens transactions on the document store. Thread-safe; a {@link Transaction} is for one thread at
- * a time.
+ * The entry point of the storage engine, through whose transactions all documents, schemas and
+ * commits are read and written. Thread-safe; a {@link Transaction} is for one thread at a time.
  */
 public interface Database extends AutoCloseable {
   /**

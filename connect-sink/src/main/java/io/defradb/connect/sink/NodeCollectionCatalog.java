@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads, creates and extends the collections of a DefraDB node for the Kafka sink, and caches their
- * schemas. For one thread.
+ * Implements the Kafka sink's {@link CollectionCatalog} by HTTP requests to a DefraDB node, and
+ * caches the schemas. For one thread.
  */
 final class NodeCollectionCatalog implements CollectionCatalog {
   private static final Logger LOG = LoggerFactory.getLogger(NodeCollectionCatalog.class);

@@ -3,8 +3,8 @@ package io.defradb.db.feed;
 import java.time.Instant;
 
 /**
- * A named, registered reader of the change feed, for which the node retains the before and after
- * images of documents that it has not read yet. Images from {@code seq} on are retained until the
- * registration expires.
+ * The registration of a change feed reader on the node, like a replication slot: the node retains
+ * the before and after images of the changes that it has not read yet. Images from {@code seq} on
+ * are retained until the registration expires.
  */
 public record FeedConsumer(String name, long seq, Instant expires) {}

@@ -6,8 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write to one document that a sink connector derives from one record of an external source, such
- * as a Kafka topic.
+ * A write to one document as the node receives it from a sink connector, which derived it from one
+ * record of a source such as a Kafka topic.
  *
  * @param offset of the record in its partition
  * @param document JSON object of field values; {@code null}: none

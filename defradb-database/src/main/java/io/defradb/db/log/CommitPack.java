@@ -17,9 +17,9 @@ import net.jpountz.lz4.LZ4Factory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes the stored value of a change log entry: the entry and its commit's blocks,
- * compressed together with LZ4. One value is used because they repeat DocID, version ID and signer,
- * and an encrypted value cannot be compressed afterwards. If a block contains the CID of an earlier
+ * The storage format of a commit in the change log, which compresses the log entry and the commit's
+ * blocks together with LZ4. One value is used because they repeat DocID, version ID and signer, and
+ * an encrypted value cannot be compressed afterwards. If a block contains the CID of an earlier
  * one, only that block's position is stored: a digest cannot be compressed, but is recalculated
  * from the bytes.
  *

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Applies a JSON Patch (RFC 6902) to the descriptions of collection versions and returns the
- * validated versions to store. Safe for use by many threads.
+ * Applies a JSON Patch (RFC 6902) to the settings of collection versions, such as which one is
+ * active, and returns the validated versions to store. Safe for use by many threads.
  */
 public final class CollectionPatch {
   private final CollectionChange change;

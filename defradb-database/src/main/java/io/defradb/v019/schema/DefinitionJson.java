@@ -19,9 +19,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses a collection version that another node has exported as JSON, with its description and
- * schema. The JSON has the form {@code {"version","schema"}}. The IDs are used as given, because
- * the exporting node has computed them. Safe for use by many threads.
+ * Parses the JSON in which another node exports one version of a collection, so that a migration
+ * can recreate it with the same fields and IDs. The JSON has the form {@code {"version","schema"}}.
+ * The IDs are used as given, because the exporting node has computed them. Safe for use by many
+ * threads.
  */
 public final class DefinitionJson {
   private static final String DOC_ID = "_docID";

@@ -4,8 +4,8 @@ import io.defradb.replication.digest.ChainHeads;
 import java.util.Set;
 
 /**
- * Describes how one collection takes part in anti-entropy with a peer: which documents this node
- * fetches from the peer, and whether this node offers its documents in return.
+ * The scope of one anti-entropy session with a peer for one collection: which documents this node
+ * fetches from the peer, and whether it offers its own in return.
  *
  * @param followed the documents to which this node subscribes, so that it fetches what it lacks of
  *     them

@@ -8,12 +8,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a Kafka source offset that records when each range of documents was read by a
- * snapshot, so that streaming can skip changes already published. The time of a range is a change
- * feed position. The ranges, called parts, are in DocID order. Each contains the documents after
- * the previous part, up to and including its last DocID, as of its own {@code seq}. An
- * uninterrupted snapshot has one part. The text is {@code seq:lastDocID,…}; the open or last part
- * has no last DocID and contains the rest.
+ * The progress of a snapshot in a Kafka source offset: ranges of DocIDs, each with the change feed
+ * position at which it was read, so that streaming can skip changes already published. The ranges,
+ * called parts, are in DocID order. Each contains the documents after the previous part, up to and
+ * including its last DocID, as of its own {@code seq}. An uninterrupted snapshot has one part. The
+ * text is {@code seq:lastDocID,…}; the open or last part has no last DocID and contains the rest.
  *
  * @param former documents sent before {@code defradb.shards} was changed, which are in no part
  */

@@ -4,8 +4,8 @@ import io.defradb.db.ingest.SourcePartition;
 import io.defradb.document.JsonWriter;
 
 /**
- * Writes the identity of an ingested Kafka partition (sink, cluster, topic, partition number) as
- * JSON for the responses of the HTTP ingest endpoints.
+ * Writes as JSON which Kafka partition a sink connector reads (sink, cluster, topic and partition
+ * number), for the HTTP responses that tell the connector how far it has come.
  */
 final class PositionJson {
   private PositionJson() {}
