@@ -78,19 +78,15 @@ final class RunFolder implements AutoCloseable {
    * message.
    */
   void requireSpace() {
-    try {
-      long free = Files.getFileStore(path).getUsableSpace();
-      if (free < FREE_BYTES_MIN) {
-        throw new QuickstartException(
-            "The disk of "
-                + path
-                + " has only "
-                + (free >> 20)
-                + " MB free, 1024 are needed: free some space, or choose another folder with"
-                + " --dir.");
-      }
-    } catch (IOException e) {
-      throw unusable(path, e);
+    long free = path.toFile().getUsableSpace();
+    if (free < FREE_BYTES_MIN) {
+      throw new QuickstartException(
+          "The disk of "
+              + path
+              + " has only "
+              + (free >> 20)
+              + " MB free, 1024 are needed: free some space, or choose another folder with"
+              + " --dir.");
     }
   }
 

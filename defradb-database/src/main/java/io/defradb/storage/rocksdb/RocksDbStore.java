@@ -14,7 +14,6 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -126,8 +125,7 @@ public final class RocksDbStore implements KeyValueStore {
     var tuning = new RocksDbOptions(settings);
     try {
       syncLogs(directory);
-      FileStore files = Files.getFileStore(directory);
-      var space = new SpaceGuard(() -> usableBytes(files), settings.reserveBytes());
+      var space = new SpaceGuard(() -> usableBytes(directory), settings.reserveBytes());
       var handles = new ArrayList<ColumnFamilyHandle>();
       RocksDB database =
           RocksDB.open(
@@ -231,12 +229,13 @@ public final class RocksDbStore implements KeyValueStore {
     return descriptors;
   }
 
-  private static long usableBytes(FileStore files) {
-    try {
-      return files.getUsableSpace();
-    } catch (IOException e) {
-      throw new DefraException(ErrorCode.STORAGE_FAILED, "cannot read free disk space", e);
+  /** Returns the free disk space. A {@code FileStore} needs a mount point, which a chroot lacks. */
+  private static long usableBytes(Path directory) {
+    long usable = directory.toFile().getUsableSpace();
+    if (usable == 0 && !Files.isDirectory(directory)) {
+      throw new DefraException(ErrorCode.STORAGE_FAILED, "cannot read free disk space");
     }
+    return usable;
   }
 
   RocksDB database() {
