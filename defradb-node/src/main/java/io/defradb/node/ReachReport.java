@@ -117,7 +117,9 @@ final class ReachReport {
         listening.stream().allMatch(address -> address.reach() == AddressReach.LOOPBACK);
     if (isLocal) {
       return "Other machines cannot dial this node, because it listens on this machine only. To"
-          + " change that, start it with --p2paddr /ip4/0.0.0.0/tcp/9171.";
+          + " change that, start it with --p2paddr "
+          + listening.get(0).withIp(new byte[4])
+          + ".";
     }
     return switch (reach.reachability()) {
       case REACHABLE -> "Peers in other networks can dial this node" + at(reach) + ".";

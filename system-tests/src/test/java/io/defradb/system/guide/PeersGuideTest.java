@@ -229,7 +229,8 @@ class PeersGuideTest {
         .contains(south)
         .doesNotContain(north);
     assertThat(newcomer.succeed("defradb client p2p info 2>&1").out())
-        .contains("listens on this machine only", "Connected directly: " + peerB);
+        .contains("listens on this machine only", "Connected directly: " + peerB)
+        .contains("--p2paddr /ip4/0.0.0.0/tcp/" + p2pPortA + ".");
   }
 
   private String peerId(String info) throws Exception {
