@@ -51,7 +51,7 @@ public final class DocIds {
         set.add(field);
       }
     }
-    set.sort(Map.Entry.comparingByKey(ValueCbor.KEY_ORDER));
+    set.sort((a, b) -> ValueCbor.KEY_ORDER.compare(a.getKey(), b.getKey()));
     var out = new CborWriter(256);
     out.mapHeader(set.size());
     for (Map.Entry<String, Value> field : set) {

@@ -123,14 +123,20 @@ final class TextLine implements LogLine {
   }
 
   private static String quoted(String text) {
-    if (!text.isEmpty() && text.chars().allMatch(TextLine::isPlain)) {
+    if (!text.isEmpty() && isPlain(text)) {
       return text;
     }
     String escaped = text.replace("\\", "\\\\").replace("\"", "\\\"");
     return '"' + ControlCharacters.escape(escaped) + '"';
   }
 
-  private static boolean isPlain(int c) {
-    return c > ' ' && c != '"' && c != '=' && !ControlCharacters.contains(c);
+  private static boolean isPlain(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (c <= ' ' || c == '"' || c == '=' || ControlCharacters.contains(c)) {
+        return false;
+      }
+    }
+    return true;
   }
 }

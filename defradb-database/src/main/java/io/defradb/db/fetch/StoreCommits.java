@@ -103,8 +103,12 @@ public final class StoreCommits implements CommitReader {
 
   /** Returns whether the collection has a policy, which is the same in all its versions. */
   private boolean isProtected(String collectionId) {
-    return catalog.state().versionsOf(collectionId).stream()
-        .anyMatch(version -> version.policy() != null);
+    for (CollectionVersion version : catalog.state().versionsOf(collectionId)) {
+      if (version.policy() != null) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private DocumentHeads heads(DocId docId, String collectionId, byte[] encoded) {
@@ -132,6 +136,9 @@ public final class StoreCommits implements CommitReader {
   }
 
   private static List<Cid> cids(List<Head> heads) {
+    if (heads.size() == 1) {
+      return List.of(heads.get(0).cid());
+    }
     return heads.stream().map(Head::cid).sorted().toList();
   }
 

@@ -83,9 +83,11 @@ public final class CommitPack {
    */
   public static byte[] encode(
       List<LogEntry> entries, int blocksOfFirst, List<Cid> cids, List<byte[]> blocks) {
-    List<byte[]> heads = entries.stream().map(LogCodec::encode).toList();
+    List<byte[]> heads = new ArrayList<>(entries.size());
     long sum = LENGTH_BYTES_MAX;
-    for (byte[] head : heads) {
+    for (LogEntry entry : entries) {
+      byte[] head = LogCodec.encode(entry);
+      heads.add(head);
       sum += head.length + LENGTH_BYTES_MAX;
     }
     for (byte[] block : blocks) {

@@ -1,6 +1,5 @@
 package io.defradb.db.overlay;
 
-import java.util.Arrays;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 
@@ -61,9 +60,11 @@ public final class LongSet {
 
   private void grow() {
     long[] larger = new long[table.length * 2];
-    Arrays.stream(table)
-        .filter(number -> number != 0)
-        .forEach(number -> larger[place(larger, number)] = number);
+    for (long number : table) {
+      if (number != 0) {
+        larger[place(larger, number)] = number;
+      }
+    }
     table = larger;
   }
 

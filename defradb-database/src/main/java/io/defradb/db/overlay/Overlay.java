@@ -267,7 +267,12 @@ public final class Overlay implements AutoCloseable {
   }
 
   public boolean hasWrites() {
-    return spilled != null || writes.values().stream().anyMatch(own -> !own.isEmpty());
+    for (TreeMap<byte[], Change> own : writes.values()) {
+      if (!own.isEmpty()) {
+        return true;
+      }
+    }
+    return spilled != null;
   }
 
   public boolean hasWrites(ColumnFamily columnFamily) {

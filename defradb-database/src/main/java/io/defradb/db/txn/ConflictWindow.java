@@ -57,10 +57,15 @@ final class ConflictWindow {
    * @param began number of the last commit that the transaction saw
    */
   boolean hasConflict(long began, LongSet reads) {
-    return began < forgottenUpTo
-        || large.stream()
-            .anyMatch(commit -> commit.number > began && reads.isAny(commit::hasWritten))
-        || reads.isAny(fingerprint -> latest.get(fingerprint) > began);
+    if (began < forgottenUpTo) {
+      return true;
+    }
+    for (Past commit : large) {
+      if (commit.number > began && reads.isAny(commit::hasWritten)) {
+        return true;
+      }
+    }
+    return reads.isAny(fingerprint -> latest.get(fingerprint) > began);
   }
 
   /**
@@ -76,7 +81,9 @@ final class ConflictWindow {
       Arrays.sort(written);
       large.add(commit);
     } else {
-      Arrays.stream(written).forEach(fingerprint -> latest.put(fingerprint, number));
+      for (long fingerprint : written) {
+        latest.put(fingerprint, number);
+      }
     }
   }
 

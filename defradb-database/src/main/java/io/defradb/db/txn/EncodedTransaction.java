@@ -105,7 +105,11 @@ final class EncodedTransaction {
   }
 
   int blocks() {
-    return transaction.ownCommits().all().stream().mapToInt(commit -> commit.blocks().size()).sum();
+    int blocks = 0;
+    for (Commit commit : transaction.ownCommits().all()) {
+      blocks += commit.blocks().size();
+    }
+    return blocks;
   }
 
   /** Adds the locations of the blocks that were not stored before. */

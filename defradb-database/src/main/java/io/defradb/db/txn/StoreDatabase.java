@@ -28,7 +28,6 @@ import io.defradb.storage.KeyValueStore.Durability;
 import io.defradb.storage.Snapshot;
 import io.defradb.storage.WriteBatch;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -339,8 +338,11 @@ public final class StoreDatabase implements Database {
   }
 
   private boolean isNextGroupFree() {
-    return turns.isFree(
-        lastSeq, nextGroup().stream().mapToLong(each -> each.encoder.entries()).sum());
+    long entries = 0;
+    for (Waiting each : nextGroup()) {
+      entries += each.encoder.entries();
+    }
+    return turns.isFree(lastSeq, entries);
   }
 
   private List<Waiting> nextGroup() {
@@ -348,7 +350,11 @@ public final class StoreDatabase implements Database {
   }
 
   private void pruneWindow() {
-    window.prune(writing.stream().mapToLong(StoreTransaction::began).min().orElse(committed));
+    long oldest = committed;
+    for (StoreTransaction transaction : writing) {
+      oldest = Math.min(oldest, transaction.began());
+    }
+    window.prune(oldest);
   }
 
   private static DefraException conflict() {
@@ -357,6 +363,9 @@ public final class StoreDatabase implements Database {
 
   /** Adds the changed collection versions to the log, active ones last. */
   private static void noteCatalog(StoreTransaction transaction) {
+    if (transaction.ownCatalog().changedVersions().isEmpty()) {
+      return;
+    }
     Catalog catalog = transaction.ownCatalog();
     transaction.ownCatalog().changedVersions().stream()
         .sorted(
@@ -416,7 +425,9 @@ public final class StoreDatabase implements Database {
       }
       each.firstSeq = seq + 1;
       each.encoder.addTo(batch, each.firstSeq);
-      Arrays.stream(each.encoder.written()).forEach(groupWrites::add);
+      for (long fingerprint : each.encoder.written()) {
+        groupWrites.add(fingerprint);
+      }
       seq += each.encoder.entries();
       newest = transaction.ownCatalog().isChanged() ? transaction.ownCatalog().state() : newest;
       accepted.add(each);
@@ -451,7 +462,11 @@ public final class StoreDatabase implements Database {
     }
     lock.unlock();
     try {
-      locations.makeRoom(accepted.stream().mapToInt(each -> each.encoder.blocks()).sum());
+      int blocks = 0;
+      for (Waiting each : accepted) {
+        blocks += each.encoder.blocks();
+      }
+      locations.makeRoom(blocks);
       accepted.forEach(each -> each.encoder.addTo(locations, each.firstSeq));
       store.write(batch, durability);
       return null;

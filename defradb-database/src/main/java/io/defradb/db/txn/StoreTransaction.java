@@ -151,7 +151,8 @@ final class StoreTransaction implements Transaction {
    * the new ones.
    */
   Set<Cid> blocksStoredBefore() {
-    if (catalog.removedUpTo().keySet().stream().allMatch(catalog::isRemoved)) {
+    Set<String> removed = catalog.removedUpTo().keySet();
+    if (removed.isEmpty() || removed.stream().allMatch(catalog::isRemoved)) {
       return Set.of();
     }
     Set<Cid> found = new HashSet<>();

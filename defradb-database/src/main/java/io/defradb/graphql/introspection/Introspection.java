@@ -45,10 +45,15 @@ public final class Introspection {
    * Returns whether the operation is an introspection query. Such a request needs only the types.
    */
   public static boolean isAsked(Document document, Document.Operation operation, int fieldsMax) {
-    return operation.kind() == Document.Operation.Kind.QUERY
-        && new FieldCollector(document, fieldsMax)
-            .spread(operation.children()).stream()
-                .anyMatch(it -> it.name().equals("__schema") || it.name().equals("__type"));
+    if (operation.kind() != Document.Operation.Kind.QUERY) {
+      return false;
+    }
+    for (Node.Field field : new FieldCollector(document, fieldsMax).spread(operation.children())) {
+      if (field.name().equals("__schema") || field.name().equals("__type")) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**

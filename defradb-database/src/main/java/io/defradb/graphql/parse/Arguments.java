@@ -77,7 +77,11 @@ record Arguments(Map<String, InputValue> values) {
       return null;
     }
     var texts = new ArrayList<String>();
-    inputValue.items().stream().filter(it -> !it.isNull()).forEach(it -> texts.add(it.text()));
+    for (InputValue item : inputValue.items()) {
+      if (!item.isNull()) {
+        texts.add(item.text());
+      }
+    }
     return texts;
   }
 }

@@ -1,5 +1,6 @@
 package io.defradb.graphql.syntax;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -54,16 +55,20 @@ public record Document(List<Definition> definitions) {
   }
 
   public List<Operation> operations() {
-    return definitions.stream()
-        .filter(Operation.class::isInstance)
-        .map(Operation.class::cast)
-        .toList();
+    return definitionsOf(Operation.class);
   }
 
   public List<Fragment> fragments() {
-    return definitions.stream()
-        .filter(Fragment.class::isInstance)
-        .map(Fragment.class::cast)
-        .toList();
+    return definitionsOf(Fragment.class);
+  }
+
+  private <T extends Definition> List<T> definitionsOf(Class<T> kind) {
+    List<T> found = new ArrayList<>();
+    for (Definition definition : definitions) {
+      if (kind.isInstance(definition)) {
+        found.add(kind.cast(definition));
+      }
+    }
+    return List.copyOf(found);
   }
 }

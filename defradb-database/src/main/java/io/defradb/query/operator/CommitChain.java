@@ -4,7 +4,7 @@ import io.defradb.dag.Block;
 import io.defradb.db.CommitReader;
 import io.defradb.multiformats.Cid;
 import java.util.ArrayDeque;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -45,9 +45,9 @@ final class CommitChain implements Iterator<CommitRow> {
   CommitChain(CommitReader commits, MemoryBudget budget, List<Cid> heads, long depth) {
     this.commits = commits;
     this.budget = budget;
-    heads.stream()
-        .sorted(Comparator.comparing(Cid::toString))
-        .forEach(head -> open.addLast(new Open(head, depth)));
+    List<Cid> sorted = new ArrayList<>(heads);
+    sorted.sort((a, b) -> a.toString().compareTo(b.toString()));
+    sorted.forEach(head -> open.addLast(new Open(head, depth)));
   }
 
   @Override

@@ -135,8 +135,11 @@ final class SelectPlanner {
     if (docIds == null) {
       return new PlanNode.Scan(collection, isDeletedShown);
     }
-    List<DocId> sorted = new TreeSet<>(docIds).stream().map(DocId::new).toList();
-    return new PlanNode.DocIdLookup(collection, sorted, isDeletedShown);
+    List<DocId> sorted = new ArrayList<>(docIds.size());
+    for (String docId : new TreeSet<>(docIds)) {
+      sorted.add(new DocId(docId));
+    }
+    return new PlanNode.DocIdLookup(collection, List.copyOf(sorted), isDeletedShown);
   }
 
   /** Plans {@code select} over a leaf that already applies its docIDs and its cid. */
@@ -397,20 +400,24 @@ final class SelectPlanner {
     List<Output> shownOutputs =
         outputs.of(collection, mutation.selections(), aliases, SelectionContext.TOP);
     RowRange commits = semantics.returnedCommits(mutation);
-    return new SelectPlan(
-        rows,
-        shownOutputs.stream().map(it -> limited(it, mutation.selections(), commits)).toList());
+    List<Output> limitedOutputs = new ArrayList<>(shownOutputs.size());
+    for (Output output : shownOutputs) {
+      limitedOutputs.add(limited(output, mutation.selections(), commits));
+    }
+    return new SelectPlan(rows, List.copyOf(limitedOutputs));
   }
 
   private static Output limited(Output output, List<Selection> selections, RowRange commits) {
-    boolean isOfCommits =
-        selections.stream()
-            .anyMatch(it -> it instanceof CommitSelect && it.responseName().equals(output.name()));
-    if (isOfCommits && output instanceof Output.Objects objects) {
+    if (output instanceof Output.Objects objects && selectsCommits(selections, output.name())) {
       PlanNode rows = new Pipeline(objects.plan().rows()).limit(commits).rows();
       return new Output.Objects(output.name(), new SelectPlan(rows, objects.plan().outputs()));
     }
     return output;
+  }
+
+  private static boolean selectsCommits(List<Selection> selections, String name) {
+    return selections.stream()
+        .anyMatch(it -> it instanceof CommitSelect && it.responseName().equals(name));
   }
 
   /** Compiles the filter of {@code select}; without one, the condition always holds. */

@@ -61,11 +61,13 @@ final class AnnouncementThrottle {
 
   /** Returns the time until a commit is due, or {@code null} if none is held back. */
   @Nullable Duration delay(long now) {
-    return pauses.values().stream()
-        .filter(pause -> pause.heldBack != null)
-        .map(pause -> Duration.ofNanos(Math.max(0, pause.until - now)))
-        .min(Duration::compareTo)
-        .orElse(null);
+    long nanos = Long.MAX_VALUE;
+    for (Pause pause : pauses.values()) {
+      if (pause.heldBack != null) {
+        nanos = Math.min(nanos, Math.max(0, pause.until - now));
+      }
+    }
+    return nanos == Long.MAX_VALUE ? null : Duration.ofNanos(nanos);
   }
 
   private void removeEnded(long now) {

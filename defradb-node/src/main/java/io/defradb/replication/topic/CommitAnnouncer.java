@@ -125,12 +125,12 @@ public final class CommitAnnouncer implements AutoCloseable {
   private void run() {
     List<Announcement> batch = new ArrayList<>();
     boolean isRead = read(batch);
-    CompletableFuture.allOf(
-            batch.stream()
-                .map(
-                    one ->
-                        topics.publish(one.id, one.message, one.isRecipient).toCompletableFuture())
-                .toArray(CompletableFuture[]::new))
+    var published = new CompletableFuture<?>[batch.size()];
+    for (int i = 0; i < published.length; i++) {
+      Announcement one = batch.get(i);
+      published[i] = topics.publish(one.id, one.message, one.isRecipient).toCompletableFuture();
+    }
+    CompletableFuture.allOf(published)
         .whenComplete(
             (done, failure) -> {
               isRunning.set(false);
