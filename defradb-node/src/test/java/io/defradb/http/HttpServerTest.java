@@ -1,12 +1,16 @@
 package io.defradb.http;
 
+import static java.time.format.DateTimeFormatter.RFC_1123_DATE_TIME;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
@@ -48,7 +52,10 @@ class HttpServerTest {
         assertThat(response.header("Content-Type")).isEqualTo("text/plain; charset=utf-8");
         assertThat(response.header("X-Content-Type-Options")).isEqualTo("nosniff");
         assertThat(response.header("Vary")).isEqualTo("Origin");
-        assertThat(response.has("Date")).isTrue();
+        assertThat(response.header("Date"))
+            .matches("[A-Z][a-z]{2}, \\d\\d [A-Z][a-z]{2} \\d{4} \\d\\d:\\d\\d:\\d\\d GMT");
+        assertThat(RFC_1123_DATE_TIME.parse(response.header("Date"), Instant::from))
+            .isCloseTo(Instant.now(), within(10, ChronoUnit.MINUTES));
       }
       RawClient.Response head = client.exchange("HEAD", "/nope");
       assertThat(head.status()).isEqualTo(404);
