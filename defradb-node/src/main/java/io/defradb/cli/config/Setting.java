@@ -220,10 +220,9 @@ public enum Setting {
     return initial;
   }
 
-  /** Returns the default as a list of texts, which has one item for settings that are no lists. */
+  /** Returns the default of a setting that is a list. */
   public List<String> initialItems() {
-    List<?> items = initial instanceof List<?> list ? list : List.of(initial);
-    return items.stream().map(String::valueOf).toList();
+    return ((List<?>) initial).stream().map(String::valueOf).toList();
   }
 
   /** Returns the environment variable, such as {@code DEFRA_API_ADDRESS}. */
