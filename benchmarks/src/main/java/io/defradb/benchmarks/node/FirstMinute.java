@@ -18,10 +18,15 @@ final class FirstMinute {
   static List<Stage> stages() {
     return List.of(
         new Stage(
-            List.of("first.create300", "first.create1500", "first.get2000"),
+            List.of(
+                "first.create300",
+                "first.create1500",
+                "first.next1500",
+                "first.get2000",
+                "first.then_latest_commits2000"),
             true,
             FirstMinute::measure),
-        Stage.of("first.latest_commits2000", FirstMinute::latestCommits));
+        Stage.of("first.latest_commits2000", FirstMinute::latestCommitsAfterRestart));
   }
 
   private static void measure(Target target, Stage.Sink out) throws IOException {
@@ -33,8 +38,11 @@ final class FirstMinute {
       long begin = System.nanoTime();
       create(connection, first, FIRST_DOCUMENTS);
       out.put("first.create300", rate(FIRST_DOCUMENTS, begin));
+      long afterFirst = System.nanoTime();
       create(connection, first + FIRST_DOCUMENTS, DOCUMENTS - FIRST_DOCUMENTS);
       out.put("first.create1500", rate(DOCUMENTS, begin));
+      create(connection, first + DOCUMENTS, FIRST_DOCUMENTS);
+      out.put("first.next1500", rate(DOCUMENTS, afterFirst));
       List<String> ids = Target.docIds(node, "First", DOCUMENTS);
       begin = System.nanoTime();
       for (int i = 0; i < READS; i++) {
@@ -42,23 +50,29 @@ final class FirstMinute {
             "{ First(docID: \"" + ids.get(i % ids.size()) + "\") { name age points city } }");
       }
       out.put("first.get2000", rate(READS, begin));
+      out.put("first.then_latest_commits2000", latestCommits(connection, ids));
     }
     target.stop();
   }
 
   /** Reads the documents that {@link #measure} created, right after a restart. */
-  private static Figure latestCommits(Target target) throws IOException {
+  private static Figure latestCommitsAfterRestart(Target target) throws IOException {
     target.stop();
     NodeProcess node = target.node(Store.WRITTEN);
     List<String> ids = Target.docIds(node, "First", DOCUMENTS);
     try (HttpConnection connection = node.connect()) {
-      long begin = System.nanoTime();
-      for (int i = 0; i < READS; i++) {
-        connection.graphql(
-            "{ latestCommits(docID: \"" + ids.get(i % ids.size()) + "\")" + History.FIELDS + " }");
-      }
-      return rate(READS, begin);
+      return latestCommits(connection, ids);
     }
+  }
+
+  private static Figure latestCommits(HttpConnection connection, List<String> ids)
+      throws IOException {
+    long begin = System.nanoTime();
+    for (int i = 0; i < READS; i++) {
+      connection.graphql(
+          "{ latestCommits(docID: \"" + ids.get(i % ids.size()) + "\")" + History.FIELDS + " }");
+    }
+    return rate(READS, begin);
   }
 
   private static void create(HttpConnection connection, long first, int count) throws IOException {
