@@ -26,10 +26,13 @@ class LauncherTest {
   @TempDir Path folder;
 
   private String start(Map<String, String> environment) throws IOException {
+    return start(folder.resolve("bin/defradb"), environment);
+  }
+
+  private String start(Path launcher, Map<String, String> environment) throws IOException {
     Files.createDirectories(folder.resolve("bin"));
     Files.createDirectories(folder.resolve("lib"));
     Files.copy(LAUNCHER, folder.resolve("bin/defradb"));
-    Files.writeString(folder.resolve("lib/defradb.jar"), "");
     Path options = Files.createDirectories(folder.resolve("lib/jvm"));
     try (Stream<Path> files = Files.list(OPTIONS)) {
       for (Path file : files.toList()) {
@@ -52,7 +55,7 @@ class LauncherTest {
         fi
         """);
     Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
-    var command = new ProcessBuilder("sh", folder.resolve("bin/defradb").toString(), "start");
+    var command = new ProcessBuilder("sh", launcher.toString(), "start");
     command.redirectErrorStream(true);
     command.environment().remove("MALLOC_ARENA_MAX");
     command.environment().put("JAVA_HOME", folder.toString());
@@ -102,6 +105,19 @@ class LauncherTest {
     Files.setPosixFilePermissions(locale, PosixFilePermissions.fromString("rwx------"));
     assertThat(start(Map.of("LC_ALL", "nb_NO.utf8", "PATH", path())))
         .contains(" locale=nb_NO.utf8 ");
+  }
+
+  @Test
+  void givenAReadlinkWithoutOptions_whenALinkToTheLauncherIsStarted_thenItFindsTheProgram()
+      throws IOException {
+    Path readlink = Files.createDirectories(folder.resolve("bin")).resolve("readlink");
+    Files.writeString(
+        readlink, "#!/bin/sh\n[ $# = 1 ] && PATH=${PATH#*:} && exec readlink \"$1\"\n");
+    Files.setPosixFilePermissions(readlink, PosixFilePermissions.fromString("rwx------"));
+    Path link = Files.createDirectories(folder.resolve("other/place")).resolve("defradb");
+    Files.createSymbolicLink(link, Path.of("../../bin/defradb"));
+    assertThat(start(link, Map.of("PATH", path())))
+        .contains(" -cp " + folder.toRealPath().resolve("lib/defradb.jar"));
   }
 
   @ParameterizedTest

@@ -1,51 +1,35 @@
 package io.defradb.distribution;
 
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Uses {@code jlink} to build the minimal Java runtime of a release package, with only the modules
- * that a DefraDB node needs.
+ * Uses {@code jlink} to build the minimal Java runtime of a release package, with the program and
+ * only the modules that it needs.
  */
 final class JavaRuntime {
-  /**
-   * The modules that the node and its libraries use, and those for an operator who looks into it.
-   */
+  /** The program, and modules that it does not name: for DNS, and for looking into a node. */
   private static final List<String> MODULES =
-      List.of(
-          "java.base",
-          "java.logging",
-          "java.management",
-          "java.naming",
-          "java.net.http",
-          "java.sql", // without it, the YAML parser searches all jars for its classes at each start
-          "java.xml",
-          "jdk.jcmd",
-          "jdk.jfr",
-          "jdk.management",
-          "jdk.naming.dns",
-          "jdk.net",
-          "jdk.unsupported");
+      List.of(ProgramModule.NAME, "jdk.jcmd", "jdk.naming.dns");
 
   private static final String PROVIDER = "security.provider.";
   private static final String CIPHERS = "SunJCE";
 
   private JavaRuntime() {}
 
-  static void link(Path target, Platform platform) throws IOException {
-    ToolProvider jlink =
-        ToolProvider.findFirst("jlink").orElseThrow(() -> new IOException("this JDK has no jlink"));
+  /** Creates the runtime with the program, which is the jar of its {@link ProgramModule}. */
+  static void link(Path program, Path target, Platform platform) throws IOException {
     List<String> options =
         new ArrayList<>(
             List.of(
+                "--module-path",
+                program.toString(),
+                "--compress=zip-9:filter=/" + ProgramModule.NAME + "/**",
                 "--add-modules",
                 String.join(",", MODULES),
                 "--no-header-files",
@@ -55,13 +39,7 @@ final class JavaRuntime {
     if (platform.isWindows()) {
       options.add("--generate-cds-archive"); // the archives of DefraDB's own classes build on it
     }
-    var output = new StringWriter();
-    var writer = new PrintWriter(output);
-    int code = jlink.run(writer, writer, options.toArray(String[]::new));
-    writer.flush();
-    if (code != 0) {
-      throw new IOException("jlink failed: " + output);
-    }
+    JdkTool.run("jlink", options);
     makePlain(target);
     preferCiphers(target.resolve("conf/security/java.security"));
   }

@@ -4,72 +4,89 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
-import java.util.zip.ZipOutputStream;
 
 /**
- * Copies the dependency jars into a release package, stripped of the native libraries that make up
- * most of their size. The libraries that the node uses on this platform are unpacked into the
- * folder {@code native}, so that no start has to.
+ * Unpacks the jars of the program for a release package: all classes and resources into one folder,
+ * and the native libraries that the node uses on one platform into another. Native libraries of
+ * other platforms, most of the jars' size, are left out.
  */
 final class Libraries {
   private static final Pattern NATIVE =
       Pattern.compile(".*\\.(a|dll|dylib|jnilib|so)", Pattern.CASE_INSENSITIVE);
 
-  private Libraries() {}
+  /** Files that describe one jar, and would be wrong for all of them together. */
+  private static final Pattern OF_ONE_JAR =
+      Pattern.compile("module-info\\.class|META-INF/(MANIFEST\\.MF|INDEX\\.LIST|services/.*)");
 
-  static void copy(Path from, Path to, Platform platform) throws IOException {
-    Files.createDirectories(to.resolve("native"));
-    Set<String> missing = new HashSet<>(platform.libraries());
-    try (Stream<Path> jars = Files.list(from)) {
-      for (Path jar : jars.filter(it -> it.toString().endsWith(".jar")).sorted().toList()) {
-        copyJar(jar, to, platform, missing);
-      }
-    }
-    if (!missing.isEmpty()) {
-      throw new IOException("no jar in " + from + " contains " + missing);
-    }
+  private final Path classes;
+  private final Path natives;
+  private final Platform platform;
+  private final Set<String> missing;
+
+  private Libraries(Path classes, Path natives, Platform platform) {
+    this.classes = classes;
+    this.natives = natives;
+    this.platform = platform;
+    this.missing = new HashSet<>(platform.libraries());
   }
 
   /**
-   * Copies a jar.
-   *
-   * @param missing entries that are still to be unpacked; those of this jar are removed
+   * Unpacks all jars of a folder. A jar with classes for several versions of Java gives those for
+   * the running one.
    */
-  private static void copyJar(Path jar, Path to, Platform platform, Set<String> missing)
-      throws IOException {
-    Path copy = to.resolve(jar.getFileName());
-    try (var source = new ZipFile(jar.toFile())) {
-      List<? extends ZipEntry> entries = source.stream().toList();
-      if (entries.stream().noneMatch(Libraries::isNative)) {
-        Files.copy(jar, copy);
-        return;
+  static void unpack(Path from, Path classes, Path natives, Platform platform) throws IOException {
+    var libraries = new Libraries(classes, Files.createDirectories(natives), platform);
+    try (Stream<Path> jars = Files.list(from)) {
+      for (Path jar : jars.filter(it -> it.toString().endsWith(".jar")).sorted().toList()) {
+        libraries.unpack(jar);
       }
-      try (var target = new ZipOutputStream(Files.newOutputStream(copy))) {
-        for (ZipEntry entry : entries) {
-          try (InputStream content = source.getInputStream(entry)) {
-            if (!isNative(entry)) {
-              var same = new ZipEntry(entry.getName());
-              same.setTimeLocal(entry.getTimeLocal());
-              target.putNextEntry(same);
-              content.transferTo(target);
-              target.closeEntry();
-            } else if (missing.remove(entry.getName())) {
-              Files.copy(content, to.resolve("native").resolve(platform.fileName(entry.getName())));
-            }
+    }
+    if (!libraries.missing.isEmpty()) {
+      throw new IOException("no jar in " + from + " contains " + libraries.missing);
+    }
+  }
+
+  private void unpack(Path jar) throws IOException {
+    try (var source = new JarFile(jar.toFile(), false, ZipFile.OPEN_READ, Runtime.version())) {
+      for (JarEntry entry : source.versionedStream().toList()) {
+        String name = entry.getName();
+        try (InputStream content = source.getInputStream(entry)) {
+          if (missing.remove(name)) {
+            Files.copy(content, natives.resolve(platform.fileName(name)));
+          } else if (!entry.isDirectory()
+              && !NATIVE.matcher(name).matches()
+              && !OF_ONE_JAR.matcher(name).matches()) {
+            add(name, content.readAllBytes());
           }
         }
       }
     }
   }
 
-  private static boolean isNative(ZipEntry entry) {
-    return NATIVE.matcher(entry.getName()).matches();
+  /** Adds a file. Licences and notices that several jars have under one name are joined. */
+  private void add(String name, byte[] content) throws IOException {
+    Path file = classes.resolve(name).normalize();
+    if (!file.startsWith(classes)) {
+      throw new IOException("a jar has a file outside of itself: " + name);
+    }
+    Files.createDirectories(file.getParent());
+    if (Files.notExists(file)) {
+      Files.write(file, content);
+    } else if (!Arrays.equals(Files.readAllBytes(file), content)) {
+      if (!name.startsWith("META-INF/")) {
+        throw new IOException("two jars have different files " + name);
+      }
+      Files.writeString(file, "\n", StandardOpenOption.APPEND);
+      Files.write(file, content, StandardOpenOption.APPEND);
+    }
   }
 }

@@ -10,11 +10,11 @@ import java.util.stream.Stream;
 /**
  * The build tool that assembles a self-contained release folder with DefraDB, a Java runtime, this
  * platform's native libraries, and JVM archives for a faster start. The archives contain loaded
- * classes and method profiles. Everything has one time stamp, because Java uses an archive only
- * with the jars that it was made from, and because archives of equal folders are then equal.
+ * classes and method profiles. Everything has one time stamp, so that packages of equal folders are
+ * equal.
  *
- * <p>On Windows, Java makes archives of classes when users first run the program, because a ZIP
- * file does not keep time stamps: Windows unpacks them in the user's time zone.
+ * <p>On Windows, Java makes archives of classes when users first run the program, because the
+ * training needs a POSIX shell and signals.
  */
 public final class PackageCommand {
   static final int JAVA_MIN = 25;
@@ -53,11 +53,10 @@ public final class PackageCommand {
       throws IOException, InterruptedException {
     Platform platform = Platform.current();
     Folders.delete(target);
-    Libraries.copy(program.resolve("lib"), target.resolve("lib"), platform);
+    link(program.resolve("lib"), target, platform);
     Folders.copy(program.resolve("lib/jvm"), target.resolve("lib/jvm"));
     Files.copy(program.resolve("LICENSE"), target.resolve("LICENSE"));
     Path bin = Files.createDirectory(target.resolve("bin"));
-    JavaRuntime.link(target.resolve("runtime"), platform);
     if (platform.isWindows()) {
       WindowsLauncher.write(bin.resolve("defradb.cmd"));
     } else {
@@ -66,11 +65,18 @@ public final class PackageCommand {
         throw new IOException("cannot make executable: " + command);
       }
       if (requests > 0) {
-        setTimes(target, time);
         addArchives(command, requests);
       }
     }
     setTimes(target, time);
+  }
+
+  private static void link(Path jars, Path target, Platform platform) throws IOException {
+    Path work = Files.createDirectories(target.resolve("work"));
+    Path classes = work.resolve("classes");
+    Libraries.unpack(jars, classes, target.resolve("lib/native"), platform);
+    JavaRuntime.link(ProgramModule.create(classes, work), target.resolve("runtime"), platform);
+    Folders.delete(work);
   }
 
   private static void addArchives(Path command, int requests)

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
-import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A package has the native libraries of one platform, under the names that its JVM searches. */
 class LibrariesTest {
   private static final String CLASS = "org/rocksdb/RocksDB.class";
+  private static final Platform LINUX = Platform.of("Linux", "amd64");
 
   @TempDir Path folder;
 
@@ -47,36 +48,53 @@ class LibrariesTest {
     "Mac OS X, aarch64, librocksdbjni-osx-arm64.dylib libnetty_quiche42_osx_aarch_64.dylib",
     "Windows 11, amd64, rocksdbjni-win64.dll secp256k1-jni.dll netty_quiche42_windows_x86_64.dll"
   })
-  void givenAPlatform_whenJarsAreCopied_thenOnlyItsLibrariesAreUnpacked(
+  void givenAPlatform_whenJarsAreUnpacked_thenOnlyItsLibrariesAreUnpacked(
       String system, String processor, String expected) throws IOException {
-    Libraries.copy(folder.resolve("from"), folder.resolve("to"), Platform.of(system, processor));
+    unpack(Platform.of(system, processor));
     try (Stream<Path> files = Files.list(folder.resolve("to/native"))) {
       assertThat(files.map(file -> file.getFileName().toString()))
           .containsExactlyInAnyOrder(expected.split(" "));
     }
-    try (var jar = new ZipFile(folder.resolve("to/rocksdbjni.jar").toFile())) {
-      assertThat(jar.stream().map(ZipEntry::getName)).containsExactly(CLASS);
+    try (Stream<Path> files = Files.walk(folder.resolve("classes"))) {
+      assertThat(files.filter(Files::isRegularFile))
+          .containsExactly(folder.resolve("classes").resolve(CLASS));
     }
   }
 
   @Test
-  void givenAProgramThatLacksALibrary_whenItIsCopied_thenTheErrorNamesTheLibrary()
+  void givenAProgramThatLacksALibrary_whenItIsUnpacked_thenTheErrorNamesTheLibrary()
       throws IOException {
     Files.delete(folder.resolve("from/quic.jar"));
-    assertThatThrownBy(
-            () ->
-                Libraries.copy(
-                    folder.resolve("from"),
-                    folder.resolve("to"),
-                    Platform.of("Windows 11", "amd64")))
+    assertThatThrownBy(() -> unpack(Platform.of("Windows 11", "amd64")))
         .hasMessageContaining("netty_quiche42_windows_x86_64.dll");
   }
 
+  @Test
+  void givenTwoLicencesOfOneName_whenJarsAreUnpacked_thenBothTextsAreKept() throws IOException {
+    jar("first.jar", "META-INF/LICENSE");
+    jar("second.jar", "META-INF/LICENSE");
+    unpack(LINUX);
+    assertThat(folder.resolve("classes/META-INF/LICENSE")).hasContent("first.jar\nsecond.jar");
+  }
+
+  @Test
+  void givenTwoVersionsOfAClass_whenJarsAreUnpacked_thenTheErrorNamesTheClass() throws IOException {
+    jar("other.jar", CLASS);
+    assertThatThrownBy(() -> unpack(LINUX)).hasMessageContaining(CLASS);
+  }
+
+  private void unpack(Platform platform) throws IOException {
+    Libraries.unpack(
+        folder.resolve("from"), folder.resolve("classes"), folder.resolve("to/native"), platform);
+  }
+
+  /** Writes a jar whose entries all contain its name. */
   private void jar(String name, String... entries) throws IOException {
     try (var jar =
         new ZipOutputStream(Files.newOutputStream(folder.resolve("from").resolve(name)))) {
       for (String entry : entries) {
         jar.putNextEntry(new ZipEntry(entry));
+        jar.write(name.getBytes(StandardCharsets.UTF_8));
         jar.closeEntry();
       }
     }

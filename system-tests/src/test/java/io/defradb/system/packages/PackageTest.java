@@ -3,6 +3,10 @@ package io.defradb.system.packages;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.defradb.lens.LensModules;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,11 +25,12 @@ class PackageTest {
   private static final Path CHECKOUT =
       Path.of(System.getProperty("defradb.home", "..")).toAbsolutePath().normalize();
   private static final long MINUTES_MAX = 5;
+  private static final String QUIC = "/ip4/127.0.0.1/udp/0/quic-v1";
 
   @TempDir Path folder;
 
   @Test
-  void givenAMachineWithoutJava_whenThePackageIsUnpacked_thenTheFirstCommandsOfTheGuideWork()
+  void givenAMachineWithoutJava_whenThePackageIsUnpacked_thenAllPartsOfANodeWork()
       throws Exception {
     create("made", 100);
     Files.move(folder.resolve("made"), folder.resolve("an other place"));
@@ -39,7 +44,7 @@ class PackageTest {
     assertThat(defradb("-XX:AOTMode=on", "version")).contains("defradb ", " on Java ");
     Path log = folder.resolve("log");
     Process node =
-        shell("-XX:AOTMode=on", "start", "--no-p2p", "--url", "127.0.0.1:0")
+        shell("-XX:AOTMode=on", "start", "--no-mdns", "--p2paddr", QUIC, "--url", "127.0.0.1:0")
             .redirectOutput(log.toFile())
             .start();
     try {
@@ -51,11 +56,32 @@ class PackageTest {
       defradb("", "client", "--url", url, "schema", "add", "type User { name: String }");
       String create = "mutation { create_User(input: {name: \"Bob\"}) { name } }";
       assertThat(defradb("", "client", "--url", url, "query", create)).contains("\"Bob\"");
+      assertLibrariesWork(url);
       node.destroy();
       assertThat(node.waitFor(MINUTES_MAX, TimeUnit.MINUTES)).isTrue();
       assertThat(node.exitValue()).isZero();
     } finally {
       node.destroyForcibly().onExit().join();
+    }
+    assertThat(Files.readString(log)).doesNotContain("WARNING", "Exception", " ERR ");
+  }
+
+  /** Uses the libraries that load native code, resources or generated classes. */
+  private void assertLibrariesWork(String url) throws Exception {
+    assertThat(defradb("", "client", "--url", url, "p2p", "info")).contains("/quic-v1");
+    assertThat(get(url + "/console/graphiql.js")).contains("GraphiQL");
+    assertThat(get(url + "/metrics")).contains("defradb_heap_used_bytes");
+    String lens =
+        "{\"Lenses\":[{\"Path\":\"%s\",\"Arguments\":{\"city\":\"Rome\"}}]}"
+            .formatted(LensModules.write(folder, "lens", LensModules.merging()));
+    String view = "type Local @materialized(if: false) { name: String city: String }";
+    defradb("", "client", "--url", url, "view", "add", "User { name }", view, lens);
+    assertThat(defradb("", "client", "--url", url, "query", "{ Local { city } }")).contains("Rome");
+  }
+
+  private static String get(String url) throws Exception {
+    try (InputStream body = URI.create(url).toURL().openStream()) {
+      return new String(body.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 
