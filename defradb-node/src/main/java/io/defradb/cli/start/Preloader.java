@@ -2,7 +2,6 @@ package io.defradb.cli.start;
 
 import io.defradb.crypto.AesGcm;
 import io.defradb.crypto.KeyType;
-import io.defradb.crypto.Pbkdf2;
 import io.defradb.crypto.PrivateKey;
 
 /**
@@ -11,9 +10,6 @@ import io.defradb.crypto.PrivateKey;
  */
 final class Preloader {
   private static final int KEY_BYTES = 32;
-
-  /** Enough rounds to have the JVM optimize the derivation of keys. */
-  private static final int ROUNDS = 3_000;
 
   private Preloader() {}
 
@@ -28,7 +24,7 @@ final class Preloader {
 
   private static void run() {
     byte[] none = {};
-    byte[] key = Pbkdf2.derive(none, none, ROUNDS, KEY_BYTES);
+    byte[] key = new byte[KEY_BYTES];
     var unusedKey = PrivateKey.of(KeyType.ED25519, key);
     var unusedText = AesGcm.seal(key, new byte[AesGcm.NONCE_BYTES], none, none);
   }
