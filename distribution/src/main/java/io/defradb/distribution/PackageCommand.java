@@ -74,7 +74,7 @@ public final class PackageCommand {
   private static void link(Path jars, Path target, Platform platform) throws IOException {
     Path work = Files.createDirectories(target.resolve("work"));
     Path classes = work.resolve("classes");
-    Libraries.unpack(jars, classes, target.resolve("lib/native"), platform);
+    Libraries.unpack(jars, classes, target, platform);
     JavaRuntime.link(ProgramModule.create(classes, work), target.resolve("runtime"), platform);
     Folders.delete(work);
   }

@@ -51,7 +51,7 @@ class LibrariesTest {
   void givenAPlatform_whenJarsAreUnpacked_thenOnlyItsLibrariesAreUnpacked(
       String system, String processor, String expected) throws IOException {
     unpack(Platform.of(system, processor));
-    try (Stream<Path> files = Files.list(folder.resolve("to/native"))) {
+    try (Stream<Path> files = Files.list(folder.resolve("to/lib/native"))) {
       assertThat(files.map(file -> file.getFileName().toString()))
           .containsExactlyInAnyOrder(expected.split(" "));
     }
@@ -74,7 +74,7 @@ class LibrariesTest {
     jar("first.jar", "META-INF/LICENSE");
     jar("second.jar", "META-INF/LICENSE");
     unpack(LINUX);
-    assertThat(folder.resolve("classes/META-INF/LICENSE")).hasContent("first.jar\nsecond.jar");
+    assertThat(folder.resolve("to/licenses/LICENSE")).hasContent("first.jar\nsecond.jar");
   }
 
   @Test
@@ -85,7 +85,7 @@ class LibrariesTest {
 
   private void unpack(Platform platform) throws IOException {
     Libraries.unpack(
-        folder.resolve("from"), folder.resolve("classes"), folder.resolve("to/native"), platform);
+        folder.resolve("from"), folder.resolve("classes"), folder.resolve("to"), platform);
   }
 
   /** Writes a jar whose entries all contain its name. */
