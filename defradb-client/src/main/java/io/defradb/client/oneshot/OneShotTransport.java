@@ -65,7 +65,7 @@ final class OneShotTransport {
     String place = "dial tcp " + name + ":" + port;
     Socket socket = new Socket();
     try {
-      socket.connect(new InetSocketAddress(host, port), connectMillisMax);
+      socket.connect(address(host, port), connectMillisMax);
       String certified = name.isEmpty() ? host : unbracketed(node.host());
       return node.isSecure() ? secured(socket, certified, port) : socket;
     } catch (UnknownHostException e) {
@@ -85,6 +85,16 @@ final class OneShotTransport {
       socket.close();
       throw e;
     }
+  }
+
+  /**
+   * Returns the address to connect to. A node's own settings may name all addresses, such as {@code
+   * 0.0.0.0}. Java would then look up the machine's name, which containers may not know.
+   */
+  private static InetSocketAddress address(String host, int port) {
+    var address = new InetSocketAddress(host, port);
+    boolean isWildcard = !address.isUnresolved() && address.getAddress().isAnyLocalAddress();
+    return isWildcard ? new InetSocketAddress("127.0.0.1", port) : address;
   }
 
   private static String unbracketed(String host) {

@@ -57,6 +57,11 @@ class PackageTest {
       String create = "mutation { create_User(input: {name: \"Bob\"}) { name } }";
       assertThat(defradb("", "client", "--url", url, "query", create)).contains("\"Bob\"");
       assertLibrariesWork(url);
+      // The container image sets this address, and a container may not know its own name.
+      String noNames = "-Djdk.net.hosts.file=" + Files.createFile(folder.resolve("hosts"));
+      String wildcard = url.replace("127.0.0.1", "0.0.0.0");
+      assertThat(defradb(noNames, "client", "--url", wildcard, "query", "{ User { name } }"))
+          .contains("\"Bob\"");
       node.destroy();
       assertThat(node.waitFor(MINUTES_MAX, TimeUnit.MINUTES)).isTrue();
       assertThat(node.exitValue()).isZero();
