@@ -39,9 +39,8 @@ class LauncherTest {
         Files.copy(file, options.resolve(file.getFileName()));
       }
     }
-    Path java = folder.resolve("bin/java");
-    Files.writeString(
-        java,
+    addCommand(
+        "java",
         """
         #!/bin/sh
         if [ "$1" = -version ]; then
@@ -54,7 +53,6 @@ class LauncherTest {
           echo arenas=$MALLOC_ARENA_MAX locale=$LC_ALL $words
         fi
         """);
-    Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
     var command = new ProcessBuilder("sh", launcher.toString(), "start");
     command.redirectErrorStream(true);
     command.environment().remove("MALLOC_ARENA_MAX");
@@ -99,10 +97,8 @@ class LauncherTest {
   @Test
   void givenASystemWithoutTheUsualLocale_whenANodeIsStarted_thenItHasThatOfTheUser()
       throws IOException {
-    Path locale = Files.createDirectories(folder.resolve("bin")).resolve("locale");
-    Files.writeString(
-        locale, "#!/bin/sh\n[ $LC_ALL = nb_NO.utf8 ] && echo UTF-8 || echo ANSI_X3.4-1968\n");
-    Files.setPosixFilePermissions(locale, PosixFilePermissions.fromString("rwx------"));
+    addCommand(
+        "locale", "#!/bin/sh\n[ $LC_ALL = nb_NO.utf8 ] && echo UTF-8 || echo ANSI_X3.4-1968\n");
     assertThat(start(Map.of("LC_ALL", "nb_NO.utf8", "PATH", path())))
         .contains(" locale=nb_NO.utf8 ");
   }
@@ -110,10 +106,7 @@ class LauncherTest {
   @Test
   void givenAReadlinkWithoutOptions_whenALinkToTheLauncherIsStarted_thenItFindsTheProgram()
       throws IOException {
-    Path readlink = Files.createDirectories(folder.resolve("bin")).resolve("readlink");
-    Files.writeString(
-        readlink, "#!/bin/sh\n[ $# = 1 ] && PATH=${PATH#*:} && exec readlink \"$1\"\n");
-    Files.setPosixFilePermissions(readlink, PosixFilePermissions.fromString("rwx------"));
+    addCommand("readlink", "#!/bin/sh\n[ $# = 1 ] && PATH=${PATH#*:} && exec readlink \"$1\"\n");
     Path link = Files.createDirectories(folder.resolve("other/place")).resolve("defradb");
     Files.createSymbolicLink(link, Path.of("../../bin/defradb"));
     assertThat(start(link, Map.of("PATH", path())))
@@ -127,6 +120,12 @@ class LauncherTest {
     Files.createFile(Files.createDirectories(folder.resolve("lib")).resolve("node-17.0.1.jsa"));
     assertThat(start(Map.of("DEFRADB_JAVA_OPTS", options)).contains("-XX:SharedArchiveFile="))
         .isEqualTo(isUsed);
+  }
+
+  private void addCommand(String name, String script) throws IOException {
+    Path command = Files.createDirectories(folder.resolve("bin")).resolve(name);
+    Files.writeString(command, script);
+    Files.setPosixFilePermissions(command, PosixFilePermissions.fromString("rwx------"));
   }
 
   private String path() {
