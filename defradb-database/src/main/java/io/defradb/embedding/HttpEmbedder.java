@@ -2,10 +2,11 @@ package io.defradb.embedding;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.json.JsonTrees;
 import io.defradb.schema.CollectionVersion.VectorEmbedding;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -37,7 +38,6 @@ public final class HttpEmbedder implements Embedder {
   private static final String OPENAI = "openai";
   private static final Map<String, String> URLS =
       Map.of("ollama", "http://localhost:11434/api", OPENAI, "https://api.openai.com/v1");
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final double LENGTH_TOLERANCE = 1e-6;
   private static final int STATUS_OK = 200;
 
@@ -95,7 +95,7 @@ public final class HttpEmbedder implements Embedder {
 
   private HttpRequest request(VectorEmbedding how, boolean isOpenAi, String text) {
     String base = how.url().isEmpty() ? URLS.getOrDefault(how.provider(), "") : how.url();
-    ObjectNode body = JSON.createObjectNode();
+    ObjectNode body = JsonNodeFactory.instance.objectNode();
     body.put("model", how.model());
     body.put(isOpenAi ? "input" : "prompt", text);
     try {
@@ -149,7 +149,7 @@ public final class HttpEmbedder implements Embedder {
   private static List<Float> vector(byte[] body, boolean isOpenAi) {
     JsonNode answer;
     try {
-      answer = JSON.readTree(body);
+      answer = JsonTrees.parse(body);
     } catch (JsonProcessingException e) {
       throw fault("couldn't unmarshal response body: " + e.getOriginalMessage(), e);
     } catch (IOException e) {

@@ -2,14 +2,12 @@ package io.defradb.http;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.json.EscapedHalfSurrogates;
 import io.defradb.json.JsonDecoder;
+import io.defradb.json.JsonTrees;
 import io.defradb.json.PackingNodeFactory;
 import io.defradb.json.SignedZeros;
 import io.defradb.text.HalfSurrogates;
@@ -28,19 +26,16 @@ public final class JsonBody {
 
   private static final int DEPTH_MAX = 1000;
 
-  private static final ObjectMapper MAPPER =
-      JsonMapper.builder(
-              JsonFactory.builder()
-                  .streamReadConstraints(
-                      StreamReadConstraints.builder()
-                          .maxNestingDepth(DEPTH_MAX)
-                          .maxStringLength(Integer.MAX_VALUE)
-                          .build())
+  private static final JsonFactory PARSERS =
+      JsonFactory.builder()
+          .streamReadConstraints(
+              StreamReadConstraints.builder()
+                  .maxNestingDepth(DEPTH_MAX)
+                  .maxStringLength(Integer.MAX_VALUE)
                   .build())
-          .nodeFactory(new PackingNodeFactory())
-          .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .build();
+
+  private static final JsonTrees TREES = JsonTrees.exact(new PackingNodeFactory());
 
   private JsonBody() {}
 
@@ -50,8 +45,8 @@ public final class JsonBody {
    * @throws DefraException INVALID_JSON
    */
   public static JsonNode parse(byte[] json) {
-    try (var parser = new SignedZeros(new EscapedHalfSurrogates(MAPPER.createParser(json)))) {
-      JsonNode node = MAPPER.readTree(parser);
+    try (var parser = new SignedZeros(new EscapedHalfSurrogates(PARSERS.createParser(json)))) {
+      JsonNode node = TREES.read(parser);
       if (node == null) {
         throw new DefraException(ErrorCode.INVALID_JSON, JsonErrorExplainer.CUT_SHORT);
       }

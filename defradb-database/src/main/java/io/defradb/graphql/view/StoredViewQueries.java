@@ -1,7 +1,5 @@
 package io.defradb.graphql.view;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.db.Catalog;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -10,11 +8,14 @@ import io.defradb.graphql.GraphqlParser;
 import io.defradb.graphql.syntax.Document;
 import io.defradb.graphql.syntax.FieldCollector;
 import io.defradb.graphql.syntax.OperationParser;
+import io.defradb.json.JsonTrees;
 import io.defradb.query.plan.ViewQueries;
 import io.defradb.request.Request;
 import io.defradb.request.RootField;
 import io.defradb.request.Select;
 import io.defradb.schema.CollectionVersion;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * the same parser and validator as any request. Safe for use by many threads.
  */
 public final class StoredViewQueries implements ViewQueries {
-  private static final ObjectMapper MAPPER = new ObjectMapper();
   private static final String INVALID = "the query provided is not valid as a View";
 
   private final GraphqlParser parser;
@@ -81,8 +81,8 @@ public final class StoredViewQueries implements ViewQueries {
 
   private static String text(String json) {
     try {
-      return QueryText.of(MAPPER.readTree(json));
-    } catch (JsonProcessingException e) {
+      return QueryText.of(JsonTrees.parse(json.getBytes(StandardCharsets.UTF_8)));
+    } catch (IOException e) {
       throw new DefraException(ErrorCode.CORRUPT, "a view's stored query is not valid JSON", e);
     }
   }

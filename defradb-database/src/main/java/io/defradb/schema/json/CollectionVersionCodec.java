@@ -1,13 +1,13 @@
 package io.defradb.schema.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.crdt.CrdtType;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.json.JsonTrees;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexDescription;
@@ -34,8 +34,6 @@ public final class CollectionVersionCodec {
   private static final int FORMAT = 1;
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
-  private final ObjectMapper mapper = new ObjectMapper();
-
   public byte[] encode(CollectionVersion version) {
     ObjectNode tree = JSON.objectNode();
     tree.put("v", FORMAT);
@@ -58,7 +56,7 @@ public final class CollectionVersionCodec {
       version.fieldNumbers().forEach(numbers::add);
     }
     try {
-      return mapper.writeValueAsBytes(tree);
+      return JsonTrees.toBytes(tree);
     } catch (IOException e) {
       throw new DefraException(ErrorCode.INTERNAL, "cannot encode a collection version", e);
     }
@@ -71,7 +69,7 @@ public final class CollectionVersionCodec {
    */
   public CollectionVersion decode(byte[] bytes) {
     try {
-      JsonNode tree = mapper.readTree(bytes);
+      JsonNode tree = JsonTrees.parse(bytes);
       if (tree.path("v").asInt() != FORMAT) {
         throw new DefraException(
             ErrorCode.CORRUPT,

@@ -1,8 +1,6 @@
 package io.defradb.v019.schema;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -10,10 +8,13 @@ import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.json.JsonMembers;
+import io.defradb.json.JsonTrees;
 import io.defradb.schema.CollectionDescription;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexDescription;
 import io.defradb.schema.json.KindJson;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CollectionJson {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
-  private static final ObjectMapper MAPPER = new ObjectMapper();
 
   private CollectionJson() {}
 
@@ -213,8 +213,8 @@ public final class CollectionJson {
 
   private static JsonNode parse(String json) {
     try {
-      return MAPPER.readTree(json);
-    } catch (JsonProcessingException e) {
+      return JsonTrees.parse(json.getBytes(StandardCharsets.UTF_8));
+    } catch (IOException e) {
       throw new DefraException(ErrorCode.CORRUPT, "a stored source is not valid JSON", e);
     }
   }

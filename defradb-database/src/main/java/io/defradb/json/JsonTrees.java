@@ -1,0 +1,129 @@
+package io.defradb.json;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.math.BigDecimal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts between JSON text and Jackson's trees without an {@code ObjectMapper}, which loads some
+ * 400 classes. It serves the code that every start and every request runs. Safe for use by many
+ * threads.
+ */
+public final class JsonTrees {
+  private static final JsonFactory TEXTS = new JsonFactory();
+  private static final JsonTrees PLAIN = new JsonTrees(JsonNodeFactory.instance, false);
+
+  private final JsonNodeFactory nodes;
+  private final boolean isExact;
+
+  private JsonTrees(JsonNodeFactory nodes, boolean isExact) {
+    this.nodes = nodes;
+    this.isExact = isExact;
+  }
+
+  /** Returns a reader that keeps all digits of fractions, as decimals without trailing zeros. */
+  public static JsonTrees exact(JsonNodeFactory nodes) {
+    return new JsonTrees(nodes, true);
+  }
+
+  /** Parses a text that is one value. Fractions become doubles. */
+  public static JsonNode parse(byte[] json) throws IOException {
+    try (JsonParser parser = TEXTS.createParser(json)) {
+      JsonNode tree = PLAIN.read(parser);
+      if (tree == null) {
+        throw new JsonParseException(parser, "no value");
+      }
+      return tree;
+    }
+  }
+
+  /** Returns a tree as compact UTF-8. */
+  public static byte[] toBytes(JsonNode tree) throws IOException {
+    var bytes = new ByteArrayOutputStream();
+    try (JsonParser tokens = tree.traverse();
+        JsonGenerator generator = TEXTS.createGenerator(bytes)) {
+      tokens.nextToken();
+      generator.copyCurrentStructure(tokens);
+    }
+    return bytes.toByteArray();
+  }
+
+  /**
+   * Reads the only value of a parser, which must limit the depth. Of members with equal names, the
+   * last one counts.
+   *
+   * @return {@code null} if the text is blank
+   */
+  public @Nullable JsonNode read(JsonParser parser) throws IOException {
+    JsonToken first = parser.nextToken();
+    if (first == null) {
+      return null;
+    }
+    JsonNode tree = value(parser, first);
+    if (parser.nextToken() != null) {
+      throw new JsonParseException(parser, "more than one value");
+    }
+    return tree;
+  }
+
+  private JsonNode value(JsonParser parser, JsonToken token) throws IOException {
+    return switch (token) {
+      case START_OBJECT -> object(parser);
+      case START_ARRAY -> array(parser);
+      case VALUE_STRING -> nodes.textNode(parser.getText());
+      case VALUE_NUMBER_INT -> integer(parser);
+      case VALUE_NUMBER_FLOAT -> fraction(parser);
+      case VALUE_TRUE, VALUE_FALSE -> nodes.booleanNode(token == JsonToken.VALUE_TRUE);
+      case VALUE_NULL -> nodes.nullNode();
+      default -> throw new JsonParseException(parser, "no value: " + token);
+    };
+  }
+
+  private ObjectNode object(JsonParser parser) throws IOException {
+    ObjectNode object = nodes.objectNode();
+    while (parser.nextToken() == JsonToken.FIELD_NAME) {
+      object.set(parser.currentName(), value(parser, parser.nextToken()));
+    }
+    return object;
+  }
+
+  private ArrayNode array(JsonParser parser) throws IOException {
+    ArrayNode array = nodes.arrayNode();
+    for (JsonToken next = parser.nextToken();
+        next != JsonToken.END_ARRAY;
+        next = parser.nextToken()) {
+      array.add(value(parser, next));
+    }
+    return array;
+  }
+
+  private JsonNode integer(JsonParser parser) throws IOException {
+    return switch (parser.getNumberType()) {
+      case INT -> nodes.numberNode(parser.getIntValue());
+      case LONG -> nodes.numberNode(parser.getLongValue());
+      default -> nodes.numberNode(parser.getBigIntegerValue());
+    };
+  }
+
+  private JsonNode fraction(JsonParser parser) throws IOException {
+    if (!isExact || parser.isNaN()) {
+      return nodes.numberNode(parser.getDoubleValue());
+    }
+    BigDecimal decimal = parser.getDecimalValue();
+    try {
+      return nodes.numberNode(decimal.stripTrailingZeros());
+    } catch (ArithmeticException exponentTooLarge) {
+      return nodes.numberNode(decimal);
+    }
+  }
+}
