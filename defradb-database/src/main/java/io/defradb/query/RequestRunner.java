@@ -1,6 +1,7 @@
 package io.defradb.query;
 
 import io.defradb.acp.Principal;
+import io.defradb.db.Catalog;
 import io.defradb.db.CommitReader;
 import io.defradb.db.DocIdList;
 import io.defradb.db.Transaction;
@@ -72,6 +73,21 @@ public final class RequestRunner {
     print(plans.plan(request, transaction.catalog()), transaction, principal, out);
   }
 
+  /** Runs the plan of a request's only field, and writes the value of {@code data}. */
+  public void run(RootPlan plan, Transaction transaction, Principal principal, JsonWriter out) {
+    print(List.of(plan), transaction, principal, out);
+  }
+
+  /**
+   * Plans a query for one document as if it named another one. The query's own plan is cached.
+   *
+   * @param lookup a query whose only field selects one document, or its commits
+   * @return {@code null} if the plan does more than to read these rows, such as to filter them
+   */
+  public @Nullable RootPlan plan(Request lookup, DocId docId, Catalog catalog) {
+    return ((RootPlan.Rows) plans.plan(lookup, catalog).get(0)).ofDocument(docId);
+  }
+
   /**
    * Finds the documents that a mutation would change, in the order in which a query returns them.
    *
@@ -87,7 +103,7 @@ public final class RequestRunner {
       List<RootPlan> roots, Transaction transaction, Principal principal, JsonWriter out) {
     if (roots.size() == 1) {
       out.beginObject().name(roots.get(0).name());
-      run(roots.get(0), transaction, principal, out);
+      write(roots.get(0), transaction, principal, out);
       out.endObject();
       return;
     }
@@ -97,7 +113,7 @@ public final class RequestRunner {
     long bytes = 0;
     for (RootPlan root : roots) {
       answer.reset();
-      run(root, transaction, principal, answer);
+      write(root, transaction, principal, answer);
       bytes += answer.length();
       limits.checkResponseSize(bytes);
       answers.put(root.name(), answer.toBytes());
@@ -157,7 +173,7 @@ public final class RequestRunner {
     run(transaction, Principal.ANONYMOUS).refresh(planner.plan(view, transaction.catalog()));
   }
 
-  private void run(RootPlan root, Transaction transaction, Principal principal, JsonWriter out) {
+  private void write(RootPlan root, Transaction transaction, Principal principal, JsonWriter out) {
     switch (root.kind()) {
       case ROWS -> {
         var rows = (RootPlan.Rows) root;

@@ -8,9 +8,11 @@ import io.defradb.error.ErrorCode;
 import io.defradb.graphql.GraphqlParser;
 import io.defradb.graphql.ParsedRequest;
 import io.defradb.query.RequestRunner;
+import io.defradb.query.plan.RootPlan;
 import io.defradb.request.Request;
 import io.defradb.request.RootField;
 import io.defradb.request.Select;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,9 @@ public record GraphqlExecutor(GraphqlParser graphqlParser, RequestRunner runner)
       Consumer<Runnable> queries,
       JsonWriter json) {
     json.reset();
+    if (runByTemplate(request, transaction, principal, queries, json)) {
+      return null;
+    }
     ParsedRequest parsed =
         graphqlParser.parse(
             request.query(), request.operationName(), request.variables(), transaction.catalog());
@@ -63,6 +68,32 @@ public record GraphqlExecutor(GraphqlParser graphqlParser, RequestRunner runner)
     }
     json.endObject();
     return null;
+  }
+
+  /** Runs a query for one document by the plan of its template, and returns whether it could. */
+  private boolean runByTemplate(
+      GraphqlRequest request,
+      Transaction transaction,
+      Principal principal,
+      Consumer<Runnable> queries,
+      JsonWriter json) {
+    DocIdTemplate template = DocIdTemplate.of(request);
+    if (template == null) {
+      return false;
+    }
+    Request lookup =
+        DocIdTemplate.lookup(
+            graphqlParser.parse(
+                template.text(), request.operationName(), Map.of(), transaction.catalog()));
+    RootPlan plan =
+        lookup == null ? null : runner.plan(lookup, template.docId(), transaction.catalog());
+    if (plan == null) {
+      return false;
+    }
+    json.beginObject().name("data");
+    queries.accept(() -> runner.run(plan, transaction, principal, json));
+    json.endObject();
+    return true;
   }
 
   /** Returns the first field of a subscription; others are ignored. */

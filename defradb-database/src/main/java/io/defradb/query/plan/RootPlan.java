@@ -1,7 +1,10 @@
 package io.defradb.query.plan;
 
+import io.defradb.document.DocId;
 import io.defradb.request.Mutation;
 import io.defradb.schema.CollectionVersion;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The query plan for one top-level field of a GraphQL operation: a selection of rows, an aggregate,
@@ -30,6 +33,25 @@ public sealed interface RootPlan {
     @Override
     public Kind kind() {
       return Kind.ROWS;
+    }
+
+    /**
+     * Returns this plan of one document's row or commits for another document; {@code null} if it
+     * has more steps than to read them.
+     */
+    public @Nullable Rows ofDocument(DocId docId) {
+      PlanNode rows;
+      if (select.rows() instanceof PlanNode.DocIdLookup lookup) {
+        rows =
+            new PlanNode.DocIdLookup(lookup.collection(), List.of(docId), lookup.isDeletedShown());
+      } else if (select.rows() instanceof PlanNode.CommitScan scan) {
+        rows =
+            new PlanNode.CommitScan(
+                docId.text(), scan.cid(), scan.fieldName(), scan.isCollectionOnly(), scan.depth());
+      } else {
+        return null;
+      }
+      return new Rows(name, new SelectPlan(rows, select.outputs()), isDeletedShown);
     }
   }
 
