@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * The Netty handler of one HTTP connection: assembles incoming requests, runs them one at a time in
  * the order of arrival and sends their responses. It reports each phase to the handler that
  * enforces the timeouts. This class runs on the connection's event loop; only endpoints and streams
- * run elsewhere.
+ * may run elsewhere.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, seen there
 final class ConnectionHandler extends SimpleChannelInboundHandler<HttpObject> {
@@ -46,6 +46,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<HttpObject> {
   private @Nullable RunningQuery query;
   private @Nullable ClientPresenceCheck presence;
   private @Nullable StreamPump pump;
+  private boolean wasBrief = true;
   private boolean isStartingNext;
   private boolean hasResponded;
   private boolean isInputClosed;
@@ -227,7 +228,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<HttpObject> {
     if (isInputClosed) {
       checkPresence(request);
     }
-    run.start();
+    run.start(wasBrief);
   }
 
   /**
@@ -347,6 +348,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<HttpObject> {
   private void answered(ChannelHandlerContext ctx, ReceivedRequest request, boolean isKept) {
     request.memory().release();
     current = null;
+    wasBrief = query == null || query.wasBrief();
     query = null;
     hasResponded = true;
     clock.responseEnded();

@@ -25,7 +25,15 @@ public interface Endpoint {
   }
 
   /**
-   * Handles one request. It runs on a worker: it may block on storage, but on nothing slower.
+   * Returns whether a request may be aborted in {@link HttpCall#query} and handled again from its
+   * beginning. Such requests can start on an event loop that has no other client.
+   */
+  default boolean isRestartable() {
+    return false;
+  }
+
+  /**
+   * Handles one request. It may block on storage, but on nothing slower.
    *
    * @throws io.defradb.error.DefraException returned in the operation's {@link Operation.ErrorForm}
    */

@@ -8,13 +8,11 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.IoEventLoopGroup;
+import io.netty.channel.EventLoop;
 import io.netty.channel.MaxMessagesRecvByteBufAllocator;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpDecoderConfig;
@@ -34,8 +32,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The node's Netty-based HTTP and HTTPS server, which accepts connections and dispatches requests
- * to the API's endpoints. Event loops transfer bytes, a bounded pool of workers runs the endpoints.
- * {@link #replaceApi} replaces the endpoints without closing connections.
+ * to the API's endpoints. Event loops transfer bytes, a bounded pool of workers runs the endpoints;
+ * {@link EventLoops} describes the exception. {@link #replaceApi} replaces the endpoints without
+ * closing connections.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, seen there
 public final class HttpServer implements AutoCloseable {
@@ -60,7 +59,7 @@ public final class HttpServer implements AutoCloseable {
   private final HttpSettings settings;
   private final HttpStats stats;
   private final @Nullable TlsContext tls;
-  private final IoEventLoopGroup loops;
+  private final EventLoops loops;
   private final ExecutorService workers;
   private final ExecutorService probeWorkers;
   private final ChannelGroup connections =
@@ -82,17 +81,19 @@ public final class HttpServer implements AutoCloseable {
     this.stats = stats;
     this.tls = settings.tls() == null ? null : new TlsContext(settings.tls());
     int cores = Runtime.getRuntime().availableProcessors();
-    this.loops = new MultiThreadIoEventLoopGroup(cores, threads, NioIoHandler.newFactory());
+    this.loops = new EventLoops(cores, threads);
+    EventLoop timers = loops.acceptor();
     boolean canGrow = settings.longQueriesMax() > 0;
-    var pool = new WorkerPool(settings.workers(), settings.waitingMax(), canGrow, threads, loops);
+    var pool = new WorkerPool(settings.workers(), settings.waitingMax(), canGrow, threads, timers);
     this.workers = pool.executor();
     this.probeWorkers =
-        new WorkerPool(PROBE_WORKERS, PROBES_WAITING_MAX, false, threads, loops).executor();
+        new WorkerPool(PROBE_WORKERS, PROBES_WAITING_MAX, false, threads, timers).executor();
     var cors = new CorsPolicy(settings.allowedOrigins());
     this.context =
         new ServerContext(
             settings,
             this::served,
+            loops,
             workers,
             probeWorkers,
             new LongQueryScheduler(
@@ -127,7 +128,7 @@ public final class HttpServer implements AutoCloseable {
   public void bind() {
     var bootstrap =
         new ServerBootstrap()
-            .group(loops)
+            .group(loops.acceptor(), loops)
             .channel(NioServerSocketChannel.class)
             .option(ChannelOption.SO_BACKLOG, 1024)
             .option(ChannelOption.SO_REUSEADDR, true)
@@ -168,20 +169,20 @@ public final class HttpServer implements AutoCloseable {
     apiDeployment = new ApiDeployment(httpApi);
     listener.config().setAutoRead(true);
     loops
-        .next()
+        .acceptor()
         .scheduleWithFixedDelay(
             () -> Workers.offer(workers, served().httpApi().transactions()::sweep),
             SWEEP_SECONDS,
             SWEEP_SECONDS,
             TimeUnit.SECONDS);
     loops
-        .next()
+        .acceptor()
         .scheduleWithFixedDelay(
             () -> context.memory().refuseLate(MEMORY_WAIT_MAX), 1, 1, TimeUnit.SECONDS);
     if (tls != null) {
       long checkMillis = settings.certificateCheck().toMillis();
       loops
-          .next()
+          .acceptor()
           .scheduleWithFixedDelay(
               () -> Workers.offer(workers, tls::refresh),
               checkMillis,

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Executes one HTTP request: routes it, reserves its memory, checks access and runs its endpoint on
- * a worker thread. {@link #start} returns at once; a worker delivers the response, or the calling
- * thread if the node is overloaded.
+ * a worker thread, which delivers the response. The calling thread does if the node is overloaded,
+ * or if it is an event loop that may run the request itself.
  */
 final class RequestExecution {
   /** Receives the response, exactly once, on any thread. */
@@ -47,13 +47,20 @@ final class RequestExecution {
     return query;
   }
 
-  void start() {
+  /**
+   * Starts the request on its connection's event loop.
+   *
+   * @param mayBeBrief false if the client's last query was too long for an event loop
+   */
+  void start(boolean mayBeBrief) {
     apiDeployment.requestStarted();
     Router.Match match = apiDeployment.router().find(request.method(), request.path());
     long bytes = workBytes(match);
     long allBytes = bytes + request.body().length;
     if (bytes == 0) {
-      start(match);
+      if (!(mayBeBrief && suitsLoop(match) && server.loops().runIfAlone(() -> runOnLoop(match)))) {
+        start(match);
+      }
     } else if (allBytes > server.memory().bytesMax()) {
       apiDeployment.requestEnded();
       receiver.answer(ErrorResponses.needsTooMuch(allBytes, server.memory().bytesMax()));
@@ -73,6 +80,24 @@ final class RequestExecution {
         : request.weight().whole();
   }
 
+  private boolean suitsLoop(Router.Match match) {
+    return match.endpoint() != null
+        && match.endpoint().isRestartable()
+        && session(match) == null
+        && !server.workers().isShutdown();
+  }
+
+  private void runOnLoop(Router.Match match) {
+    query.enterLoop();
+    Response response = respond(match, null);
+    if (query.leaveLoop()) {
+      request.memory().endWork();
+      submit(match, null);
+    } else {
+      deliver(response, match, null);
+    }
+  }
+
   private void start(Router.Match match) {
     TransactionSession session = session(match);
     if (session == null) {
@@ -89,8 +114,8 @@ final class RequestExecution {
   }
 
   /**
-   * Delivers a response and logs it. This runs on the worker, because a blocked log must not block
-   * an event loop.
+   * Delivers a response and logs it. This runs on the thread of the endpoint, because a blocked log
+   * must not block other clients.
    */
   private void answer(Response response) {
     request.memory().keepAnswer(response.bytesOnWire());
@@ -122,7 +147,7 @@ final class RequestExecution {
 
   private void submit(Router.Match match, @Nullable TransactionSession session) {
     Executor workers = isProbe(match) ? server.probeWorkers() : server.workers();
-    if (!Workers.offer(workers, () -> run(match, session))) {
+    if (!Workers.offer(workers, () -> deliver(respond(match, session), match, session))) {
       refuse();
       if (session != null) {
         session.leave();
@@ -130,16 +155,18 @@ final class RequestExecution {
     }
   }
 
-  private void run(Router.Match match, @Nullable TransactionSession session) {
-    Response response;
+  private Response respond(Router.Match match, @Nullable TransactionSession session) {
     try {
-      response =
-          server
-              .memory()
-              .run(request.memory(), () -> respondSafely(match, () -> answer(match, session)));
+      return server
+          .memory()
+          .run(request.memory(), () -> respondSafely(match, () -> answer(match, session)));
     } catch (RuntimeException | Error lastResort) { // printing the error failed
-      response = new Response.Empty(500);
+      return new Response.Empty(500);
     }
+  }
+
+  private void deliver(
+      Response response, Router.Match match, @Nullable TransactionSession session) {
     if (response instanceof Response.Streamed stream) {
       boolean keepsSession = session != null && stream.isInTransaction();
       if (session != null && !keepsSession) {

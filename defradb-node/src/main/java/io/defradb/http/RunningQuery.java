@@ -28,6 +28,12 @@ final class RunningQuery implements Runnable {
   /** Reads between two checks of the clock, which costs as much as a small read. */
   private static final int READS_UNWATCHED = 16;
 
+  /**
+   * The reads after which a query leaves its event loop and starts again on a worker, because the
+   * loop must notice when the client disconnects.
+   */
+  private static final int READS_ON_LOOP_MAX = 32;
+
   /** Measures processor time. Its classes are loaded for the first long query, not at a start. */
   private static final class ProcessorTime {
     static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
@@ -36,7 +42,8 @@ final class RunningQuery implements Runnable {
   private enum End {
     CLIENT_GONE,
     TIME_UP,
-    NODE_STOPS
+    NODE_STOPS,
+    NEEDS_WORKER
   }
 
   private final ServerContext server;
@@ -46,6 +53,8 @@ final class RunningQuery implements Runnable {
   private volatile boolean isRunning;
   private boolean hasTurn;
   private boolean wasLong;
+  private boolean isOnLoop;
+  private long reads;
   private int readsLeft;
   private long beginNanos;
   private long turnEndNanos;
@@ -68,6 +77,22 @@ final class RunningQuery implements Runnable {
   /** Returns whether the query had to take turns. For the thread that ran it. */
   boolean wasLong() {
     return wasLong;
+  }
+
+  /** Returns whether the query read little enough for an event loop. Call it after the response. */
+  boolean wasBrief() {
+    return reads <= READS_ON_LOOP_MAX && !wasLong;
+  }
+
+  /** Limits the queries to what an event loop may run, until {@link #leaveLoop}. */
+  void enterLoop() {
+    isOnLoop = true;
+  }
+
+  /** Ends the limit, and returns whether a query was aborted by it. */
+  boolean leaveLoop() {
+    isOnLoop = false;
+    return end == End.NEEDS_WORKER;
   }
 
   /**
@@ -108,6 +133,9 @@ final class RunningQuery implements Runnable {
 
   @Override
   public void run() {
+    if (++reads > READS_ON_LOOP_MAX && isOnLoop) {
+      end = End.NEEDS_WORKER;
+    }
     if (isClientDisconnected || end != null || --readsLeft < 0) {
       readsLeft = READS_UNWATCHED;
       takeTurn();
@@ -118,6 +146,10 @@ final class RunningQuery implements Runnable {
     checkEnd();
     if (System.nanoTime() - turnEndNanos < 0 || !hasTurn && isShort()) {
       return;
+    }
+    if (isOnLoop) { // a loop waits for no turn
+      end = End.NEEDS_WORKER;
+      throw failure(end);
     }
     boolean hadTurn = hasTurn;
     hasTurn = false; // in case this fails
@@ -168,6 +200,7 @@ final class RunningQuery implements Runnable {
               "MaxMillis",
               server.settings().queryMax().toMillis());
       case NODE_STOPS -> new DefraException(ErrorCode.BUSY, "the node is stopping, try again");
+      case NEEDS_WORKER -> new DefraException(ErrorCode.BUSY, "the query needs a worker");
     };
   }
 }

@@ -17,6 +17,7 @@ import java.util.function.Supplier;
 record ServerContext(
     HttpSettings settings,
     Supplier<ApiDeployment> served,
+    EventLoops loops,
     ExecutorService workers,
     ExecutorService probeWorkers,
     LongQueryScheduler turns,

@@ -42,6 +42,11 @@ record GraphqlEndpoint(GraphqlService service, Method method) implements Endpoin
   }
 
   @Override
+  public boolean isRestartable() {
+    return true; // a request has either queries or mutations
+  }
+
+  @Override
   public Response handle(HttpCall call) {
     GraphqlService.Outcome outcome = service.run(call, GraphqlRequestParser.parse(call));
     if (outcome instanceof GraphqlService.Outcome.Subscribed subscribed) {

@@ -1,0 +1,94 @@
+package io.defradb.http;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.EventLoop;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The event loops of the HTTP server, which assigns each connection to the loop that has the
+ * fewest. A loop with only one connection may run that connection's request itself, and so save two
+ * switches between threads. It gets no further connection meanwhile: if the request blocks, only
+ * its own client waits. The {@linkplain #acceptor acceptor} never runs a request, and takes the
+ * connections that arrive while all other loops do. Safe for use by many threads.
+ */
+final class EventLoops extends MultiThreadIoEventLoopGroup {
+  /**
+   * A loop's load is {@link #CONNECTION} for each connection, plus this while it runs a request.
+   */
+  private static final int BUSY = 1;
+
+  private static final int CONNECTION = 2;
+
+  private record Loop(EventLoop executor, AtomicInteger load) {}
+
+  private final EventLoop acceptor;
+  private final List<Loop> loops = new ArrayList<>();
+
+  /**
+   * @param count loops besides the acceptor. The thread of each starts with its first connection
+   */
+  EventLoops(int count, ThreadFactory threads) {
+    super(count + 1, threads, NioIoHandler.newFactory());
+    for (EventExecutor executor : this) {
+      loops.add(new Loop((EventLoop) executor, new AtomicInteger()));
+    }
+    acceptor = loops.remove(0).executor();
+  }
+
+  /** Returns the loop for the listening socket and for timers. */
+  EventLoop acceptor() {
+    return acceptor;
+  }
+
+  @Override
+  @SuppressWarnings("FutureReturnValueIgnored") // the listener cannot fail
+  public ChannelFuture register(Channel connection) {
+    while (true) {
+      Loop emptiest = null;
+      int least = Integer.MAX_VALUE;
+      for (Loop loop : loops) {
+        int load = loop.load().get();
+        if ((load & BUSY) == 0 && load < least) {
+          emptiest = loop;
+          least = load;
+        }
+      }
+      if (emptiest == null) {
+        return acceptor.register(connection);
+      }
+      AtomicInteger load = emptiest.load();
+      if (load.compareAndSet(least, least + CONNECTION)) {
+        ChannelFuture registered = emptiest.executor().register(connection);
+        connection.closeFuture().addListener(unused -> load.addAndGet(-CONNECTION));
+        return registered;
+      }
+    }
+  }
+
+  /**
+   * Runs {@code request} at once if the calling thread is a loop with one connection.
+   *
+   * @return whether it ran
+   */
+  boolean runIfAlone(Runnable request) {
+    for (Loop loop : loops) {
+      if (loop.executor().inEventLoop()
+          && loop.load().compareAndSet(CONNECTION, CONNECTION + BUSY)) {
+        try {
+          request.run();
+        } finally {
+          loop.load().addAndGet(-BUSY);
+        }
+        return true;
+      }
+    }
+    return false;
+  }
+}
