@@ -240,17 +240,18 @@ public final class DefraNode implements AutoCloseable {
    */
   private void scheduleWarmUp(@Nullable PeerServices peerServices) {
     if (peerServices != null) {
+      var threads = new DaemonThreads("warm-up");
       Runnable afterPause =
           () -> {
             try {
               if (!stopped.await(WARM_UP_DELAY_MILLIS, TimeUnit.MILLISECONDS)) {
-                peerServices.warmUp();
+                peerServices.warmUpForPeers(task -> threads.newThread(task).start());
               }
             } catch (InterruptedException stop) {
               Thread.currentThread().interrupt();
             }
           };
-      new DaemonThreads("warm-up").newThread(afterPause).start();
+      threads.newThread(afterPause).start();
     }
   }
 

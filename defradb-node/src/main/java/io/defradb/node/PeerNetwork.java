@@ -8,6 +8,8 @@ import io.defradb.libp2p.BaseProtocols;
 import io.defradb.libp2p.PeerReach;
 import io.defradb.libp2p.TcpHost;
 import io.defradb.libp2p.address.Multiaddr;
+import io.defradb.libp2p.host.Connection;
+import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.host.NetworkHost;
 import io.defradb.libp2p.host.PersistentPeers;
@@ -23,6 +25,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -46,6 +49,7 @@ final class PeerNetwork implements AutoCloseable {
   private final List<Multiaddr> addresses;
   private final List<PeerAddresses> peers;
   private final PeerSockets sockets;
+  private final CompletableFuture<Void> peersExpected = new CompletableFuture<>();
   private @Nullable PersistentPeers persistentPeers;
 
   private PeerNetwork(
@@ -144,6 +148,7 @@ final class PeerNetwork implements AutoCloseable {
 
   /** Returns the peer ID and addresses for the API. */
   PeerInfo info() {
+    peersExpected.complete(null);
     return new PeerInfo(
         host.id().toString(), host.addresses().stream().map(Multiaddr::toString).toList());
   }
@@ -158,6 +163,13 @@ final class PeerNetwork implements AutoCloseable {
    * local network if they could reach this node. Throws {@code ADDRESS_IN_USE}.
    */
   void listen() {
+    host.listen(
+        new ConnectionListener() {
+          @Override
+          public void connected(Connection connection) {
+            peersExpected.complete(null);
+          }
+        });
     host.bind(addresses);
     LOG.atInfo()
         .addKeyValue("PeerId", host.id())
@@ -174,6 +186,11 @@ final class PeerNetwork implements AutoCloseable {
    */
   void warmUp() {
     sockets.warmUp();
+  }
+
+  /** Completes when a peer has connected, or a client has asked for the node's addresses. */
+  CompletableFuture<Void> peersExpected() {
+    return peersExpected;
   }
 
   /** Loads the certificate of secure WebSockets again if its files have changed. Blocks. */

@@ -68,6 +68,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -319,9 +320,15 @@ final class PeerServices implements AutoCloseable {
     network.awaitPeers(MEETING_LIMIT);
   }
 
-  /** See {@link PeerNetwork#warmUp}. */
-  void warmUp() {
-    network.warmUp();
+  /**
+   * Runs {@link PeerNetwork#warmUp} when there is a sign of peers, which subscriptions are, too. A
+   * node without any saves the time and the memory.
+   */
+  void warmUpForPeers(Executor thread) {
+    if (!followed.topicNames().isEmpty()) {
+      network.peersExpected().complete(null);
+    }
+    var unused = network.peersExpected().thenRunAsync(network::warmUp, thread);
   }
 
   /**

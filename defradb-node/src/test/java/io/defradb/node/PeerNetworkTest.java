@@ -13,6 +13,7 @@ import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.testing.LoopbackCertificate;
+import io.defradb.replication.PeerInfo;
 import io.defradb.testing.FreePorts;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -127,6 +128,20 @@ class PeerNetworkTest {
                         .anyMatch(connection -> connection.remotePeer().equals(id)));
       }
       await().until(() -> peer.host().connections().isEmpty());
+    }
+  }
+
+  @Test
+  void givenAListeningNetwork_thenPeersAreExpectedOnlyWhenItsAddressIsAskedOrOneConnects() {
+    try (PeerNetwork asked = network(List.of())) {
+      asked.listen();
+      assertThat(asked.peersExpected()).isNotDone();
+      PeerInfo info = asked.info();
+      assertThat(asked.peersExpected()).isDone();
+      try (PeerNetwork dialer = network(List.of(info.addresses().get(0) + "/p2p/" + info.id()))) {
+        dialer.listen();
+        await().until(dialer.peersExpected()::isDone);
+      }
     }
   }
 

@@ -91,7 +91,21 @@ public final class CommitAnnouncer implements AutoCloseable {
   /** Handles a new commit. Called on the committing thread. */
   private void advanced(long lastSeq) {
     newest = lastSeq;
+    if (isRunning.compareAndSet(false, true)) {
+      skipUnheard(); // saves a node without peers a task for each commit
+      isRunning.set(false);
+    }
     wake();
+  }
+
+  /** Skips the commits so far if no peer is connected, and returns whether it did. */
+  private boolean skipUnheard() {
+    long last = newest;
+    boolean isUnheard = connectedSubscribers.isEmpty();
+    if (isUnheard) {
+      seen = last;
+    }
+    return isUnheard;
   }
 
   private void wake() {
@@ -158,8 +172,7 @@ public final class CommitAnnouncer implements AutoCloseable {
   }
 
   private void readLog(List<Announcement> batch) {
-    if (connectedSubscribers.isEmpty()) {
-      seen = newest;
+    if (skipUnheard()) {
       return;
     }
     try (Transaction transaction = database.begin(true);
