@@ -74,6 +74,13 @@ final class Secp256k1 {
         : Secp256k1Fallback.sign(digest, secret);
   }
 
+  /** Returns a signature of {@link #sign} as ASN.1 DER. */
+  static byte[] toDer(byte[] compact) {
+    return Library.IS_LOADED
+        ? Secp256k1CFunctions.secp256k1_compact_to_der(Library.CONTEXT, compact)
+        : DerSignature.encode(compact);
+  }
+
   /**
    * Verifies a signature.
    *

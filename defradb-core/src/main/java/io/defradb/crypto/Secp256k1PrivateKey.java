@@ -36,7 +36,7 @@ final class Secp256k1PrivateKey implements PrivateKey {
 
   @Override
   public byte[] sign(byte[] message) {
-    return DerSignature.encode(signCompact(message));
+    return Secp256k1.toDer(signCompact(message));
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.defradb.document;
 
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Formats a floating-point number as the shortest decimal text that parses back to the same number,
@@ -128,8 +129,9 @@ public final class Decimals {
     int odd = (int) mantissa & 1; // odd numbers exclude the interval's ends
     int power = isPowerOfTwo ? floorLog10OfThreeQuarters(binary) : floorLog10OfTwoTo(binary);
     int shift = binary + floorLog2OfTenTo(-power) + 2;
-    long high = Powers.BITS[2 * (power - POWER_MIN)];
-    long low = Powers.BITS[2 * (power - POWER_MIN) + 1];
+    Power bits = Power.of(power);
+    long high = bits.high();
+    long low = bits.low();
     long quadruple = mantissa << 2;
     long value = scaled(high, low, quadruple << shift);
     long lower = scaled(high, low, (quadruple - (isPowerOfTwo ? 1 : 2)) << shift) + odd;
@@ -235,26 +237,27 @@ public final class Decimals {
     return at + count;
   }
 
-  /**
-   * The table of powers of ten. It is computed when the first number is formatted, which is never
-   * during a start.
-   */
-  private static final class Powers {
-    /** The 126 leading bits of 10^-k for every power k, rounded up, as two numbers of 63 bits. */
-    static final long[] BITS = powers();
+  /** The 126 leading bits of 10^-k for a power k, rounded up, as two numbers of 63 bits. */
+  private record Power(long high, long low) {
+    /** Each is computed at its first use, by several threads at worst. */
+    private static final @Nullable Power[] KNOWN = new @Nullable Power[POWER_MAX - POWER_MIN + 1];
 
-    private static long[] powers() {
-      long[] table = new long[2 * (POWER_MAX - POWER_MIN + 1)];
-      for (int power = POWER_MIN; power <= POWER_MAX; power++) {
-        int shift = floorLog2OfTenTo(-power) - 125;
-        BigInteger scale = BigInteger.TEN.pow(Math.abs(power));
-        BigInteger leading =
-            power <= 0 ? scale.shiftRight(shift) : BigInteger.ONE.shiftLeft(-shift).divide(scale);
-        leading = leading.add(BigInteger.ONE);
-        table[2 * (power - POWER_MIN)] = leading.shiftRight(63).longValueExact();
-        table[2 * (power - POWER_MIN) + 1] = leading.longValue() & LOW_63;
+    static Power of(int power) {
+      Power known = KNOWN[power - POWER_MIN];
+      if (known == null) {
+        known = compute(power);
+        KNOWN[power - POWER_MIN] = known;
       }
-      return table;
+      return known;
+    }
+
+    private static Power compute(int power) {
+      int shift = floorLog2OfTenTo(-power) - 125;
+      BigInteger scale = BigInteger.TEN.pow(Math.abs(power));
+      BigInteger leading =
+          power <= 0 ? scale.shiftRight(shift) : BigInteger.ONE.shiftLeft(-shift).divide(scale);
+      leading = leading.add(BigInteger.ONE);
+      return new Power(leading.shiftRight(63).longValueExact(), leading.longValue() & LOW_63);
     }
   }
 }

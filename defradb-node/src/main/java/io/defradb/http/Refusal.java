@@ -8,7 +8,6 @@ import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * The error response to an HTTP request whose request line or headers are malformed, too large or
@@ -32,7 +31,7 @@ record Refusal(int status, String reason, String text) {
   private static final Refusal WRONG_HOST = explained(400, "Bad Request: malformed Host header");
   private static final Refusal EXPECTATION = new Refusal(417, "Expectation Failed", "");
 
-  private static final Pattern HOST = Pattern.compile("[A-Za-z0-9!$%&'()*+,.:;=\\[\\]_~-]*");
+  private static final String HOST_MARKS = ".:-_[]~!$%&'()*+,;=";
 
   private static Refusal explained(int status, String reason) {
     return new Refusal(status, reason, status + " " + reason);
@@ -61,13 +60,23 @@ record Refusal(int status, String reason, String text) {
     if (hosts.isEmpty() && !isOld) {
       return Optional.of(NO_HOST);
     }
-    if (!hosts.isEmpty() && !HOST.matcher(hosts.get(0)).matches()) {
+    if (!hosts.isEmpty() && !isHost(hosts.get(0))) {
       return Optional.of(WRONG_HOST);
     }
     String expected = headers.get(HttpHeaderNames.EXPECT, "");
     return expected.isEmpty() || HttpHeaderValues.CONTINUE.contentEqualsIgnoreCase(expected)
         ? Optional.empty()
         : Optional.of(EXPECTATION);
+  }
+
+  private static boolean isHost(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (!(c <= 'z' && Character.isLetterOrDigit(c)) && HOST_MARKS.indexOf(c) < 0) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static boolean isChunked(List<String> encodings) {

@@ -12,7 +12,7 @@ import java.util.List;
  * another applied block. Blocks are applied parents first, so a new one is always a head.
  */
 public record HeadSet(List<Head> heads) {
-  private static final Comparator<Head> BY_CID = Comparator.comparing(Head::cid);
+  private static final Comparator<Head> BY_CID = (a, b) -> a.cid().compareTo(b.cid());
 
   public static final HeadSet EMPTY = new HeadSet(List.of());
 

@@ -4,9 +4,9 @@ import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * An in-memory snapshot of the schema catalog: all schema versions of all collections, with the
  * node-local numbers that identify them in stored keys and records. Immutable.
  *
- * @param versions by version ID
+ * @param versions by version ID, in the order of their names and IDs
  * @param versionNumbers version ID to number, from 1
  * @param shortIds collection ID to number, from 1; without removed collections
  * @param lastShortId the highest number ever assigned to a collection
@@ -63,7 +63,7 @@ public record CatalogState(
     active.values().forEach(version -> activeById.put(version.collectionId(), version));
     return new CatalogState(
         generation,
-        Map.copyOf(versions),
+        sorted(versions),
         Map.copyOf(versionNumbers),
         Map.copyOf(shortIds),
         lastShortId,
@@ -102,10 +102,19 @@ public record CatalogState(
   }
 
   List<CollectionVersion> all() {
+    return new ArrayList<>(versions.values());
+  }
+
+  private static Map<String, CollectionVersion> sorted(Map<String, CollectionVersion> versions) {
     List<CollectionVersion> all = new ArrayList<>(versions.values());
     all.sort(
-        Comparator.comparing(CollectionVersion::name).thenComparing(CollectionVersion::versionId));
-    return all;
+        (a, b) ->
+            a.name().equals(b.name())
+                ? a.versionId().compareTo(b.versionId())
+                : a.name().compareTo(b.name()));
+    Map<String, CollectionVersion> sorted = new LinkedHashMap<>();
+    all.forEach(version -> sorted.put(version.versionId(), version));
+    return Collections.unmodifiableMap(sorted);
   }
 
   /** Returns every version of a collection; empty for an unknown one. */

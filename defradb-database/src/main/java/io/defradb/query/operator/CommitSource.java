@@ -117,7 +117,9 @@ final class CommitSource {
     List<List<Cid>> chains = new ArrayList<>();
     // Clients see the fields in the order of their numbers as text (10 before 2), counted from one.
     var fields = new ArrayList<>(heads.fields());
-    fields.sort(Comparator.comparing(it -> Integer.toString(it.fieldNumber() + 1)));
+    if (scan.fieldName() == null) {
+      fields.sort(Comparator.comparing(it -> Integer.toString(it.fieldNumber() + 1)));
+    }
     for (FieldHeads field : fields) {
       if (scan.fieldName() == null || scan.fieldName().equals(field.fieldName())) {
         chains.add(field.heads());

@@ -16,11 +16,6 @@ import java.util.function.Predicate;
  * surplus ones to close. Modified on the host's event loop only; readable from any thread.
  */
 final class ConnectionTable {
-  private static final Comparator<HostConnection> BY_USE =
-      Comparator.comparing((HostConnection it) -> !it.isLimited())
-          .thenComparing(it -> !it.remoteAddress().isRelayed())
-          .thenComparingInt(HostConnection::streamCount);
-
   private final Map<PeerId, List<HostConnection>> byPeer = new ConcurrentHashMap<>();
   private final AtomicInteger count = new AtomicInteger();
 
@@ -62,11 +57,19 @@ final class ConnectionTable {
   Optional<HostConnection> best(PeerId peer) {
     HostConnection best = null;
     for (HostConnection connection : of(peer)) {
-      if (connection.isOpen() && (best == null || BY_USE.compare(connection, best) >= 0)) {
+      if (connection.isOpen() && (best == null || compareUse(connection, best) >= 0)) {
         best = connection;
       }
     }
     return Optional.ofNullable(best);
+  }
+
+  private static int compareUse(HostConnection a, HostConnection b) {
+    int order = Boolean.compare(b.isLimited(), a.isLimited());
+    if (order == 0) {
+      order = Boolean.compare(b.remoteAddress().isRelayed(), a.remoteAddress().isRelayed());
+    }
+    return order != 0 ? order : Integer.compare(a.streamCount(), b.streamCount());
   }
 
   /**
