@@ -31,6 +31,7 @@ public final class DocIds {
       Pattern.compile(".{8}-.{4}-.{4}-.{4}-.{12}", Pattern.DOTALL);
   private static final Pattern DIGITS = Pattern.compile("[0-9a-fA-F]{32}");
   private static final byte[] NAMESPACE = Bytes.hex("c94acbfadd5340d097f329ce16c333fc").toArray();
+  private static final ThreadLocal<MessageDigest> SHA1 = ThreadLocal.withInitial(DocIds::newSha1);
 
   private DocIds() {}
 
@@ -152,17 +153,20 @@ public final class DocIds {
 
   /** Returns a UUID of version 5 (RFC 4122): SHA-1 over namespace and name. */
   private static UUID uuid5(String name) {
-    byte[] hash;
-    try {
-      MessageDigest sha1 = MessageDigest.getInstance("SHA-1");
-      sha1.update(NAMESPACE);
-      hash = sha1.digest(name.getBytes(StandardCharsets.US_ASCII));
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError("every JDK has SHA-1", e);
-    }
-    ByteBuffer bits = ByteBuffer.wrap(hash);
+    MessageDigest sha1 = SHA1.get();
+    sha1.reset(); // discards the rest of a failed call
+    sha1.update(NAMESPACE);
+    ByteBuffer bits = ByteBuffer.wrap(sha1.digest(name.getBytes(StandardCharsets.US_ASCII)));
     long high = (bits.getLong() & ~0xf000L) | 0x5000L;
     long low = (bits.getLong() & 0x3fffffffffffffffL) | 0x8000000000000000L;
     return new UUID(high, low);
+  }
+
+  private static MessageDigest newSha1() {
+    try {
+      return MessageDigest.getInstance("SHA-1");
+    } catch (NoSuchAlgorithmException e) {
+      throw new AssertionError("every JDK has SHA-1", e);
+    }
   }
 }
