@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -25,6 +26,28 @@ record Training(Path command, Path work, int requests) {
   /** The first version whose archives also have linked classes and method profiles. */
   private static final int PROFILES_SINCE = 25;
 
+  /** Java's default number of calls after which a method is compiled. */
+  private static final int USUAL_CALLS = 200;
+
+  /** A method gets a profile if it is called once in so many requests. */
+  private static final int REQUESTS_PER_CALL_MAX = 16;
+
+  private static final int LOOP_ROUNDS_PER_CALL = 100;
+
+  /** Prefixes of classes that load and generate classes, which is rare once there is an archive. */
+  private static final List<String> CLASS_LOADING =
+      List.of(
+          "java.lang.classfile.",
+          "java.lang.invoke.MemberName",
+          "java.lang.invoke.MethodHandles",
+          "java.lang.invoke.MethodType",
+          "java.lang.reflect.",
+          "jdk.internal.classfile.",
+          "jdk.internal.constant.",
+          "jdk.internal.jimage.",
+          "jdk.internal.util.Referenced",
+          "sun.invoke.");
+
   /** Returns the archives, named as the launcher expects them. */
   List<Path> run() throws IOException, InterruptedException {
     try (RunningNode peer = RunningNode.start(command, work, "peer", "")) {
@@ -35,13 +58,17 @@ record Training(Path command, Path work, int requests) {
       for (String file : List.of("config.yaml", "keys/encryption-key")) {
         Files.copy(work.resolve("peer").resolve(file), work.resolve("node").resolve(file));
       }
-      try (RunningNode node = RunningNode.start(command, work, "node", recording("node"))) {
+      try (RunningNode node = RunningNode.start(command, work, "node", nodeRecording())) {
         var workload = new Workload(node.url(), "node");
         workload.addTypes();
-        client(node, "", "p2p", "replicator", "set", "-c", Workload.COLLECTION, address(peer));
-        client(peer, "", "p2p", "replicator", "set", "-c", Workload.COLLECTION, address(node));
+        // Java loads all classes of an archive with profiles at every start, also without peers.
+        if (!hasProfiles()) {
+          client(node, "", "p2p", "replicator", "set", "-c", Workload.COLLECTION, address(peer));
+          client(peer, "", "p2p", "replicator", "set", "-c", Workload.COLLECTION, address(node));
+          peerWorkload.run(requests / 20);
+        }
         workload.run(requests);
-        peerWorkload.run(requests / 20);
+        workload.connectAndLeave();
         client(node, recording("client"), "query", "{ Person(limit: 3) { _docID name } }");
       }
     }
@@ -68,6 +95,22 @@ record Training(Path command, Path work, int requests) {
     return hasProfiles()
         ? "-XX:AOTMode=record -XX:AOTConfiguration=" + name + ".aotconf"
         : "-XX:ArchiveClassesAtExit=" + file(name);
+  }
+
+  /**
+   * Returns the options that record a node. A later start compiles every method that was compiled
+   * here, so only those of requests should be.
+   */
+  private String nodeRecording() {
+    var options = new StringJoiner(" ").add(recording("node"));
+    if (hasProfiles()) {
+      int calls = Math.max(USUAL_CALLS, requests / REQUESTS_PER_CALL_MAX);
+      options.add("-XX:Tier3InvocationThreshold=" + calls);
+      options.add("-XX:Tier3MinInvocationThreshold=" + calls / 2);
+      options.add("-XX:Tier3CompileThreshold=" + calls * LOOP_ROUNDS_PER_CALL);
+      CLASS_LOADING.forEach(name -> options.add("-XX:CompileCommand=exclude," + name + "*::*"));
+    }
+    return options.toString();
   }
 
   /** Returns the archive of a recording. Java runs nothing of the program to make it. */

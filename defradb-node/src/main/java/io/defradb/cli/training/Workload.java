@@ -1,6 +1,7 @@
 package io.defradb.cli.training;
 
 import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -59,6 +60,11 @@ final class Workload {
     for (int i = 0; i < requests; i++) {
       query(request(i));
     }
+  }
+
+  /** Connects without a request, as a health check of a load balancer does. */
+  void connectAndLeave() throws IOException {
+    new Socket(node.getHost(), node.getPort()).close();
   }
 
   private String request(int number) {
