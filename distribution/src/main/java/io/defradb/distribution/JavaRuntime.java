@@ -32,6 +32,7 @@ final class JavaRuntime {
                 "--compress=zip-9:filter=/" + ProgramModule.NAME + "/**",
                 "--add-modules",
                 String.join(",", MODULES),
+                "--exclude-files=**.debuginfo", // 600 MB in the JDKs of Debian
                 "--no-header-files",
                 "--no-man-pages",
                 "--output",
