@@ -29,6 +29,9 @@ record Training(Path command, Path work, int requests) {
   /** Java's default number of calls after which a method is compiled. */
   private static final int USUAL_CALLS = 200;
 
+  /** Java's default. It must stay below the threshold in {@code lib/jvm/java24.options}. */
+  private static final int CALLS_IN_A_PROFILE = 5_000;
+
   /** A method gets a profile if it is called once in so many requests. */
   private static final int REQUESTS_PER_CALL_MAX = 16;
 
@@ -108,6 +111,7 @@ record Training(Path command, Path work, int requests) {
       options.add("-XX:Tier3InvocationThreshold=" + calls);
       options.add("-XX:Tier3MinInvocationThreshold=" + calls / 2);
       options.add("-XX:Tier3CompileThreshold=" + calls * LOOP_ROUNDS_PER_CALL);
+      options.add("-XX:Tier4InvocationThreshold=" + CALLS_IN_A_PROFILE);
       CLASS_LOADING.forEach(name -> options.add("-XX:CompileCommand=exclude," + name + "*::*"));
     }
     return options.toString();
