@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -56,19 +57,9 @@ class EventLoopsTest {
   }
 
   private Response read(HttpCall call) {
-    long reads = Long.parseLong(String.valueOf(call.query("reads")));
-    return call.transact(
-        true,
-        transaction -> {
-          call.query(
-              transaction,
-              () -> {
-                for (long i = 0; i < reads; i++) {
-                  transaction.check();
-                }
-              });
-          return Response.text(200, thread());
-        });
+    var reads = new AtomicLong(Long.parseLong(String.valueOf(call.query("reads"))));
+    TestServer.readWhile(call, () -> reads.getAndDecrement() > 0);
+    return Response.text(200, thread());
   }
 
   private Response block(HttpCall call) {

@@ -47,18 +47,8 @@ class RunningQueryTest {
 
   /** Reads repeatedly until the query is done. */
   private Response query(HttpCall call) {
-    return call.transact(
-        true,
-        transaction -> {
-          call.query(
-              transaction,
-              () -> {
-                while (!isDone.get()) {
-                  transaction.check();
-                }
-              });
-          return Response.text(200, "found");
-        });
+    TestServer.readWhile(call, () -> !isDone.get());
+    return Response.text(200, "found");
   }
 
   private static RawClient sendRequest(TestServer server) throws IOException {

@@ -11,6 +11,7 @@ import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -115,6 +116,22 @@ final class TestServer implements AutoCloseable {
         return answer.apply(call);
       }
     };
+  }
+
+  /** Runs a query that reads for as long as the condition holds. */
+  static void readWhile(HttpCall call, BooleanSupplier condition) {
+    call.transact(
+        true,
+        transaction -> {
+          call.query(
+              transaction,
+              () -> {
+                while (condition.getAsBoolean()) {
+                  transaction.check();
+                }
+              });
+          return true;
+        });
   }
 
   static Operation get(String path) {

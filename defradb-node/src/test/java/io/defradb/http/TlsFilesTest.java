@@ -370,17 +370,7 @@ class TlsFilesTest {
   }
 
   private static Response runEndlessly(HttpCall call) {
-    return call.transact(
-        true,
-        transaction -> {
-          call.query(
-              transaction,
-              () -> {
-                while (true) {
-                  transaction.check();
-                }
-              });
-          return Response.empty();
-        });
+    TestServer.readWhile(call, () -> true);
+    return Response.empty();
   }
 }
