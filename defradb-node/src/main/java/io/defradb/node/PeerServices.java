@@ -307,6 +307,9 @@ final class PeerServices implements AutoCloseable {
       keys.join();
     }
     followed.rejoin();
+    if (!followed.topicNames().isEmpty()) {
+      network.peersExpected().complete(null);
+    }
     replicators.start();
     headExchange.start();
     periodicTasks.start();
@@ -321,13 +324,10 @@ final class PeerServices implements AutoCloseable {
   }
 
   /**
-   * Runs {@link PeerNetwork#warmUp} when there is a sign of peers, which subscriptions are, too. A
-   * node without any saves the time and the memory.
+   * Runs {@link PeerNetwork#warmUp} when there is a sign of peers, which subscriptions at the start
+   * are, too. A node without any saves the time and the memory.
    */
   void warmUpForPeers(Executor thread) {
-    if (!followed.topicNames().isEmpty()) {
-      network.peersExpected().complete(null);
-    }
     var unused = network.peersExpected().thenRunAsync(network::warmUp, thread);
   }
 
