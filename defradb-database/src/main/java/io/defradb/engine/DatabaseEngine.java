@@ -125,7 +125,6 @@ public final class DatabaseEngine implements AutoCloseable {
     signing.shutdown();
     lensTimer.shutdown();
     loading.shutdown();
-    feedState.close();
-    store.close();
+    feedState.closeWithStore();
   }
 }

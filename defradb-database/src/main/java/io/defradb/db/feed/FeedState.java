@@ -132,10 +132,19 @@ public final class FeedState implements AutoCloseable {
     write(true);
   }
 
+  /** Records a clean stop and closes the store. Call it after the last commit. */
+  public synchronized void closeWithStore() {
+    store.closeWith(identity(true));
+  }
+
   /** Writes with sync, so that a power failure cannot restore the mark of an earlier clean stop. */
   private void write(boolean isClean) {
+    store.write(identity(isClean), Durability.SYNC);
+  }
+
+  private WriteBatch identity(boolean isClean) {
     byte[] value = encode(new Identity(feedId, bootId, isSynced, isClean));
-    store.write(new WriteBatch().put(COLUMN, IDENTITY_KEY, value), Durability.SYNC);
+    return new WriteBatch().put(COLUMN, IDENTITY_KEY, value);
   }
 
   private static String newId(Random random) {

@@ -78,7 +78,7 @@ public final class RocksDbStore implements KeyValueStore {
   /** Write-locked while only some column families have the changes of a large write. */
   private final StampedLock agreement = new StampedLock();
 
-  private volatile boolean isDiscarded;
+  private volatile boolean isFlushedAtClose = true;
 
   private RocksDbStore(
       Path directory,
@@ -419,7 +419,7 @@ public final class RocksDbStore implements KeyValueStore {
     } catch (RocksDBException e) {
       // The data is written, which only costs time.
     }
-    isDiscarded = true;
+    isFlushedAtClose = false;
     close();
   }
 
@@ -449,6 +449,18 @@ public final class RocksDbStore implements KeyValueStore {
     }
   }
 
+  /** Flushes before the last write, so that an idle store writes no table file only for that. */
+  @Override
+  public void closeWith(WriteBatch last) {
+    try {
+      flush();
+      isFlushedAtClose = false;
+    } catch (DefraException e) {
+      // The log has everything, and closing tries again.
+    }
+    KeyValueStore.super.closeWith(last);
+  }
+
   /** Closes the store. Flushes it first, so that the next opening has no log to replay. */
   @Override
   public void close() {
@@ -465,7 +477,7 @@ public final class RocksDbStore implements KeyValueStore {
 
   private void free() {
     try (var options = new FlushOptions().setWaitForFlush(true)) {
-      if (!isDiscarded) {
+      if (isFlushedAtClose) {
         database.flush(options, handles);
       }
     } catch (RocksDBException e) {

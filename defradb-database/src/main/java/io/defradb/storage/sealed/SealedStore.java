@@ -59,6 +59,10 @@ public final class SealedStore implements KeyValueStore {
 
   @Override
   public void write(WriteBatch batch, Durability durability) {
+    store.write(seal(batch), durability);
+  }
+
+  private WriteBatch seal(WriteBatch batch) {
     var sealed = new WriteBatch();
     for (WriteBatch.Operation operation : batch.operations()) {
       ColumnFamily columnFamily = operation.columnFamily();
@@ -76,7 +80,7 @@ public final class SealedStore implements KeyValueStore {
             sealed.deleteRange(columnFamily, key, Objects.requireNonNull(operation.value()));
       }
     }
-    store.write(sealed, durability);
+    return sealed;
   }
 
   @Override
@@ -115,6 +119,11 @@ public final class SealedStore implements KeyValueStore {
   @Override
   public long sizeBytes() {
     return store.sizeBytes();
+  }
+
+  @Override
+  public void closeWith(WriteBatch last) {
+    store.closeWith(seal(last));
   }
 
   @Override
