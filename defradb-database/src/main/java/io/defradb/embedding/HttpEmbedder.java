@@ -149,7 +149,7 @@ public final class HttpEmbedder implements Embedder {
   private static List<Float> vector(byte[] body, boolean isOpenAi) {
     JsonNode answer;
     try {
-      answer = JsonTrees.parse(body);
+      answer = JsonTrees.parseFirst(body);
     } catch (JsonProcessingException e) {
       throw fault("couldn't unmarshal response body: " + e.getOriginalMessage(), e);
     } catch (IOException e) {

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts between JSON text and Jackson's trees without an {@code ObjectMapper}, which loads some
- * 400 classes. It serves the code that every start and every request runs. Safe for use by many
- * threads.
+ * 400 classes. It serves the code that starts, requests and client commands run. Safe for use by
+ * many threads.
  */
 public final class JsonTrees {
   private static final JsonFactory TEXTS = new JsonFactory();
@@ -44,6 +44,14 @@ public final class JsonTrees {
         throw new JsonParseException(parser, "no value");
       }
       return tree;
+    }
+  }
+
+  /** Parses the first value of a text and ignores the rest. A blank text gives a missing node. */
+  public static JsonNode parseFirst(byte[] json) throws IOException {
+    try (JsonParser parser = TEXTS.createParser(json)) {
+      JsonToken first = parser.nextToken();
+      return first == null ? PLAIN.nodes.missingNode() : PLAIN.value(parser, first);
     }
   }
 

@@ -48,6 +48,13 @@ class JsonTreesTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"", " ", "1 2", "{\"a\": [1.5]} x"})
+  void givenNoValueOrMoreText_whenTheFirstIsParsed_thenItIsThatOfJacksonsMapper(String json)
+      throws IOException {
+    assertThat((Object) JsonTrees.parseFirst(json.getBytes(UTF_8))).isEqualTo(PLAIN.readTree(json));
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"[", "{\"a\":"})
   void givenEndlessNesting_thenItIsRejectedBeforeTheStackEnds(String level) {
     assertThatIOException()

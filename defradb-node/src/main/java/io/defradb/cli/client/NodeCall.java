@@ -1,7 +1,6 @@
 package io.defradb.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.config.Setting;
@@ -11,6 +10,7 @@ import io.defradb.client.oneshot.NodeUrl;
 import io.defradb.client.oneshot.OneShotClient;
 import io.defradb.identity.BearerTokens;
 import io.defradb.identity.Identity;
+import io.defradb.json.JsonTrees;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -161,7 +161,7 @@ final class NodeCall {
   }
 
   static JsonNode parse(byte[] json) throws IOException {
-    return new ObjectMapper().readTree(json);
+    return JsonTrees.parseFirst(json);
   }
 
   static String errorText(NodeAnswer answer) {

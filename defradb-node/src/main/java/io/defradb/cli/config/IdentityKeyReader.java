@@ -1,12 +1,14 @@
 package io.defradb.cli.config;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.command.Console;
 import io.defradb.crypto.KeyType;
 import io.defradb.identity.Identity;
+import io.defradb.json.JsonTrees;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.util.Optional;
@@ -49,20 +51,19 @@ public final class IdentityKeyReader {
    * file.
    */
   private static JsonNode read(Console console, String given) {
-    var mapper = new ObjectMapper();
     if (!isFile(console, given)) {
-      return mapper.missingNode();
+      return JsonNodeFactory.instance.missingNode();
     }
     String text = console.readFile(given).strip();
     if (DIGITS.matcher(text).matches()) {
-      return mapper.createObjectNode().put("PrivateKey", text);
+      return JsonNodeFactory.instance.objectNode().put("PrivateKey", text);
     }
     try {
-      JsonNode file = mapper.readTree(text);
+      JsonNode file = JsonTrees.parseFirst(text.getBytes(StandardCharsets.UTF_8));
       if (file.path("PrivateKey").isTextual()) {
         return file;
       }
-    } catch (JsonProcessingException e) {
+    } catch (IOException e) {
       // The error below omits the text, which may contain a part of the key.
     }
     throw new CommandException(

@@ -72,10 +72,18 @@ record Training(Path command, Path work, int requests) {
         }
         workload.run(requests);
         workload.connectAndLeave();
-        client(node, recording("client"), "query", "{ Person(limit: 3) { _docID name } }");
+        recordClient(node);
       }
     }
     return List.of(archive("node", "start"), archive("client", "client"));
+  }
+
+  /** Records a query with an identity file, which loads the parser of JSON and the signatures. */
+  private void recordClient(RunningNode node) throws IOException, InterruptedException {
+    String key = "01".repeat(32);
+    Files.writeString(work.resolve("identity.json"), "{\"PrivateKey\": \"" + key + "\"}");
+    String query = "{ Person(limit: 3) { _docID name } }";
+    client(node, recording("client"), "query", "--identity", "identity.json", query);
   }
 
   /** Returns whether a folder has the archives for this version of Java. */

@@ -175,6 +175,18 @@ class ArchitectureTest {
   }
 
   @Test
+  void clientCommandsDoNotUseJacksonsMapper() {
+    noClasses()
+        .that()
+        .resideInAnyPackage("io.defradb.cli.client..", "io.defradb.cli.config..")
+        .should()
+        .dependOnClassesThat()
+        .haveSimpleNameEndingWith("Mapper")
+        .because("loading it takes twice as long as a command")
+        .check(classes);
+  }
+
+  @Test
   void httpAndGraphqlDoNotUseTheStore() {
     noClasses()
         .that()
