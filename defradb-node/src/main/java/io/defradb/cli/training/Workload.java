@@ -53,12 +53,12 @@ final class Workload {
 
   void addTypes() throws IOException, InterruptedException {
     send("schema", TYPES);
-    query("{ __schema { queryType { name } types { name fields { name } } } }");
+    query("{ __schema { queryType { name } types { name fields { name } } } }", "");
   }
 
   void run(int requests) throws IOException, InterruptedException {
     for (int i = 0; i < requests; i++) {
-      query(request(i));
+      query(request(i), i % KINDS_OF_REQUESTS == 0 ? variables(i) : "");
     }
   }
 
@@ -84,8 +84,16 @@ final class Workload {
       case 7 -> "query { _commits(limit: 5) { cid height links { cid name } } }";
       case 8, 10 -> "{ Person" + document + " { name age points city } }";
       case 11 -> "{ _latestCommits" + document + COMMIT_FIELDS + " }";
-      default -> "mutation { create_Person(input: [{" + person(number) + "}]) { _docID name } }";
+      default ->
+          "mutation($input: [PersonMutationInputArg!]) "
+              + "{ create_Person(input: $input) { _docID name } }";
     };
+  }
+
+  /** Returns the further members of a request that creates its document from a variable. */
+  private String variables(int number) {
+    String person = person(number).replaceAll("(\\w+):", "\"$1\":");
+    return ", \"variables\": {\"input\": [{" + person + "}]}";
   }
 
   private String person(int number) {
@@ -99,9 +107,9 @@ final class Workload {
         + ".5, verified: true, city: \"Oslo\"";
   }
 
-  private void query(String graphql) throws IOException, InterruptedException {
+  private void query(String graphql, String members) throws IOException, InterruptedException {
     String quoted = graphql.replace("\\", "\\\\").replace("\"", "\\\"");
-    String response = send("graphql", "{\"query\": \"" + quoted + "\"}");
+    String response = send("graphql", "{\"query\": \"" + quoted + "\"" + members + "}");
     if (response.contains("\"errors\"")) {
       throw new IOException("request failed: " + graphql + ": " + response);
     }
