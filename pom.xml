@@ -46,6 +46,7 @@
     <surefire.timeout>2700</surefire.timeout>
 
     <!-- Run time -->
+    <asm.version>9.11.1</asm.version>
     <bouncycastle.version>1.86</bouncycastle.version>
     <chicory.version>1.7.5</chicory.version>
     <duckdb.version>2.0.0.1</duckdb.version>
@@ -280,6 +281,13 @@
         <groupId>com.dylibso.chicory</groupId>
         <artifactId>compiler</artifactId>
         <version>${chicory.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm-bom</artifactId>
+        <version>${asm.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>com.graphql-java</groupId>

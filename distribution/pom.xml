@@ -22,6 +22,10 @@
       <artifactId>defradb-node</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm</artifactId>
+    </dependency>
   </dependencies>
 
   <profiles>
@@ -119,7 +123,7 @@
                 </goals>
                 <configuration>
                   <target>
-                    <java classname="io.defradb.distribution.PackageCommand" classpath="${project.build.outputDirectory}" fork="true" failonerror="true">
+                    <java classname="io.defradb.distribution.PackageCommand" classpathref="maven.compile.classpath" fork="true" failonerror="true">
                       <arg file="../defradb-node/target/defradb"/>
                       <arg file="${program}"/>
                       <arg value="${project.build.outputTimestamp}"/>

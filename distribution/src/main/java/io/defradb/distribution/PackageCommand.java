@@ -75,6 +75,7 @@ public final class PackageCommand {
     Path work = Files.createDirectories(target.resolve("work"));
     Path classes = work.resolve("classes");
     Libraries.unpack(jars, classes, target, platform);
+    UnusedAttributes.remove(classes);
     JavaRuntime.link(ProgramModule.create(classes, work), target.resolve("runtime"), platform);
     Folders.delete(work);
   }

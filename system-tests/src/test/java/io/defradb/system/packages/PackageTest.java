@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.defradb.lens.LensModules;
+import java.io.File;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -113,7 +114,9 @@ class PackageTest {
         List.of(
             jdk.orElseThrow().resolve("bin/java").toString(),
             "-cp",
-            CHECKOUT.resolve("distribution/target/classes").toString(),
+            CHECKOUT.resolve("distribution/target/classes")
+                + File.pathSeparator
+                + System.getProperty("java.class.path"), // for ASM
             "io.defradb.distribution.PackageCommand",
             CHECKOUT.resolve("defradb-node/target/defradb").toString(),
             folder.resolve(name).toString(),
