@@ -230,9 +230,21 @@ public final class HttpServer implements AutoCloseable {
     }
   }
 
-  /** Stops listening, lets running requests end for a while, then closes all connections. */
+  /** Stops the server unless {@link #stop} has done so, and waits until its threads have ended. */
   @Override
   public void close() {
+    stop();
+    loops.terminationFuture().awaitUninterruptibly(GRACE_SECONDS, TimeUnit.SECONDS);
+  }
+
+  /**
+   * Stops listening, lets running requests end for a while, then closes all connections. The event
+   * loops end in the background.
+   */
+  public void stop() {
+    if (loops.isShuttingDown()) {
+      return;
+    }
     if (listener != null) {
       listener.close().awaitUninterruptibly();
     }
@@ -248,9 +260,7 @@ public final class HttpServer implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     connections.close().awaitUninterruptibly(GRACE_SECONDS, TimeUnit.SECONDS);
-    loops
-        .shutdownGracefully(0, GRACE_SECONDS, TimeUnit.SECONDS)
-        .awaitUninterruptibly(GRACE_SECONDS, TimeUnit.SECONDS);
+    loops.shutdownGracefully(0, GRACE_SECONDS, TimeUnit.SECONDS);
   }
 
   private void endQueries() throws InterruptedException {

@@ -11,7 +11,6 @@ import io.defradb.heap.HeapLimits;
 import io.defradb.http.HttpServer;
 import io.defradb.http.HttpSettings;
 import io.defradb.http.HttpStats;
-import io.defradb.http.JsonBody;
 import io.defradb.http.endpoint.node.NodeControl;
 import io.defradb.http.tls.TlsSettings;
 import io.defradb.replication.Replication;
@@ -54,7 +53,8 @@ public final class DefraNode implements AutoCloseable {
   private final HeapBudget memory;
   private final EventBus events = new EventBus();
   private final CountDownLatch stopped = new CountDownLatch(1);
-  private final MetricsPage metrics;
+  private final HttpStats stats;
+  private volatile @Nullable MetricsPage metrics;
   private volatile DatabaseServices databaseServices;
   private volatile @Nullable PeerServices peers;
   private @Nullable HttpServer server;
@@ -70,16 +70,10 @@ public final class DefraNode implements AutoCloseable {
     this.config = config;
     this.keys = keys;
     this.random = random;
+    this.stats = stats;
     this.memory = memory;
     this.databaseServices = open(files);
     this.peers = openPeerServices();
-    this.metrics =
-        new MetricsPage(
-            stats,
-            () -> databaseServices.store(),
-            () -> databaseServices.lastSeq(),
-            () -> databaseServices.consumers(),
-            () -> peers);
   }
 
   /**
@@ -135,7 +129,6 @@ public final class DefraNode implements AutoCloseable {
 
   /** Loads classes for which the first request would have to wait, while the store is opened. */
   private static void prepareRequests() {
-    JsonBody.parse("{\"query\":\"\"}");
     GraphqlParser.prepare();
   }
 
@@ -235,23 +228,25 @@ public final class DefraNode implements AutoCloseable {
   }
 
   /**
-   * Runs the warm-up after a pause: the first request often arrives at once, and would share its
-   * core.
+   * Runs the warm-up when peers are expected, but not before a pause: the first request often
+   * arrives at once, and would share its core.
    */
   private void scheduleWarmUp(@Nullable PeerServices peerServices) {
     if (peerServices != null) {
+      long earliest = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(WARM_UP_DELAY_MILLIS);
       var threads = new DaemonThreads("warm-up");
-      Runnable afterPause =
-          () -> {
-            try {
-              if (!stopped.await(WARM_UP_DELAY_MILLIS, TimeUnit.MILLISECONDS)) {
-                peerServices.warmUpForPeers(task -> threads.newThread(task).start());
-              }
-            } catch (InterruptedException stop) {
-              Thread.currentThread().interrupt();
-            }
-          };
-      threads.newThread(afterPause).start();
+      peerServices.warmUpForPeers(task -> threads.newThread(() -> runAt(earliest, task)).start());
+    }
+  }
+
+  /** Waits until {@link System#nanoTime} reaches a time, then runs a task unless the node stops. */
+  private void runAt(long nanos, Runnable task) {
+    try {
+      if (!stopped.await(nanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+        task.run();
+      }
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
     }
   }
 
@@ -283,9 +278,9 @@ public final class DefraNode implements AutoCloseable {
       return;
     }
     isClosed = true;
-    try {
-      if (server != null) {
-        server.close();
+    try (HttpServer httpServer = server) {
+      if (httpServer != null) {
+        httpServer.stop();
       }
       PeerServices peerServices = peers;
       if (peerServices != null) {
@@ -373,7 +368,18 @@ public final class DefraNode implements AutoCloseable {
 
     @Override
     public String metrics() {
-      return metrics.print();
+      MetricsPage page = metrics;
+      if (page == null) { // if two scrapes create one each, either will do
+        page =
+            new MetricsPage(
+                stats,
+                () -> databaseServices.store(),
+                () -> databaseServices.lastSeq(),
+                () -> databaseServices.consumers(),
+                () -> peers);
+        metrics = page;
+      }
+      return page.print();
     }
   }
 }

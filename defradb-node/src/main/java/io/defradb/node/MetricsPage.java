@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Renders the node's HTTP, storage, change feed and peer-to-peer metrics in the Prometheus text
- * format. Meters are registered at the first scrape, which keeps the registry out of the start; the
+ * format. A node creates it for the first scrape, which keeps the registry out of the start; the
  * values are counted elsewhere in any case.
  */
 final class MetricsPage {
@@ -30,10 +30,9 @@ final class MetricsPage {
   private final Supplier<KeyValueStore> store;
   private final LongSupplier lastSeq;
   private final Supplier<List<FeedConsumer>> consumers;
-  private final Supplier<@Nullable PeerServices> peers;
-  private @Nullable PrometheusMeterRegistry registry;
-  private @Nullable MultiGauge consumerLag;
-  private @Nullable PeerMetrics peerMetrics;
+  private final PrometheusMeterRegistry registry;
+  private final MultiGauge consumerLag;
+  private final PeerMetrics peerMetrics;
 
   /**
    * @param consumers registered consumers of the feed
@@ -49,21 +48,14 @@ final class MetricsPage {
     this.store = store;
     this.lastSeq = lastSeq;
     this.consumers = consumers;
-    this.peers = peers;
+    this.registry = register();
+    this.consumerLag = MultiGauge.builder(MetricNames.CONSUMER_LAG).register(registry);
+    this.peerMetrics = PeerMetrics.register(peers, registry);
   }
 
   synchronized String print() {
-    if (registry == null) {
-      registry = register();
-      consumerLag = MultiGauge.builder(MetricNames.CONSUMER_LAG).register(registry);
-      peerMetrics = PeerMetrics.register(peers, registry);
-    }
-    if (consumerLag != null) {
-      consumerLag.register(lags(), true);
-    }
-    if (peerMetrics != null) {
-      peerMetrics.refresh();
-    }
+    consumerLag.register(lags(), true);
+    peerMetrics.refresh();
     return registry.scrape();
   }
 
