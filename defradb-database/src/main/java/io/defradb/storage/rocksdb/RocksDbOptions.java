@@ -48,8 +48,8 @@ final class RocksDbOptions implements AutoCloseable {
 
   private static final long PENDING_COMPACTION_BYTES_MAX = 256 * 1024 * MIB;
 
-  /** Fraction of a memtable that its filter uses. */
-  private static final double MEMTABLE_FILTER_RATIO = 0.02;
+  /** Fraction of a memtable that its filter uses, also while empty: ten bits for 250 bytes. */
+  private static final double MEMTABLE_FILTER_RATIO = 0.005;
 
   /** Options without a setter. */
   private static final Properties MORE_OPTIONS = new Properties();

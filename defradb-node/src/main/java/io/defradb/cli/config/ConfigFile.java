@@ -39,6 +39,8 @@ final class ConfigFile {
           "(?i)true|false|yes|no|on|off|y|n|null|0[xob].*|\\d{4}-\\d\\d?-.*"
               + "|[-+.]?\\d[\\d_]*(\\.[\\d_]*)?(e[-+]?\\d+)?|[-+]?\\d[\\d_]*(:[0-5]?\\d)+(\\.[\\d_]*)?");
 
+  private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_./][A-Za-z0-9_./:@+-]*");
+
   private static final Set<String> TRUE = Set.of("true", "yes", "on");
 
   private ConfigFile() {}
@@ -123,7 +125,7 @@ final class ConfigFile {
 
   private static String scalar(String value, boolean isText) {
     boolean isPlain =
-        value.matches("[A-Za-z0-9_./][A-Za-z0-9_./:@+-]*")
+        PLAIN.matcher(value).matches()
             && !value.endsWith(":")
             && !OTHER_THAN_TEXT.matcher(value).matches();
     if (!isText || isPlain) {

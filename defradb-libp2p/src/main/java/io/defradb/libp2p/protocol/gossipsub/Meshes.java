@@ -45,7 +45,8 @@ final class Meshes {
     this.output = output;
     this.clock = clock;
     this.random = new Random(random.nextLong());
-    this.backoffs = new Backoffs(settings.heartbeat().multipliedBy(BACKOFF_SLACK_HEARTBEATS));
+    this.backoffs =
+        new Backoffs(Duration.ofNanos(settings.heartbeat().toNanos() * BACKOFF_SLACK_HEARTBEATS));
   }
 
   Set<String> topics() {
