@@ -125,6 +125,7 @@ public final class DatabaseEngine implements AutoCloseable {
     signing.shutdown();
     lensTimer.shutdown();
     loading.shutdown();
-    feedState.closeWithStore();
+    feedState.close();
+    store.close();
   }
 }

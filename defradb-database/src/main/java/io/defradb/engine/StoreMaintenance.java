@@ -8,6 +8,7 @@ import io.defradb.error.DefraException;
 import io.defradb.storage.KeyValueStore;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -20,7 +21,6 @@ import org.slf4j.LoggerFactory;
 final class StoreMaintenance implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("db");
   private static final Duration SWEEP = Duration.ofMinutes(5);
-  private static final Duration OPENING = Duration.ofMillis(500);
   private static final Duration QUIET = Duration.ofSeconds(2);
   private static final Duration NEW_FIELDS = Duration.ofSeconds(1);
   private static final long END_SECONDS = 10;
@@ -29,7 +29,7 @@ final class StoreMaintenance implements AutoCloseable {
   private final ImageRetention images;
   private final DeferredChanges deferredChanges;
   private final Runnable afterLoad;
-  private final ScheduledThreadPoolExecutor thread =
+  private final ScheduledExecutorService thread =
       new ScheduledThreadPoolExecutor(1, new DaemonThreads("upkeep"));
 
   private StoreMaintenance(
@@ -41,7 +41,6 @@ final class StoreMaintenance implements AutoCloseable {
     this.database = database;
     this.images = images;
     this.deferredChanges = deferredChanges;
-    thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
   }
 
   /**
@@ -59,24 +58,7 @@ final class StoreMaintenance implements AutoCloseable {
     storeMaintenance.every(SWEEP, storeMaintenance::sweep);
     storeMaintenance.every(NEW_FIELDS, storeMaintenance::applyLateChanges);
     storeMaintenance.every(QUIET, new IdleTrigger(database::lastSeq, storeMaintenance::tidy));
-    storeMaintenance.flushIfUnused();
     return storeMaintenance;
-  }
-
-  /**
-   * Flushes what the opening wrote or recovered, unless commits follow it at once. The stop of a
-   * database that is only read then has nothing to flush.
-   */
-  @SuppressWarnings("FutureReturnValueIgnored") // it ends with its executor
-  private void flushIfUnused() {
-    long opened = database.lastSeq();
-    Runnable task =
-        () -> {
-          if (database.lastSeq() == opened) {
-            flush();
-          }
-        };
-    thread.schedule(task, OPENING.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // it ends with its executor
@@ -104,16 +86,12 @@ final class StoreMaintenance implements AutoCloseable {
 
   /** Flushes the store after a load. */
   private void tidy() {
-    flush();
-    afterLoad.run();
-  }
-
-  private void flush() {
     try {
       database.flush();
     } catch (DefraException failure) {
       LOG.atWarn().addKeyValue("Error", failure.getMessage()).log("Flushing the store failed");
     }
+    afterLoad.run();
   }
 
   /** Waits for the running task. */

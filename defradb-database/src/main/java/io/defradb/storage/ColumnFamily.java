@@ -17,12 +17,15 @@ public record ColumnFamily(String name, int id, Access access, boolean isSealed)
    * An access pattern. POINT: by whole key, so filters are useful. KEPT: like POINT, but entries
    * are hardly ever changed or deleted, so merging files frees no space. SCAN: by range. LOG: by
    * range, too, but each new key is the highest, and the user has already compressed the value.
+   * RUNS: like POINT, a few entries that every run writes. They matter only together with data in
+   * other column families, so closing does not flush for them alone.
    */
   public enum Access {
     POINT,
     KEPT,
     SCAN,
-    LOG
+    LOG,
+    RUNS
   }
 
   public ColumnFamily(String name, int id, Access access) {

@@ -65,18 +65,6 @@ public interface KeyValueStore extends AutoCloseable {
   /** Returns the approximate size in bytes: on disk, or in memory if there is no disk. */
   long sizeBytes();
 
-  /**
-   * Closes the store, also if this fails, with a last synced write that says that all others are
-   * complete. That write may stay in the write-ahead log, so losing it must be harmless.
-   */
-  default void closeWith(WriteBatch last) {
-    try {
-      write(last, Durability.SYNC);
-    } finally {
-      close();
-    }
-  }
-
   @Override
   void close();
 }

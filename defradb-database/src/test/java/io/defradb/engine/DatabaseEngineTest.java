@@ -1,12 +1,14 @@
 package io.defradb.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.defradb.db.feed.FeedState;
 import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.overlay.MapChanges;
+import io.defradb.db.overlay.Overlay;
 import io.defradb.event.EventBus;
 import io.defradb.multiformats.Bytes;
+import io.defradb.storage.BulkWrite;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.KeyValueStore.Durability;
 import io.defradb.storage.Snapshot;
@@ -14,11 +16,12 @@ import io.defradb.storage.WriteBatch;
 import io.defradb.v019.policy.PolicyText;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.Arrays;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,30 +38,56 @@ class DatabaseEngineTest {
 
   @Test
   void givenAWrite_whenTheDatabaseIsClosed_thenItSurvivesTheLossOfTheLogs() throws IOException {
+    open().close();
     try (DatabaseEngine engine = open()) {
       engine.store().write(new WriteBatch().put(ColumnFamilies.LOCAL, NAME, VALUE), Durability.OS);
     }
-    for (Path log : files(".log")) {
-      Files.delete(log);
+    open().close();
+
+    assertThat(valueWithoutLogs()).isEqualTo(VALUE);
+  }
+
+  @Test
+  void givenOnlyALargeWrite_whenTheDatabaseIsClosed_thenItSurvivesTheLossOfTheLogs()
+      throws IOException {
+    try (DatabaseEngine engine = open();
+        BulkWrite write = engine.store().beginBulk()) {
+      var changes = new TreeMap<byte[], Overlay.Change>(Arrays::compareUnsigned);
+      changes.put(NAME, new Overlay.Change(VALUE));
+      write.add(ColumnFamilies.LOCAL, new MapChanges(changes));
+      write.commit();
     }
 
-    try (DatabaseEngine engine = open();
-        Snapshot snapshot = engine.store().snapshot()) {
-      assertThat(snapshot.get(ColumnFamilies.LOCAL, NAME)).isEqualTo(VALUE);
+    assertThat(valueWithoutLogs()).isEqualTo(VALUE);
+  }
+
+  @Test
+  void givenARenewedFeed_whenTheLogsAreLost_thenTheOldIdDoesNotReturn() throws IOException {
+    String old;
+    try (DatabaseEngine engine = open()) {
+      engine.store().write(new WriteBatch().put(ColumnFamilies.LOCAL, NAME, VALUE), Durability.OS);
+      old = engine.feedState().feedId();
+    }
+    try (DatabaseEngine engine = open()) {
+      engine.feedState().renew();
+    }
+    deleteLogs();
+
+    try (DatabaseEngine engine = open()) {
+      assertThat(engine.feedState().feedId()).isNotEqualTo(old);
     }
   }
 
   @Test
-  void givenAnUnusedDatabase_whenItIsClosed_thenItWritesNoTableFile() throws IOException {
-    List<Path> before;
-    try (DatabaseEngine unused = open()) {
-      await()
-          .ignoreExceptionsInstanceOf(NoSuchFileException.class) // removed while they are read
-          .until(this::areLogsEmpty);
-      before = files(".sst");
-    }
+  void givenRunsThatChangeNothing_thenTheFirstWritesNoTableFileAndTheLogsStayFew()
+      throws IOException {
+    open().close();
+    assertThat(files(".sst")).isEmpty();
 
-    assertThat(files(".sst")).isNotEmpty().isEqualTo(before);
+    for (int run = 0; run < 25; run++) {
+      open().close();
+      assertThat(files(".log")).hasSizeLessThan(13);
+    }
   }
 
   @Test
@@ -85,12 +114,18 @@ class DatabaseEngineTest {
         location().openFiles(), settings, new EventBus(), InstantSource.system(), random);
   }
 
-  private boolean areLogsEmpty() throws IOException {
-    long bytes = 0;
-    for (Path log : files(".log")) {
-      bytes += Files.size(log);
+  private byte[] valueWithoutLogs() throws IOException {
+    deleteLogs();
+    try (DatabaseEngine engine = open();
+        Snapshot snapshot = engine.store().snapshot()) {
+      return snapshot.get(ColumnFamilies.LOCAL, NAME);
     }
-    return bytes == 0;
+  }
+
+  private void deleteLogs() throws IOException {
+    for (Path log : files(".log")) {
+      Files.delete(log);
+    }
   }
 
   private List<Path> files(String ending) throws IOException {

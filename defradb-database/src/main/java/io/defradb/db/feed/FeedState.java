@@ -34,8 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FeedState implements AutoCloseable {
   /** The column family of the state; the store must be opened with it. */
-  public static final ColumnFamily COLUMN =
-      new ColumnFamily("feed", 202, ColumnFamily.Access.POINT);
+  public static final ColumnFamily COLUMN = new ColumnFamily("feed", 202, ColumnFamily.Access.RUNS);
 
   private static final byte[] IDENTITY_KEY = {1};
   private static final byte[] IMAGES_KEY = {2};
@@ -113,6 +112,7 @@ public final class FeedState implements AutoCloseable {
   public synchronized void renew() {
     feedId = newId(random);
     write(false);
+    store.flush(); // the old ID must not return with a copy that lacks the write-ahead log
   }
 
   /**
@@ -132,19 +132,10 @@ public final class FeedState implements AutoCloseable {
     write(true);
   }
 
-  /** Records a clean stop and closes the store. Call it after the last commit. */
-  public synchronized void closeWithStore() {
-    store.closeWith(identity(true));
-  }
-
   /** Writes with sync, so that a power failure cannot restore the mark of an earlier clean stop. */
   private void write(boolean isClean) {
-    store.write(identity(isClean), Durability.SYNC);
-  }
-
-  private WriteBatch identity(boolean isClean) {
     byte[] value = encode(new Identity(feedId, bootId, isSynced, isClean));
-    return new WriteBatch().put(COLUMN, IDENTITY_KEY, value);
+    store.write(new WriteBatch().put(COLUMN, IDENTITY_KEY, value), Durability.SYNC);
   }
 
   private static String newId(Random random) {

@@ -48,8 +48,8 @@ final class RocksDbOptions implements AutoCloseable {
 
   private static final long PENDING_COMPACTION_BYTES_MAX = 256 * 1024 * MIB;
 
-  /** Fraction of a memtable that its filter uses, also while empty: ten bits for 250 bytes. */
-  private static final double MEMTABLE_FILTER_RATIO = 0.005;
+  /** Fraction of a memtable that its filter uses, also while empty: ten bits for 500 bytes. */
+  private static final double MEMTABLE_FILTER_RATIO = 0.0025;
 
   /** Options without a setter. */
   private static final Properties MORE_OPTIONS = new Properties();
@@ -88,6 +88,7 @@ final class RocksDbOptions implements AutoCloseable {
             .setSkipStatsUpdateOnDbOpen(true)
             .setStatsDumpPeriodSec(0)
             .setStatsPersistPeriodSec(0)
+            .setAllowFAllocate(false) // a stop would have to free what each log has reserved
             .setBytesPerSync(MIB)
             .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
             .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
@@ -124,7 +125,7 @@ final class RocksDbOptions implements AutoCloseable {
             .setTargetFileSizeBase(32 * MIB)
             .setMaxBytesForLevelBase(128 * MIB);
     switch (access) {
-      case POINT, KEPT -> {
+      case POINT, KEPT, RUNS -> {
         table
             .setFilterPolicy(bloom)
             .setBlockSize(4 * KIB)

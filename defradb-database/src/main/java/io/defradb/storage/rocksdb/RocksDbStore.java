@@ -50,6 +50,10 @@ public final class RocksDbStore implements KeyValueStore {
   private static final int COLUMNS_MAX = 256;
   private static final int CLOSE_WAIT_SECONDS = 10;
   private static final long STALL_MILLIS_MAX = 60_000;
+
+  /** Each run adds a log and about three entries, which the next openings read until a flush. */
+  private static final int RUN_ENTRIES_MAX = 30;
+
   private static final String DEFAULT_FAMILY =
       new String(RocksDB.DEFAULT_COLUMN_FAMILY, StandardCharsets.UTF_8);
 
@@ -78,7 +82,7 @@ public final class RocksDbStore implements KeyValueStore {
   /** Write-locked while only some column families have the changes of a large write. */
   private final StampedLock agreement = new StampedLock();
 
-  private volatile boolean isFlushedAtClose = true;
+  private volatile boolean isDiscarded;
 
   private RocksDbStore(
       Path directory,
@@ -373,6 +377,7 @@ public final class RocksDbStore implements KeyValueStore {
   /** Writes the changes to table files and adds them to their column families. */
   @Override
   public BulkWrite beginBulk() {
+    flush(); // its files bypass the log, so they must not depend on entries that are only there
     lease.acquire(); // an unusable store needs these files at its next opening
     try {
       return LargeWrite.begin(this, directory, space);
@@ -419,7 +424,7 @@ public final class RocksDbStore implements KeyValueStore {
     } catch (RocksDBException e) {
       // The data is written, which only costs time.
     }
-    isFlushedAtClose = false;
+    isDiscarded = true;
     close();
   }
 
@@ -449,19 +454,7 @@ public final class RocksDbStore implements KeyValueStore {
     }
   }
 
-  /** Flushes before the last write, so that an idle store writes no table file only for that. */
-  @Override
-  public void closeWith(WriteBatch last) {
-    try {
-      flush();
-      isFlushedAtClose = false;
-    } catch (DefraException e) {
-      // The log has everything, and closing tries again.
-    }
-    KeyValueStore.super.closeWith(last);
-  }
-
-  /** Closes the store. Flushes it first, so that the next opening has no log to replay. */
+  /** Closes the store. Flushes its data first, so that the next opening need not replay them. */
   @Override
   public void close() {
     lease.close();
@@ -477,7 +470,7 @@ public final class RocksDbStore implements KeyValueStore {
 
   private void free() {
     try (var options = new FlushOptions().setWaitForFlush(true)) {
-      if (isFlushedAtClose) {
+      if (!isDiscarded && isWorthFlushing()) {
         database.flush(options, handles);
       }
     } catch (RocksDBException e) {
@@ -489,5 +482,21 @@ public final class RocksDbStore implements KeyValueStore {
       release(guard);
       freed.countDown();
     }
+  }
+
+  /** Returns whether the memtables have more than a few entries about runs. */
+  private boolean isWorthFlushing() throws RocksDBException {
+    long ofRuns = 0;
+    for (int i = 0; i < handles.size(); i++) {
+      long entries =
+          database.getLongProperty(handles.get(i), "rocksdb.num-entries-active-mem-table")
+              + database.getLongProperty(handles.get(i), "rocksdb.num-entries-imm-mem-tables");
+      if (i < columns.size() && columns.get(i).access() == ColumnFamily.Access.RUNS) {
+        ofRuns += entries;
+      } else if (entries > 0) {
+        return true;
+      }
+    }
+    return ofRuns > RUN_ENTRIES_MAX;
   }
 }

@@ -17,8 +17,7 @@ import java.util.Objects;
  */
 public final class SealedStore implements KeyValueStore {
   /** The column family for records about the encryption; nothing else is written there. */
-  public static final ColumnFamily COLUMN =
-      new ColumnFamily("seal", 255, ColumnFamily.Access.POINT);
+  public static final ColumnFamily COLUMN = new ColumnFamily("seal", 255, ColumnFamily.Access.RUNS);
 
   private final KeyValueStore store;
   private final ValueSealer sealer;
@@ -59,10 +58,6 @@ public final class SealedStore implements KeyValueStore {
 
   @Override
   public void write(WriteBatch batch, Durability durability) {
-    store.write(seal(batch), durability);
-  }
-
-  private WriteBatch seal(WriteBatch batch) {
     var sealed = new WriteBatch();
     for (WriteBatch.Operation operation : batch.operations()) {
       ColumnFamily columnFamily = operation.columnFamily();
@@ -80,7 +75,7 @@ public final class SealedStore implements KeyValueStore {
             sealed.deleteRange(columnFamily, key, Objects.requireNonNull(operation.value()));
       }
     }
-    return sealed;
+    store.write(sealed, durability);
   }
 
   @Override
@@ -119,11 +114,6 @@ public final class SealedStore implements KeyValueStore {
   @Override
   public long sizeBytes() {
     return store.sizeBytes();
-  }
-
-  @Override
-  public void closeWith(WriteBatch last) {
-    store.closeWith(seal(last));
   }
 
   @Override
