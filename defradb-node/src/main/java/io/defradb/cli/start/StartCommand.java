@@ -108,7 +108,7 @@ public final class StartCommand {
                 .toArray(Flag[]::new));
   }
 
-  private static void run(Call call) throws InterruptedException {
+  private static void run(Call call) {
     ProviderOrder.preferCiphers();
     Preloader.start();
     Settings settings = Settings.of(call);
@@ -124,15 +124,18 @@ public final class StartCommand {
     log.info("Starting DefraDB");
     warnings.forEach(log::warn);
     endWithoutMemory(call.console().err());
+    var signals = new StopSignals();
     try (DefraNode node = DefraNode.start(config)) {
-      stopAtSignal(node, log);
-      node.awaitStop();
+      awaitEnd(node, signals, log);
     } catch (DefraException failure) {
       if (isFirst && OF_SETTINGS.contains(failure.code())) {
         settings.deleteConfigFile(); // or later starts and clients would read invalid values
       }
       Optional.ofNullable(ADVICE.get(failure.code())).ifPresent(log::error);
       throw failure;
+    }
+    if (signals.hasArrived()) {
+      Runtime.getRuntime().halt(0); // the process was asked to stop, and everything is closed
     }
   }
 
@@ -155,17 +158,14 @@ public final class StartCommand {
         });
   }
 
-  /** Stops the node at a signal. The exit code is then 0, because the process was asked to stop. */
-  private static void stopAtSignal(DefraNode node, Logger log) {
-    Runtime.getRuntime()
-        .addShutdownHook(
-            new Thread(
-                () -> {
-                  log.info("Received interrupt; shutting down...");
-                  node.close();
-                  Runtime.getRuntime().halt(0);
-                },
-                "shutdown"));
+  /** Waits until the node has stopped itself or a signal arrives. */
+  private static void awaitEnd(DefraNode node, StopSignals signals, Logger log) {
+    signals.interrupt(Thread.currentThread());
+    try {
+      node.awaitStop();
+    } catch (InterruptedException signal) {
+      log.info("Received interrupt; shutting down...");
+    }
   }
 
   static @Nullable Path natives() {
