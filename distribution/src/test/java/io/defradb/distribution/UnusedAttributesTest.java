@@ -23,6 +23,7 @@ class UnusedAttributesTest {
         public Integer apply(String digitsOfANumber) {
           return Integer.valueOf(digitsOfANumber);
         }
+        static <T> Object list() { return new java.util.ArrayList<T>() {}; }
       }
       """;
 
@@ -44,11 +45,14 @@ class UnusedAttributesTest {
   }
 
   @Test
-  void givenAClassAndARecord_whenTheyAreRewritten_thenReflectionFindsTheirTypeArguments()
+  void givenAClassAndARecord_whenTheyAreRewritten_thenReflectionFindsTheirTypesAndNames()
       throws Exception {
     try (URLClassLoader loader = rewritten()) {
       Method cells = loader.loadClass("Sample$Row").getMethod("cells");
 
+      assertThat(cells.getDeclaringClass().getCanonicalName()).isEqualTo("Sample.Row");
+      assertThat(loader.loadClass("Sample$1").getGenericSuperclass())
+          .hasToString("java.util.ArrayList<T>");
       assertThat(cells.getGenericReturnType()).hasToString("java.util.List<java.lang.String>");
       assertThat(loader.loadClass("Sample").getGenericInterfaces()[0].getTypeName())
           .endsWith("<java.lang.String, java.lang.Integer>");
