@@ -165,7 +165,7 @@ public final class FileKeyring implements Keyring {
   }
 
   private Path file(String name) {
-    boolean hasSeparator = name.chars().anyMatch(c -> SEPARATORS.contains((char) c));
+    boolean hasSeparator = SEPARATORS.stream().anyMatch(it -> name.indexOf(it) >= 0);
     if (name.isBlank() || name.startsWith(".") || hasSeparator) {
       throw new DefraException(ErrorCode.INVALID_ARGUMENT, "invalid key name", "Name", name);
     }

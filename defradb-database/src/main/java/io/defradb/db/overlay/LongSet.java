@@ -50,6 +50,17 @@ public final class LongSet {
     }
   }
 
+  long[] toArray() {
+    long[] numbers = new long[size()]; // a zero, if the set has one, is the last
+    int count = 0;
+    for (long number : table) {
+      if (number != 0) {
+        numbers[count++] = number;
+      }
+    }
+    return numbers;
+  }
+
   public boolean contains(long number) {
     return number == 0 ? hasZero : table[place(table, number)] == number;
   }

@@ -244,21 +244,29 @@ public final class Overlay implements AutoCloseable {
    * #noteWrite}.
    */
   public long[] written(List<ColumnFamily> columns) {
-    LongStream.Builder written = LongStream.builder();
+    var held = new LongSet();
+    marks.forEach(held::add);
     for (ColumnFamily columnFamily : columns) {
       TreeMap<byte[], Change> own = writes.get(columnFamily);
       if (own != null) {
-        own.keySet().forEach(key -> written.add(fingerprint(columnFamily, key)));
-      }
-      if (spilled != null) {
-        try (SortedChanges changes = spilled.changes(columnFamily, KeyRange.ALL)) {
-          while (changes.next()) {
-            written.add(fingerprint(columnFamily, changes.key()));
-          }
+        for (byte[] key : own.keySet()) {
+          held.add(fingerprint(columnFamily, key));
         }
       }
     }
-    marks.forEach(written::add);
+    return spilled == null ? held.toArray() : withSpilled(held, spilled, columns);
+  }
+
+  private static long[] withSpilled(LongSet held, SpilledWrites older, List<ColumnFamily> columns) {
+    LongStream.Builder written = LongStream.builder();
+    held.forEach(written::add);
+    for (ColumnFamily columnFamily : columns) {
+      try (SortedChanges changes = older.changes(columnFamily, KeyRange.ALL)) {
+        while (changes.next()) {
+          written.add(fingerprint(columnFamily, changes.key()));
+        }
+      }
+    }
     return written.build().toArray();
   }
 

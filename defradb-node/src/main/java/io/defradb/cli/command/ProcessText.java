@@ -101,7 +101,9 @@ public final class ProcessText {
   }
 
   private boolean isDoubtful(String decoded) {
-    return decoded.chars().anyMatch(c -> isLocaleUtf8 ? c == LOST : c > 0x7f);
+    return isLocaleUtf8
+        ? decoded.indexOf(LOST) >= 0
+        : !StandardCharsets.US_ASCII.newEncoder().canEncode(decoded);
   }
 
   private static String text(String name, byte @Nullable [] raw, String decoded) {

@@ -35,6 +35,7 @@ final class Workload {
       " { cid height fieldName delta links { cid } signature { type identity value } }";
 
   private static final int KINDS_OF_REQUESTS = 12;
+  private static final int ROUNDS_PER_SCAN = 20;
 
   private static final Pattern CREATED = Pattern.compile("\"_docID\":\\s*\"(bae-[0-9a-f-]+)\"");
 
@@ -80,13 +81,21 @@ final class Workload {
               + "\"}}, input: {age: "
               + number % 90
               + "}) { _docID age } }";
-      case 6 -> "query { Person(order: {age: DESC}, limit: 10) { name points pets { name } } }";
-      case 7 -> "query { _commits(limit: 5) { cid height links { cid name } } }";
-      case 8, 10 -> "{ Person" + document + " { name age points city } }";
+      case 6 -> scan(number / KINDS_OF_REQUESTS, document);
+      case 7, 8, 10 -> "{ Person" + document + " { name age points city } }";
       case 11 -> "{ _latestCommits" + document + COMMIT_FIELDS + " }";
       default ->
           "mutation($input: [PersonMutationInputArg!]) "
               + "{ create_Person(input: $input) { _docID name } }";
+    };
+  }
+
+  /** Returns a scan now and then. A loop gets compiled soon enough without a profile. */
+  private static String scan(int round, String document) {
+    return switch (round % ROUNDS_PER_SCAN) {
+      case 0 -> "query { Person(order: {age: DESC}, limit: 10) { name points pets { name } } }";
+      case 1 -> "query { _commits(limit: 5) { cid height links { cid name } } }";
+      default -> "{ _latestCommits" + document + COMMIT_FIELDS + " }";
     };
   }
 

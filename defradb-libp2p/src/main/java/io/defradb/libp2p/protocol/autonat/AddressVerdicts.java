@@ -75,8 +75,8 @@ final class AddressVerdicts {
   Duration pause(List<Multiaddr> addresses, long nowNanos) {
     long nanos =
         addresses.stream()
-            .mapToLong(address -> untilDue(address, nowNanos))
-            .min()
+            .map(address -> untilDue(address, nowNanos))
+            .min(Long::compare)
             .orElse(UNCERTAIN_PAUSE.toNanos());
     return Duration.ofNanos(Math.max(0, nanos));
   }

@@ -35,6 +35,7 @@ public final class DialBackService {
   /** Limits all dials for a request together, because clients wait 30 seconds. */
   private static final Duration DIALS_LIMIT = Duration.ofSeconds(20);
 
+  /** {@code dividedBy} would initialize {@code BigDecimal}, a twentieth of a start. */
   private static final Duration DIAL_LIMIT = Duration.ofNanos(DIALS_LIMIT.toNanos() / DIALS_MAX);
 
   private final NetworkHost host;
