@@ -242,11 +242,11 @@ public final class HttpServer implements AutoCloseable {
    * loops end in the background.
    */
   public void stop() {
-    if (loops.isShuttingDown()) {
+    if (workers.isShutdown()) {
       return;
     }
     if (listener != null) {
-      listener.close().awaitUninterruptibly();
+      listener.close();
     }
     probeWorkers.shutdown();
     workers.shutdown();
@@ -260,7 +260,8 @@ public final class HttpServer implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     connections.close().awaitUninterruptibly(GRACE_SECONDS, TimeUnit.SECONDS);
-    loops.shutdownGracefully(0, GRACE_SECONDS, TimeUnit.SECONDS);
+    // Netty first starts the threads of unused loops, for which the caller need not wait.
+    loops.acceptor().execute(() -> loops.shutdownGracefully(0, GRACE_SECONDS, TimeUnit.SECONDS));
   }
 
   private void endQueries() throws InterruptedException {
