@@ -2,7 +2,6 @@ package io.defradb.cli.start;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import sun.misc.Signal;
 
 /**
  * Interrupts a thread at the first signal that asks the process to stop. A shutdown hook would run
@@ -15,8 +14,8 @@ final class StopSignals {
   void interrupt(Thread thread) {
     for (String name : List.of("TERM", "INT", "HUP")) {
       try {
-        Signal.handle(
-            new Signal(name),
+        sun.misc.Signal.handle( // Javadoc would warn about an import
+            new sun.misc.Signal(name),
             signal -> {
               if (!hasArrived.getAndSet(true)) {
                 thread.interrupt();
