@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the files of an encrypted database contain after it was closed. */
+/** Checks the contents of the files of an encrypted database after it was closed. */
 class DatabaseEngineTest {
   private static final Bytes KEY = Bytes.wrap(new byte[32]);
   private static final byte[] NAME = {'n'};
