@@ -73,6 +73,17 @@ class QuicTransportTest {
     return TcpHosts.await(client.connect(TcpHosts.addresses(server)));
   }
 
+  /**
+   * Opens a stream to the peer's sink that carries no data. A stream in a protocol that the peer
+   * has reported is opened lazily, so the peer learns of it only when it is read or written.
+   */
+  private static Stream openSilentSink(Connection connection) {
+    await().atMost(PATIENCE).until(() -> connection.protocols().contains(SINK));
+    Stream stream = TcpHosts.await(connection.open(List.of(SINK)));
+    stream.read(new Received());
+    return stream;
+  }
+
   private static byte[] random(int length) {
     byte[] bytes = new byte[length];
     new Random(5).nextBytes(bytes);
@@ -345,8 +356,7 @@ class QuicTransportTest {
 
   @Test
   void givenAStreamThatNobodyReads_whenThePeerResetsIt_thenItIsReleased() {
-    Connection connection = connect(LOOPBACK);
-    Stream stream = TcpHosts.await(connection.open(List.of(SINK)));
+    Stream stream = openSilentSink(connect(LOOPBACK));
     await().atMost(PATIENCE).until(() -> unread.size() == 1);
     stream.reset();
     await().atMost(PATIENCE).until(() -> limits.inboundStreams() == 0);
@@ -389,7 +399,7 @@ class QuicTransportTest {
     busy.handle(List.of(ECHO), Echo::serve);
     busy.bind(List.of(Multiaddr.parse(LOOPBACK)));
     Connection used = TcpHosts.await(client.connect(TcpHosts.addresses(busy)));
-    TcpHosts.await(used.open(List.of(SINK)));
+    openSilentSink(used);
     Stream echo = TcpHosts.await(used.open(List.of(ECHO)));
     var rally = new Rally(echo);
     echo.read(rally);
