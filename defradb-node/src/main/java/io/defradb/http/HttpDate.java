@@ -1,5 +1,6 @@
 package io.defradb.http;
 
+import io.defradb.text.DateText;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 
@@ -12,10 +13,6 @@ final class HttpDate {
 
   /** The epoch began on a Thursday. Asking {@code java.time} would load its formatters. */
   private static final String[] DAYS = {"Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed"};
-
-  private static final String[] MONTHS = {
-    "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"
-  };
 
   private long second;
   private String text = "";
@@ -33,13 +30,9 @@ final class HttpDate {
   static String format(long epochSecond) {
     var time = LocalDateTime.ofEpochSecond(epochSecond, 0, ZoneOffset.UTC);
     int weekday = Math.floorMod(Math.floorDiv(epochSecond, SECONDS_PER_DAY), DAYS.length);
-    String day = DAYS[weekday] + ", " + twoDigits(time.getDayOfMonth());
-    String month = MONTHS[time.getMonthValue() - 1] + " " + time.getYear();
-    String minute = twoDigits(time.getHour()) + ":" + twoDigits(time.getMinute());
-    return day + " " + month + " " + minute + ":" + twoDigits(time.getSecond()) + " GMT";
-  }
-
-  private static String twoDigits(int number) {
-    return (number < 10 ? "0" : "") + number;
+    String day = DAYS[weekday] + ", " + DateText.twoPlaces(time.getDayOfMonth(), '0');
+    String month = DateText.month(time.getMonthValue()) + " " + time.getYear();
+    String clock = DateText.clock(time.getHour(), time.getMinute(), time.getSecond());
+    return day + " " + month + " " + clock + " GMT";
   }
 }

@@ -3,6 +3,7 @@ package io.defradb.telemetry;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import io.defradb.text.ControlCharacters;
+import io.defradb.text.DateText;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.Collection;
@@ -15,7 +16,6 @@ import org.slf4j.event.KeyValuePair;
  * Jan _2 15:04:05.000 INF [<file>:<line>] <name> <message> Key=value}.
  */
 final class TextLine implements LogLine {
-  private static final String MONTHS = "JanFebMarAprMayJunJulAugSepOctNovDec";
 
   private final boolean isColored;
   private final boolean isSourceShown;
@@ -72,24 +72,10 @@ final class TextLine implements LogLine {
     return LocalDateTime.ofEpochSecond(Math.floorDiv(local, 1000L), 0, ZoneOffset.UTC);
   }
 
-  /**
-   * Formats the time without a date formatter, which would first load the month names of all
-   * languages.
-   */
   private static String text(LocalDateTime time) {
-    int month = 3 * (time.getMonthValue() - 1);
-    StringBuilder text = new StringBuilder(16).append(MONTHS, month, month + 3).append(' ');
-    twoDigits(text, time.getDayOfMonth(), ' ').append(' ');
-    twoDigits(text, time.getHour(), '0').append(':');
-    twoDigits(text, time.getMinute(), '0').append(':');
-    return twoDigits(text, time.getSecond(), '0').append('.').toString();
-  }
-
-  private static StringBuilder twoDigits(StringBuilder text, int number, char filler) {
-    if (number < 10) {
-      text.append(filler);
-    }
-    return text.append(number);
+    String day = DateText.twoPlaces(time.getDayOfMonth(), ' ');
+    String clock = DateText.clock(time.getHour(), time.getMinute(), time.getSecond());
+    return DateText.month(time.getMonthValue()) + " " + day + " " + clock + ".";
   }
 
   private void appendLevel(StringBuilder line, Level level) {
