@@ -34,6 +34,9 @@ final class Workload {
   private static final String COMMIT_FIELDS =
       " { cid height fieldName delta links { cid } signature { type identity value } }";
 
+  private static final String CREATE_FROM_VARIABLE =
+      "mutation($input: [PersonMutationInputArg!]) "
+          + "{ create_Person(input: $input) { _docID name } }";
   private static final int KINDS_OF_REQUESTS = 12;
   private static final int ROUNDS_PER_SCAN = 20;
 
@@ -59,7 +62,11 @@ final class Workload {
 
   void run(int requests) throws IOException, InterruptedException {
     for (int i = 0; i < requests; i++) {
-      query(request(i), i % KINDS_OF_REQUESTS == 0 ? variables(i) : "");
+      if (i % KINDS_OF_REQUESTS == 0) {
+        query(CREATE_FROM_VARIABLE, variables(i));
+      } else {
+        query(request(i), "");
+      }
     }
   }
 
@@ -83,10 +90,7 @@ final class Workload {
               + "}) { _docID age } }";
       case 6 -> scan(number / KINDS_OF_REQUESTS, document);
       case 7, 8, 10 -> "{ Person" + document + " { name age points city } }";
-      case 11 -> "{ _latestCommits" + document + COMMIT_FIELDS + " }";
-      default ->
-          "mutation($input: [PersonMutationInputArg!]) "
-              + "{ create_Person(input: $input) { _docID name } }";
+      default -> latestCommits(document);
     };
   }
 
@@ -95,8 +99,12 @@ final class Workload {
     return switch (round % ROUNDS_PER_SCAN) {
       case 0 -> "query { Person(order: {age: DESC}, limit: 10) { name points pets { name } } }";
       case 1 -> "query { _commits(limit: 5) { cid height links { cid name } } }";
-      default -> "{ _latestCommits" + document + COMMIT_FIELDS + " }";
+      default -> latestCommits(document);
     };
+  }
+
+  private static String latestCommits(String document) {
+    return "{ _latestCommits" + document + COMMIT_FIELDS + " }";
   }
 
   /** Returns the further members of a request that creates its document from a variable. */
