@@ -1,6 +1,7 @@
 package io.defradb.cli;
 
 import io.defradb.cli.client.ClientGroup;
+import io.defradb.cli.client.ParserPreloader;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.command.Console;
 import io.defradb.cli.command.Dispatcher;
@@ -24,6 +25,9 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) {
+    if (arguments.length > 0 && arguments[0].equals("client")) {
+      ParserPreloader.start();
+    }
     int code;
     try {
       String[] given = ProcessText.arguments(arguments);

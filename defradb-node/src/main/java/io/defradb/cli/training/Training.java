@@ -3,7 +3,6 @@ package io.defradb.cli.training;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.regex.Matcher;
@@ -11,7 +10,7 @@ import java.util.regex.Pattern;
 
 /**
  * Produces the JVM archives (CDS or AOT cache) that speed up the start of {@code defradb}, by
- * recording a node and a client command under a sample workload. Java records which classes they
+ * recording a node and client commands under a sample workload. Java records which classes they
  * load and, since Java 25, which methods they run often. Each recording becomes an archive, which
  * later starts map into memory.
  *
@@ -53,6 +52,7 @@ record Training(Path command, Path work, int requests) {
 
   /** Returns the archives, named as the launcher expects them. */
   List<Path> run() throws IOException, InterruptedException {
+    ClientWorkload.writeIdentity(work);
     try (RunningNode peer = RunningNode.start(command, work, "peer", "")) {
       var peerWorkload = new Workload(peer.url(), "peer");
       peerWorkload.addTypes();
@@ -66,24 +66,23 @@ record Training(Path command, Path work, int requests) {
         workload.addTypes();
         // Java loads all classes of an archive with profiles at every start, also without peers.
         if (!hasProfiles()) {
-          client(node, "", "p2p", "replicator", "set", "-c", Workload.COLLECTION, address(peer));
-          client(peer, "", "p2p", "replicator", "set", "-c", Workload.COLLECTION, address(node));
+          replicate(node, peer);
+          replicate(peer, node);
           peerWorkload.run(requests / 20);
         }
         workload.run(requests);
         workload.connectAndLeave();
-        recordClient(node);
+        client(node, ClientWorkload.SIGNED_QUERY);
       }
+      recordClient(peer);
     }
     return List.of(archive("node", "start"), archive("client", "client"));
   }
 
-  /** Records a query with an identity file, which loads the parser of JSON and the signatures. */
-  private void recordClient(RunningNode node) throws IOException, InterruptedException {
-    String key = "01".repeat(32);
-    Files.writeString(work.resolve("identity.json"), "{\"PrivateKey\": \"" + key + "\"}");
-    String query = "{ Person(limit: 3) { _docID name } }";
-    client(node, recording("client"), "query", "--identity", "identity.json", query);
+  /** Records client commands. They go to the peer, so that the node's archive stays small. */
+  private void recordClient(RunningNode peer) throws IOException, InterruptedException {
+    String options = recording("client") + " -D" + ClientWorkload.NODE + "=" + peer.url();
+    RunningNode.run(command, work, options, List.of("--prepare"));
   }
 
   /** Returns whether a folder has the archives for this version of Java. */
@@ -136,8 +135,13 @@ record Training(Path command, Path work, int requests) {
     return work.resolve(file(name));
   }
 
+  private void replicate(RunningNode from, RunningNode to)
+      throws IOException, InterruptedException {
+    client(from, List.of("p2p", "replicator", "set", "-c", Workload.COLLECTION, address(to)));
+  }
+
   private String address(RunningNode node) throws IOException, InterruptedException {
-    String info = client(node, "", "p2p", "info");
+    String info = client(node, List.of("p2p", "info"));
     Matcher id = PEER_ID.matcher(info);
     Matcher address = PEER_ADDRESS.matcher(info);
     if (!id.find() || !address.find()) {
@@ -146,10 +150,9 @@ record Training(Path command, Path work, int requests) {
     return address.group(1) + "/p2p/" + id.group(1);
   }
 
-  private String client(RunningNode node, String javaOptions, String... arguments)
+  private String client(RunningNode node, List<String> words)
       throws IOException, InterruptedException {
-    var words = new ArrayList<>(List.of("client", "--url", node.url().toString()));
-    words.addAll(List.of(arguments));
-    return RunningNode.run(command, work, javaOptions, words);
+    return RunningNode.run(
+        command, work, "", ClientWorkload.arguments(node.url().toString(), words));
   }
 }

@@ -30,6 +30,11 @@ public final class TrainingCommand {
   private TrainingCommand() {}
 
   public static void main(String[] arguments) throws IOException, InterruptedException {
+    String clientsNode = System.getProperty(ClientWorkload.NODE);
+    if (clientsNode != null) { // a training has started this process to record it
+      ClientWorkload.run(clientsNode);
+      return;
+    }
     if (arguments.length < 2 || arguments.length > 3) {
       System.err.print(USAGE);
       System.exit(2);
