@@ -59,6 +59,11 @@ public interface CommitReader {
   /** Returns a document's heads, also of a deleted one; empty for an unknown document. */
   Optional<DocumentHeads> heads(DocId docId);
 
+  /** Returns the heads of a document's composite chain, as in {@link #heads}. */
+  default Optional<List<Cid>> compositeHeads(DocId docId) {
+    return heads(docId).map(DocumentHeads::composite);
+  }
+
   /** Returns the ID of a document's collection, as in {@link #heads}. */
   default Optional<String> collectionOf(DocId docId) {
     return heads(docId).map(DocumentHeads::collectionId);

@@ -77,28 +77,43 @@ public final class StoreCommits implements CommitReader {
     return Optional.of(BlockCodec.read(raw.unsafeArray()));
   }
 
-  /**
-   * Returns the document's heads. If several collections have the document, a protected one takes
-   * precedence: otherwise a principal without access could have it created in an open collection
-   * and read it there.
-   */
   @Override
   public Optional<DocumentHeads> heads(DocId docId) {
-    DocumentHeads open = null;
+    Stored stored = find(docId);
+    return stored == null
+        ? Optional.empty()
+        : Optional.of(heads(docId, stored.collectionId, stored.record.array()));
+  }
+
+  /** Reads no more of the document than these heads. */
+  @Override
+  public Optional<List<Cid>> compositeHeads(DocId docId) {
+    Stored stored = find(docId);
+    return stored == null ? Optional.empty() : Optional.of(sorted(stored.record.heads()));
+  }
+
+  private record Stored(String collectionId, RecordView record) {}
+
+  /**
+   * Finds a document. If several collections have it, a protected one takes precedence: otherwise a
+   * principal without access could have it created in an open collection and read it there.
+   */
+  private @Nullable Stored find(DocId docId) {
+    Stored open = null;
     for (Map.Entry<Integer, String> collection :
         catalog.state().collectionsByShortId().entrySet()) {
       boolean isProtected = isProtected(collection.getValue());
       byte[] key = open == null || isProtected ? DocumentKey.of(collection.getKey(), docId) : null;
       byte[] record = key == null ? null : overlay.get(ColumnFamilies.STATE, key);
       if (record != null) {
-        DocumentHeads found = heads(docId, collection.getValue(), record);
+        var found = new Stored(collection.getValue(), new RecordView(record));
         if (isProtected) {
-          return Optional.of(found);
+          return found;
         }
         open = found;
       }
     }
-    return Optional.ofNullable(open);
+    return open;
   }
 
   /** Returns whether the collection has a policy, which is the same in all its versions. */
@@ -133,6 +148,10 @@ public final class StoreCommits implements CommitReader {
       }
     }
     return "";
+  }
+
+  private static List<Cid> sorted(List<Cid> cids) {
+    return cids.size() == 1 ? cids : cids.stream().sorted().toList();
   }
 
   private static List<Cid> cids(List<Head> heads) {

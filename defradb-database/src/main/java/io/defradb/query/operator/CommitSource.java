@@ -49,11 +49,15 @@ final class CommitSource {
     if (document != null && !document.pastHeads().isEmpty()) {
       return chain(document.pastHeads(), null);
     }
-    return commits
-        .heads(row.docId())
-        .filter(it -> access.isVisible(it.docId())) // may belong to another collection
-        .<Iterator<CommitRow>>map(it -> chain(it.composite(), null))
-        .orElse(Collections.emptyIterator());
+    return composites(row.docId(), null);
+  }
+
+  /** Checks the access, too, since the document that is found may belong to another collection. */
+  private Iterator<CommitRow> composites(DocId docId, @Nullable Long depth) {
+    List<Cid> heads = commits.compositeHeads(docId).orElse(null);
+    return heads != null && access.isVisible(docId)
+        ? chain(heads, depth)
+        : Collections.emptyIterator();
   }
 
   Iterator<CommitRow> scan(PlanNode.CommitScan scan) {
@@ -61,6 +65,9 @@ final class CommitSource {
       return from(Cid.fromText(scan.cid()), scan);
     }
     if (scan.docId() != null) {
+      if (CommitRow.COMPOSITE.equals(scan.fieldName()) && !scan.isCollectionOnly()) {
+        return composites(new DocId(scan.docId()), scan.depth());
+      }
       return commits
           .heads(new DocId(scan.docId()))
           .map(it -> chains(it, scan))

@@ -152,6 +152,7 @@ class LocalWriteVectorsTest {
       return;
     }
     CommitReader.DocumentHeads heads = transaction.commits().heads(new DocId(docId)).orElseThrow();
+    assertThat(transaction.commits().compositeHeads(new DocId(docId))).contains(heads.composite());
     Cid cid = Cid.fromText(head.get("cid").asText());
     boolean isKnown =
         heads.composite().contains(cid)
