@@ -121,10 +121,10 @@ public final class StartCommand {
     List<String> warnings = StartWarnings.of(settings, config);
     boolean isFirst = settings.writeConfigFile();
     Logger log = LoggerFactory.getLogger("cli");
+    var signals = StopSignals.handle();
     log.info("Starting DefraDB");
     warnings.forEach(log::warn);
     endWithoutMemory(call.console().err());
-    var signals = new StopSignals();
     try (DefraNode node = DefraNode.start(config)) {
       awaitEnd(node, signals, log);
     } catch (DefraException failure) {
@@ -160,7 +160,7 @@ public final class StartCommand {
 
   /** Waits until the node has stopped itself or a signal arrives. */
   private static void awaitEnd(DefraNode node, StopSignals signals, Logger log) {
-    signals.interrupt(Thread.currentThread());
+    signals.started();
     try {
       node.awaitStop();
     } catch (InterruptedException signal) {

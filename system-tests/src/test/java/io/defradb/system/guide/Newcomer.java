@@ -106,10 +106,27 @@ public final class Newcomer implements AutoCloseable {
 
   /** Stops the newest background process like Ctrl-C, and returns its exit code. */
   int stop() throws InterruptedException {
-    Process newest = running.remove(running.size() - 1);
-    newest.destroy();
+    newest().destroy();
+    return awaitEnd();
+  }
+
+  /** Sends signals, such as {@code HUP}, to the newest background process. */
+  void signal(String... names) throws IOException, InterruptedException {
+    for (String name : names) {
+      succeed("kill -" + name + " " + newest().pid());
+    }
+  }
+
+  /** Waits for the end of the newest background process, and returns its exit code. */
+  int awaitEnd() throws InterruptedException {
+    Process newest = newest();
     assertThat(newest.waitFor(WAIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    running.remove(newest);
     return newest.exitValue();
+  }
+
+  private Process newest() {
+    return running.get(running.size() - 1);
   }
 
   /**
