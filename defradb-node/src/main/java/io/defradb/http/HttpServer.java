@@ -234,7 +234,13 @@ public final class HttpServer implements AutoCloseable {
   @Override
   public void close() {
     stop();
-    loops.terminationFuture().awaitUninterruptibly(GRACE_SECONDS, TimeUnit.SECONDS);
+    try {
+      // The future of their end would be completed by yet another thread.
+      loops.awaitTermination(GRACE_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException stop) {
+      loops.terminationFuture().awaitUninterruptibly(GRACE_SECONDS, TimeUnit.SECONDS);
+      Thread.currentThread().interrupt();
+    }
   }
 
   /**
@@ -259,7 +265,9 @@ public final class HttpServer implements AutoCloseable {
       workers.shutdownNow();
       Thread.currentThread().interrupt();
     }
-    connections.close().awaitUninterruptibly(GRACE_SECONDS, TimeUnit.SECONDS);
+    if (!connections.isEmpty()) {
+      connections.close().awaitUninterruptibly(GRACE_SECONDS, TimeUnit.SECONDS);
+    }
     // Netty first starts the threads of unused loops, for which the caller need not wait.
     loops.acceptor().execute(() -> loops.shutdownGracefully(0, GRACE_SECONDS, TimeUnit.SECONDS));
   }

@@ -469,9 +469,11 @@ public final class RocksDbStore implements KeyValueStore {
   }
 
   private void free() {
-    try (var options = new FlushOptions().setWaitForFlush(true)) {
+    try {
       if (!isDiscarded && isWorthFlushing()) {
-        database.flush(options, handles);
+        try (var options = new FlushOptions().setWaitForFlush(true)) {
+          database.flush(options, handles);
+        }
       }
     } catch (RocksDBException e) {
       // The log has everything: the next opening replays it, as after a crash.

@@ -39,11 +39,12 @@ public final class TcpLoops implements AutoCloseable {
   /** Runs the queued tasks, then stops the threads. Waits a few seconds for that. */
   @Override
   public void close() {
-    var unused = group.shutdownGracefully(0, END_SECONDS, TimeUnit.SECONDS);
+    var terminated = group.shutdownGracefully(0, END_SECONDS, TimeUnit.SECONDS);
     try {
       // The future would be completed by yet another thread, which must start first.
       group.awaitTermination(2 * END_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException stop) {
+      terminated.awaitUninterruptibly(2 * END_SECONDS, TimeUnit.SECONDS);
       Thread.currentThread().interrupt();
     }
   }
