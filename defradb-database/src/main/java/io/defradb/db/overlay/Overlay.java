@@ -254,6 +254,7 @@ public final class Overlay implements AutoCloseable {
         }
       }
     }
+    // Only large transactions spill, so only they load the classes of streams of numbers.
     return spilled == null ? held.toArray() : withSpilled(held, spilled, columns);
   }
 
