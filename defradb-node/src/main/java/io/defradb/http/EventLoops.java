@@ -8,7 +8,10 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -26,10 +29,11 @@ final class EventLoops extends MultiThreadIoEventLoopGroup {
 
   private static final int CONNECTION = 2;
 
-  private record Loop(EventLoop executor, AtomicInteger load) {}
+  private record Loop(EventLoop executor, AtomicInteger load, AtomicBoolean hasThread) {}
 
   private final EventLoop acceptor;
   private final List<Loop> loops = new ArrayList<>();
+  private final CountDownLatch closing = new CountDownLatch(1);
 
   /**
    * @param count loops besides the acceptor. The thread of each starts with its first connection
@@ -37,7 +41,7 @@ final class EventLoops extends MultiThreadIoEventLoopGroup {
   EventLoops(int count, ThreadFactory threads) {
     super(count + 1, threads, NioIoHandler.newFactory());
     for (EventExecutor executor : this) {
-      loops.add(new Loop((EventLoop) executor, new AtomicInteger()));
+      loops.add(new Loop((EventLoop) executor, new AtomicInteger(), new AtomicBoolean()));
     }
     acceptor = loops.remove(0).executor();
   }
@@ -65,6 +69,7 @@ final class EventLoops extends MultiThreadIoEventLoopGroup {
       }
       AtomicInteger load = emptiest.load();
       if (load.compareAndSet(least, least + CONNECTION)) {
+        emptiest.hasThread().set(true);
         ChannelFuture registered = emptiest.executor().register(connection);
         connection.closeFuture().addListener(unused -> load.addAndGet(-CONNECTION));
         return registered;
@@ -90,5 +95,42 @@ final class EventLoops extends MultiThreadIoEventLoopGroup {
       }
     }
     return false;
+  }
+
+  /**
+   * Lets the loops wait for {@link #end} instead of their sockets, and returns at once. Java delays
+   * the end of a process by 300 ms for threads that wait for sockets.
+   */
+  void pause() {
+    pause(acceptor);
+    for (Loop loop : loops) {
+      if (loop.hasThread().get()) {
+        pause(loop.executor());
+      }
+    }
+  }
+
+  /**
+   * Pauses a loop in its next round. Until then, closed connections release what their responses
+   * have held, and a selection releases the port of the closed listener.
+   */
+  @SuppressWarnings("FutureReturnValueIgnored") // waiting cannot fail
+  private void pause(EventLoop loop) {
+    loop.execute(() -> loop.schedule(this::awaitClosing, 0, TimeUnit.SECONDS));
+  }
+
+  private void awaitClosing() {
+    try {
+      closing.await();
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Ends the threads, and waits for that at most the given time. */
+  void end(long seconds) {
+    closing.countDown();
+    shutdownGracefully(0, seconds, TimeUnit.SECONDS)
+        .awaitUninterruptibly(seconds, TimeUnit.SECONDS);
   }
 }

@@ -234,18 +234,12 @@ public final class HttpServer implements AutoCloseable {
   @Override
   public void close() {
     stop();
-    try {
-      // The future of their end would be completed by yet another thread.
-      loops.awaitTermination(GRACE_SECONDS, TimeUnit.SECONDS);
-    } catch (InterruptedException stop) {
-      loops.terminationFuture().awaitUninterruptibly(GRACE_SECONDS, TimeUnit.SECONDS);
-      Thread.currentThread().interrupt();
-    }
+    loops.end(GRACE_SECONDS);
   }
 
   /**
    * Stops listening, lets running requests end for a while, then closes all connections. The event
-   * loops end in the background.
+   * loops are idle from then on, and {@link #close} ends them.
    */
   public void stop() {
     if (workers.isShutdown()) {
@@ -265,11 +259,8 @@ public final class HttpServer implements AutoCloseable {
       workers.shutdownNow();
       Thread.currentThread().interrupt();
     }
-    if (!connections.isEmpty()) {
-      connections.close().awaitUninterruptibly(GRACE_SECONDS, TimeUnit.SECONDS);
-    }
-    // Netty first starts the threads of unused loops, for which the caller need not wait.
-    loops.acceptor().execute(() -> loops.shutdownGracefully(0, GRACE_SECONDS, TimeUnit.SECONDS));
+    connections.close().awaitUninterruptibly(GRACE_SECONDS, TimeUnit.SECONDS);
+    loops.pause();
   }
 
   private void endQueries() throws InterruptedException {

@@ -271,16 +271,32 @@ public final class DefraNode implements AutoCloseable {
     stopped.await();
   }
 
-  /** Lets running requests end, then stops the node. It may be called repeatedly. */
+  /**
+   * Lets running requests end, then stops the node and its threads. It may be called repeatedly.
+   */
   @Override
   public synchronized void close() {
+    try {
+      stop();
+    } finally {
+      if (server != null) {
+        server.close();
+      }
+    }
+  }
+
+  /**
+   * Lets running requests end, disconnects from peers and closes the store, but leaves idle threads
+   * to {@link #close}. A process that is about to end needs no more than this.
+   */
+  public synchronized void stop() {
     if (isClosed) {
       return;
     }
     isClosed = true;
-    try (HttpServer httpServer = server) {
-      if (httpServer != null) {
-        httpServer.stop();
+    try {
+      if (server != null) {
+        server.stop();
       }
       PeerServices peerServices = peers;
       if (peerServices != null) {

@@ -4,13 +4,18 @@ import static io.defradb.node.TestNodes.graphql;
 import static io.defradb.node.TestNodes.sendRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.identity.FileKeyring;
 import io.defradb.identity.Keyring;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -79,6 +84,36 @@ class DefraNodeTest {
       assertThat(graphql(node, "{User{age}}")).isEqualTo("{\"data\":{\"User\":[{\"age\":31}]}}");
       assertThat(sendRequest(node, "GET", "/api/v0/node/identity", "").body()).isEqualTo(identity);
       assertThat(feedId(node)).isEqualTo(feedId);
+    }
+  }
+
+  @Test
+  void givenAClientThatReadsNoMore_whenTheNodeIsOnlyStopped_thenItsPortAndStoreAreFree()
+      throws Exception {
+    try (DefraNode node = DefraNode.start(TestNodes.onDisk(root));
+        var client = new Socket()) {
+      sendRequest(node, "POST", "/api/v0/schema", SCHEMA);
+      String name = "x".repeat(1 << 19);
+      for (int age = 0; age < 32; age++) { // more than the buffers of a connection hold
+        String document = "{\"name\":\"" + name + "\",\"age\":" + age + "}";
+        sendRequest(node, "POST", "/api/v0/collections/User", document);
+      }
+      InetSocketAddress address = node.httpAddress();
+      client.connect(address);
+      String request =
+          "GET /api/v0/changes/snapshot?collections=User HTTP/1.1\r\nHost: localhost\r\n\r\n";
+      client.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+      assertThat(client.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
+
+      node.stop();
+
+      await()
+          .ignoreException(BindException.class)
+          .untilAsserted(
+              () -> new ServerSocket(address.getPort(), 1, address.getAddress()).close());
+      try (DefraNode next = DefraNode.start(TestNodes.onDisk(root))) {
+        assertThat(graphql(next, "{_count(User:{})}")).isEqualTo("{\"data\":{\"_count\":32}}");
+      }
     }
   }
 

@@ -127,15 +127,16 @@ public final class StartCommand {
     endWithoutMemory(call.console().err());
     try (DefraNode node = DefraNode.start(config)) {
       awaitEnd(node, signals, log);
+      if (signals.hasArrived()) {
+        node.stop();
+        Runtime.getRuntime().halt(0); // the system ends the idle threads sooner than Java would
+      }
     } catch (DefraException failure) {
       if (isFirst && OF_SETTINGS.contains(failure.code())) {
         settings.deleteConfigFile(); // or later starts and clients would read invalid values
       }
       Optional.ofNullable(ADVICE.get(failure.code())).ifPresent(log::error);
       throw failure;
-    }
-    if (signals.hasArrived()) {
-      Runtime.getRuntime().halt(0); // the process was asked to stop, and everything is closed
     }
   }
 
