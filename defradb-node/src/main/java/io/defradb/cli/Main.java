@@ -25,9 +25,7 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) {
-    if (arguments.length > 0 && arguments[0].equals("client")) {
-      ParserPreloader.start();
-    }
+    ParserPreloader.startFor(arguments);
     int code;
     try {
       String[] given = ProcessText.arguments(arguments);
