@@ -132,8 +132,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements Link {
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof SslHandshakeCompletionEvent completion) {
       if (completion.isSuccess()) {
-        // The codec learns only after this event how many streams the peer allows.
-        loop.execute(this::authenticate);
+        authenticate();
       } else {
         end(failed(completion.cause()));
       }
@@ -145,13 +144,15 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements Link {
     }
   }
 
+  /** Checks the peer at once, so that a refusal is reported even if the peer closes first. */
   private void authenticate() {
     try {
       PeerId peer = TlsCredentials.peer(channel.sslEngine().getSession(), expected);
       if (peer.equals(self)) {
         throw new DefraException(ErrorCode.INVALID_ARGUMENT, "the peer is this host itself");
       }
-      handshake.complete(new SecuredConnection(this, peer, this::startStreams));
+      // The codec learns only after this event how many streams the peer allows.
+      loop.execute(() -> handshake.complete(new SecuredConnection(this, peer, this::startStreams)));
     } catch (DefraException refused) {
       end(refused);
     } catch (SSLPeerUnverifiedException noCertificate) {
