@@ -241,6 +241,19 @@ class GettingStartedTest {
     assertThat(newcomer.refused(typed)).contains("install a JDK");
   }
 
+  /** The copy has no sources, so the build that it begins fails at once. */
+  @Test
+  void givenABuildWithoutTheNode_whenTheQuickstartIsTyped_thenItBuilds() throws Exception {
+    newcomer.succeed(
+        """
+        cp '%s' .
+        mkdir -p quickstart-app/target connect-source/target/plugin connect-sink/target/plugin
+        touch quickstart-app/target/quickstart-app.jar
+        """
+            .formatted(Newcomer.CHECKOUT.resolve("quickstart")));
+    assertThat(newcomer.type("TMPDIR=$PWD ./quickstart").out()).startsWith("Building");
+  }
+
   @Test
   void givenAMistake_whenTyped_thenOneSentenceSaysWhich() throws Exception {
     Files.delete(home.resolve(".env"));
