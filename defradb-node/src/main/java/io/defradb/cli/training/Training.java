@@ -36,6 +36,13 @@ record Training(Path command, Path work, int requests) {
 
   private static final int LOOP_ROUNDS_PER_CALL = 100;
 
+  /**
+   * Keeps machine code out of an archive. Java generates it for the processor of this machine, and
+   * would run it unchecked on one that lacks its instructions.
+   */
+  private static final String NO_MACHINE_CODE =
+      "-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching";
+
   /** Prefixes of classes that load and generate classes, which is rare once there is an archive. */
   private static final List<String> CLASS_LOADING =
       List.of(
@@ -128,8 +135,8 @@ record Training(Path command, Path work, int requests) {
   private Path archive(String name, String word) throws IOException, InterruptedException {
     if (hasProfiles()) {
       String options =
-          "-XX:AOTMode=create -XX:AOTConfiguration=%s.aotconf -XX:AOTCache=%s"
-              .formatted(name, file(name));
+          "-XX:AOTMode=create -XX:AOTConfiguration=%s.aotconf -XX:AOTCache=%s %s"
+              .formatted(name, file(name), NO_MACHINE_CODE);
       RunningNode.run(command, work, options, List.of(word));
     }
     return work.resolve(file(name));

@@ -43,6 +43,7 @@ class PackageTest {
 
     // A cache that Java cannot use would be an error with this option.
     assertThat(defradb("-XX:AOTMode=on", "version")).contains("defradb ", " on Java ");
+    assertArchivesHaveNoMachineCode();
     Path log = folder.resolve("log");
     Process node =
         shell("-XX:AOTMode=on", "start", "--no-mdns", "--p2paddr", QUIC, "--url", "127.0.0.1:0")
@@ -70,6 +71,14 @@ class PackageTest {
       node.destroyForcibly().onExit().join();
     }
     assertThat(Files.readString(log)).doesNotContain("WARNING", "Exception", " ERR ");
+  }
+
+  /** Code for the processor of the build would crash one with fewer instructions. */
+  private void assertArchivesHaveNoMachineCode() throws Exception {
+    for (String command : List.of("client", "start")) {
+      assertThat(defradb("-XX:AOTMode=on -Xlog:aot+codecache+init", command, "--help"))
+          .contains("AOT Code Cache is empty");
+    }
   }
 
   /** Uses the libraries that load native code, resources or generated classes. */
