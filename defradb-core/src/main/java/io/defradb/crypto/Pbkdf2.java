@@ -133,7 +133,10 @@ public final class Pbkdf2 {
     compress(hash, schedule);
   }
 
-  /** Hashes one block, which is in the first words of the schedule. */
+  /**
+   * Hashes one block, which is in the first words of the schedule. Rotations are written as shifts,
+   * because the JVM would count each call of {@link Long#rotateRight} during a start.
+   */
   private static void compress(long[] hash, long[] schedule) {
     for (int i = BLOCK_WORDS; i < ROUNDS; i++) {
       long near = schedule[i - 15];
@@ -141,8 +144,8 @@ public final class Pbkdf2 {
       schedule[i] =
           schedule[i - 16]
               + schedule[i - 7]
-              + (Long.rotateRight(near, 1) ^ Long.rotateRight(near, 8) ^ near >>> 7)
-              + (Long.rotateRight(far, 19) ^ Long.rotateRight(far, 61) ^ far >>> 6);
+              + ((near >>> 1 | near << 63) ^ (near >>> 8 | near << 56) ^ near >>> 7)
+              + ((far >>> 19 | far << 45) ^ (far >>> 61 | far << 3) ^ far >>> 6);
     }
     long a = hash[0];
     long b = hash[1];
@@ -155,8 +158,8 @@ public final class Pbkdf2 {
     for (int i = 0; i < ROUNDS; i++) {
       long chosen = g ^ e & (f ^ g);
       long majority = a & b | c & (a | b);
-      long turnedE = Long.rotateRight(e, 14) ^ Long.rotateRight(e, 18) ^ Long.rotateRight(e, 41);
-      long turnedA = Long.rotateRight(a, 28) ^ Long.rotateRight(a, 34) ^ Long.rotateRight(a, 39);
+      long turnedE = (e >>> 14 | e << 50) ^ (e >>> 18 | e << 46) ^ (e >>> 41 | e << 23);
+      long turnedA = (a >>> 28 | a << 36) ^ (a >>> 34 | a << 30) ^ (a >>> 39 | a << 25);
       long next = h + turnedE + chosen + ROUND_CONSTANTS[i] + schedule[i];
       h = g;
       g = f;
