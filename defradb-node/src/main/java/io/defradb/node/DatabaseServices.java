@@ -65,7 +65,9 @@ final class DatabaseServices implements AutoCloseable {
             config.acp().scope(),
             backups(config),
             clock);
-    engine.every(NATIVE_MEMORY, new NativeMemory());
+    if (!NativeMemory.isTrimmedByJava()) {
+      engine.every(NATIVE_MEMORY, new NativeMemory());
+    }
   }
 
   /**

@@ -40,6 +40,14 @@ final class NativeMemory implements Runnable {
   private long leastBytes = Long.MAX_VALUE;
 
   /**
+   * Returns whether the launcher has told the JVM to return freed memory. Asking the JVM itself,
+   * like {@link #trim}, would load some 300 classes of JMX.
+   */
+  static boolean isTrimmedByJava() {
+    return Boolean.getBoolean("defradb.native.trimmed");
+  }
+
+  /**
    * Makes large blocks of native memory return to the system as soon as they are freed, unless the
    * environment configures allocation. Does nothing with other C libraries.
    */
