@@ -88,7 +88,13 @@ record Training(Path command, Path work, int requests) {
 
   /** Records client commands. They go to the peer, so that the node's archive stays small. */
   private void recordClient(RunningNode peer) throws IOException, InterruptedException {
+    // On the machine of a node, every command reads that node's settings.
+    Path root = Files.createDirectories(work.resolve(".defradb"));
+    Files.copy(work.resolve("peer/config.yaml"), root.resolve("config.yaml"));
     String options = recording("client") + " -D" + ClientWorkload.NODE + "=" + peer.url();
+    if (hasProfiles()) { // a command ends before the methods of profiles are compiled
+      options += " -XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining";
+    }
     RunningNode.run(command, work, options, List.of("--prepare"));
   }
 
