@@ -126,6 +126,7 @@ public final class StartCommand {
     warnings.forEach(log::warn);
     endWithoutMemory(call.console().err());
     try (DefraNode node = DefraNode.start(config)) {
+      ReadyFile.create(call.console());
       awaitEnd(node, signals, log);
       if (signals.hasArrived()) {
         node.stop();

@@ -30,6 +30,7 @@ class ServiceScriptsTest {
     Files.createDirectories(folder.resolve("bin"));
     Files.createFile(folder.resolve("calls"));
     command("getent", "exit 0");
+    command("install", "echo \"$*\" >>\"" + folder + "/installed\"");
     command(
         "systemctl",
         "echo \"$*\" >>\"" + folder + "/calls\"; [ \"$2\" != is-enabled ] || exit $DISABLED");
@@ -45,6 +46,7 @@ class ServiceScriptsTest {
     String text =
         Files.readString(SCRIPTS.resolve(script))
             .replace("/etc/", folder + "/etc/")
+            .replace("/var/", folder + "/var/")
             .replace("/run/", folder + "/run/");
     var command = new ArrayList<>(List.of("sh", "-c", text, script));
     command.addAll(List.of(arguments.split(" ")));
@@ -72,6 +74,23 @@ class ServiceScriptsTest {
   void givenAPackageManager_whenItRunsAScript_thenTheServiceIsInTheRightState(
       String script, String arguments, boolean isEnabled, String expected) throws Exception {
     assertThat(run(script, arguments, isEnabled)).isEqualTo(expected);
+  }
+
+  @Test
+  void givenNoSystemd_whenThePackageIsInstalled_thenItsUserGetsFoldersForDataAndBackups()
+      throws Exception {
+    Files.delete(folder.resolve("run/systemd/system"));
+    assertThat(run("postinst", "configure", false)).isEmpty();
+    String owned = "-d -o defradb -g defradb -m 700 " + folder;
+    assertThat(Files.readAllLines(folder.resolve("installed")))
+        .containsExactly(owned + "/var/lib/defradb", owned + "/var/backups/defradb");
+  }
+
+  @Test
+  void givenANodeThatCannotStart_whenThePackageIsInstalled_thenTheInstallationSucceeds()
+      throws Exception {
+    command("systemctl", "echo \"$*\" >>\"" + folder + "/calls\"; [ $1 = daemon-reload ]");
+    assertThat(run("postinst", "configure", false)).isEqualTo("enable --now defradb");
   }
 
   @Test
