@@ -1,10 +1,9 @@
 # Thin: Maven builds, this only gives a newcomer the words of the guide.
 PREFIX ?= $(HOME)/.local
 path ?= .
-requests ?= 16000
 slower = echo "Nodes will start more slowly: Java made no archive of loaded classes" >&2
 
-.PHONY: build program test dist images install uninstall tls-certs clean
+.PHONY: build program test dist packages libraries images install uninstall tls-certs clean
 
 build: program
 	@bin/defradb --prepare || $(slower)
@@ -15,16 +14,22 @@ program:
 test:
 	mvn -B verify
 
-# Packages with a Java runtime of their own, in distribution/target/packages. A node serves so many
-# requests before, from which Java learns what to compile.
+# The files of a release, in distribution/target/packages. docs/install.md explains the variables.
 dist:
-	@version=$$("$$JAVA_HOME/bin/java" -version 2>&1 | sed -n 's/.* version "\([0-9]*\).*/\1/p'); \
-	[ "$${version:-0}" -ge 25 ] || { \
-	  echo "make dist needs JAVA_HOME to name a JDK 25 or newer, such as that of https://adoptium.net" >&2; \
-	  exit 1; }
 	@rm -rf distribution/target/packages
-	mvn -q -B -DskipTests -Dquick -Ddist -Dtraining.requests=$(requests) -pl distribution -am verify
+	@$(MAKE) --no-print-directory packages
+	@$(MAKE) --no-print-directory libraries
 	@ls -lh distribution/target/packages
+
+# Packages with a Java runtime of their own, for this machine or for the platform of the folder jmods.
+packages:
+	@distribution/src/release/packages "$(jmods)" "$(requests)" "$(archives)"
+
+# The connectors, and the libraries with their sources and Javadoc.
+libraries:
+	mvn -q -B -ntp -DskipTests -Dquick -Dmaven.javadoc.skip=false -Dcyclonedx.skip=false \
+	  -pl connect-source,connect-sink,defradb-junit -am package
+	@distribution/src/release/libraries distribution/target/packages
 
 # Container images of the packages' program and of a Connect worker with both connectors, as archives
 # beside the packages. NODE_BASE and CONNECT_BASE replace the base images, see distribution/src/images/build.

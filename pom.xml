@@ -634,6 +634,22 @@
           <groupId>org.cyclonedx</groupId>
           <artifactId>cyclonedx-maven-plugin</artifactId>
           <version>2.9.3</version>
+          <executions>
+            <execution>
+              <!-- target/bom.json lists the libraries that a package or a connector contains. -->
+              <id>sbom</id>
+              <phase>package</phase>
+              <goals>
+                <goal>makeBom</goal>
+              </goals>
+              <configuration>
+                <outputFormat>json</outputFormat>
+                <includeProvidedScope>false</includeProvidedScope>
+                <includeBomSerialNumber>false</includeBomSerialNumber>
+                <skipAttach>true</skipAttach>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
@@ -804,6 +820,7 @@
         </property>
       </activation>
       <properties>
+        <cyclonedx.skip>true</cyclonedx.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
         <spotless.check.skip>true</spotless.check.skip>
       </properties>

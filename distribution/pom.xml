@@ -26,6 +26,10 @@
       <groupId>org.ow2.asm</groupId>
       <artifactId>asm</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+    </dependency>
   </dependencies>
 
   <profiles>
@@ -96,7 +100,7 @@
     </profile>
 
     <profile>
-      <!-- make dist: with JDK 25 or newer. -->
+      <!-- make packages: with JDK 25 or newer. -->
       <id>dist</id>
       <activation>
         <property>
@@ -104,10 +108,14 @@
         </property>
       </activation>
       <properties>
+        <cyclonedx.skip>false</cyclonedx.skip>
         <packages>${project.build.directory}/packages</packages>
         <program>${project.build.directory}/defradb</program>
         <!-- Requests from which the profiles of methods are made. -->
         <training.requests>16000</training.requests>
+        <!-- The options of PackageCommand. -->
+        <package.jmods/>
+        <package.archives/>
       </properties>
       <build>
         <plugins>
@@ -128,20 +136,28 @@
                       <arg file="${program}"/>
                       <arg value="${project.build.outputTimestamp}"/>
                       <arg value="${training.requests}"/>
+                      <arg value="--jmods=${package.jmods}"/>
+                      <arg value="--archives=${package.archives}"/>
                     </java>
                     <copy file="${project.build.directory}/licenses/THIRD-PARTY.txt" todir="${program}"/>
+                    <echo file="${program}/THIRD-PARTY.txt" append="true" message="${line.separator}The Java runtime is OpenJDK (GPL-2.0-only WITH Classpath-exception-2.0): see runtime/legal.${line.separator}"/>
                   </target>
                 </configuration>
               </execution>
               <execution>
-                <id>checksums</id>
+                <id>sbom-and-checksums</id>
                 <phase>verify</phase>
                 <goals>
                   <goal>run</goal>
                 </goals>
                 <configuration>
                   <target>
-                    <checksum algorithm="SHA-256" fileext=".sha256" pattern="{0}  {1}">
+                    <java classname="io.defradb.distribution.SbomCommand" classpathref="maven.compile.classpath" fork="true" failonerror="true">
+                      <arg file="${project.build.directory}/bom.json"/>
+                      <arg file="${program}/runtime"/>
+                      <arg file="${packages}/defradb-${project.version}-${platform}.cdx.json"/>
+                    </java>
+                    <checksum forceoverwrite="true" algorithm="SHA-256" fileext=".sha256" pattern="{0}  {1}">
                       <fileset dir="${packages}" excludes="*.sha256"/>
                     </checksum>
                   </target>
@@ -152,21 +168,6 @@
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <phase>package</phase>
-                <goals>
-                  <goal>makeBom</goal>
-                </goals>
-                <configuration>
-                  <outputDirectory>${packages}</outputDirectory>
-                  <outputName>defradb-${project.version}.cdx</outputName>
-                  <outputFormat>json</outputFormat>
-                  <includeBomSerialNumber>false</includeBomSerialNumber>
-                  <skipAttach>true</skipAttach>
-                </configuration>
-              </execution>
-            </executions>
           </plugin>
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
@@ -401,6 +402,8 @@
                   <requires>
                     <!-- Its package has another name on SUSE than on Fedora. -->
                     <require>/usr/sbin/useradd</require>
+                    <!-- For RocksDB. -->
+                    <require>libstdc++.so.6()(64bit)</require>
                   </requires>
                 </configuration>
               </execution>

@@ -82,6 +82,20 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- The same, for the test that collects the libraries of a release. -->
+      <groupId>io.defradb</groupId>
+      <artifactId>defradb-junit</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <!-- Builds its class path first; nothing of it comes onto this one. -->
       <groupId>io.defradb</groupId>
       <artifactId>worker-kafka-3.9</artifactId>

@@ -33,7 +33,17 @@ jobs:
           "-DnewVersion=${GITHUB_REF_NAME#v}" -DprocessAllModules -DgenerateBackupPoms=false
           -DupdateBuildOutputTimestampPolicy=never
       - if: runner.os != 'Windows'
-        run: make dist
+        run: |
+          make packages
+          distribution/src/release/check distribution/target/packages/*.tar.gz
+      - name: Run the package on a processor without AVX
+        if: matrix.machine == 'ubuntu-24.04'
+        run: |
+          sudo apt-get update && sudo apt-get install -y qemu-user-static
+          distribution/src/release/check distribution/target/packages/*.tar.gz qemu-x86_64-static -cpu Nehalem
+      - name: Install the Debian package and run its service
+        if: runner.os == 'Linux'
+        run: sudo distribution/src/release/check-service distribution/target/packages/*.deb
       - name: Make the package for Windows and run it
         if: runner.os == 'Windows'
         run: |
@@ -62,23 +72,16 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - run: >
           mvn -q -B -ntp org.codehaus.mojo:versions-maven-plugin:2.21.0:set
           "-DnewVersion=${GITHUB_REF_NAME#v}" -DprocessAllModules -DgenerateBackupPoms=false
           -DupdateBuildOutputTimestampPolicy=never
-      - run: >
-          mvn -B -ntp -DskipTests -pl connect-source,connect-sink,defradb-junit,defradb-bom -am
-          "-DaltDeploymentRepository=release::file://$PWD/target/repository" deploy
-      - run: |
-          mkdir packages
-          cp connect-source/target/plugin/*.zip connect-sink/target/plugin/*.zip packages
-          tar -C target -czf packages/maven-repository.tar.gz repository
-          cd packages && for file in *; do sha256sum "$file" >"$file.sha256"; done
+      - run: make libraries
       - uses: actions/upload-artifact@v6
         with:
           name: libraries
-          path: packages/*
+          path: distribution/target/packages/*
 
   release:
     needs: [packages, libraries]

@@ -1,12 +1,16 @@
 package io.defradb.distribution;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Uses {@code jlink} to build the minimal Java runtime of a release package, with the program and
@@ -17,18 +21,24 @@ final class JavaRuntime {
   private static final List<String> MODULES =
       List.of(ProgramModule.NAME, "jdk.jcmd", "jdk.naming.dns");
 
+  private static final Pattern VERSION = Pattern.compile("JAVA_VERSION=\"([^\"]+)\"");
   private static final String PROVIDER = "security.provider.";
   private static final String CIPHERS = "SunJCE";
 
   private JavaRuntime() {}
 
-  /** Creates the runtime with the program, which is the jar of its {@link ProgramModule}. */
-  static void link(Path program, Path target, Platform platform) throws IOException {
+  /**
+   * Creates the runtime with the program, which is the jar of its {@link ProgramModule}.
+   *
+   * @param jmods the modules of a JDK for the platform; {@code null} = those of the running JDK
+   */
+  static void link(Path program, @Nullable Path jmods, Path target, Platform platform)
+      throws IOException {
     List<String> options =
         new ArrayList<>(
             List.of(
                 "--module-path",
-                program.toString(),
+                jmods == null ? program.toString() : program + File.pathSeparator + jmods,
                 "--compress=zip-9:filter=/" + ProgramModule.NAME + "/**",
                 "--add-modules",
                 String.join(",", MODULES),
@@ -37,12 +47,22 @@ final class JavaRuntime {
                 "--no-man-pages",
                 "--output",
                 target.toString()));
-    if (platform.isWindows()) {
+    if (platform.isWindows() && platform.equals(Platform.current())) { // jlink runs the runtime
       options.add("--generate-cds-archive"); // the archives of DefraDB's own classes build on it
     }
     JdkTool.run("jlink", options);
     makePlain(target);
     preferCiphers(target.resolve("conf/security/java.security"));
+  }
+
+  /** Returns the version of a linked runtime, such as 25.0.3. */
+  static String version(Path runtime) throws IOException {
+    Path release = runtime.resolve("release");
+    Matcher version = VERSION.matcher(Files.readString(release));
+    if (!version.find()) {
+      throw new IOException("no version in " + release);
+    }
+    return version.group(1);
   }
 
   /**

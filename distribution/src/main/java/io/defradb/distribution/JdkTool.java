@@ -10,8 +10,8 @@ import java.util.spi.ToolProvider;
 final class JdkTool {
   private JdkTool() {}
 
-  /** Runs a tool, and fails with its output if the tool does. */
-  static void run(String name, List<String> arguments) throws IOException {
+  /** Runs a tool and returns its output. Fails with that output if the tool fails. */
+  static String run(String name, List<String> arguments) throws IOException {
     ToolProvider tool =
         ToolProvider.findFirst(name).orElseThrow(() -> new IOException("this JDK has no " + name));
     var output = new StringWriter();
@@ -21,5 +21,6 @@ final class JdkTool {
     if (code != 0) {
       throw new IOException(name + " failed: " + output);
     }
+    return output.toString();
   }
 }

@@ -5,10 +5,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The build tool that assembles a self-contained release folder with DefraDB, a Java runtime, this
+ * The build tool that assembles a self-contained release folder with DefraDB, a Java runtime, one
  * platform's native libraries, and JVM archives for a faster start. The archives contain loaded
  * classes and method profiles. Everything has one time stamp, so that packages of equal folders are
  * equal.
@@ -19,22 +20,16 @@ import java.util.stream.Stream;
 public final class PackageCommand {
   static final int JAVA_MIN = 25;
 
-  private static final String USAGE =
-      """
-      usage: PackageCommand PROGRAM TARGET TIME REQUESTS
-        PROGRAM   folder with bin and lib, as built by the module defradb-node
-        TARGET    folder to create; an existing one is replaced
-        TIME      time stamp of all files, such as 2026-01-01T00:00:00Z
-        REQUESTS  number of requests from which method profiles are made; 0 = make no archives, which
-                  are the only files that differ between two builds. Without effect on Windows
-      """;
-
   private PackageCommand() {}
 
   public static void main(String[] arguments) throws IOException, InterruptedException {
-    if (arguments.length != 4) {
-      System.err.print(USAGE);
+    PackageSettings settings;
+    try {
+      settings = PackageSettings.of(List.of(arguments));
+    } catch (IllegalArgumentException invalid) {
+      System.err.printf("Error: %s%n%s", invalid.getMessage(), PackageSettings.USAGE);
       System.exit(2);
+      return;
     }
     if (Runtime.version().feature() < JAVA_MIN) {
       System.err.printf(
@@ -43,17 +38,17 @@ public final class PackageCommand {
           JAVA_MIN, System.getProperty("java.home"), Runtime.version().feature());
       System.exit(1);
     }
-    Path target = Path.of(arguments[1]).toAbsolutePath().normalize();
-    create(
-        Path.of(arguments[0]), target, Instant.parse(arguments[2]), Integer.parseInt(arguments[3]));
-    System.out.println("created " + target);
+    create(settings);
+    System.out.println("created " + settings.target());
   }
 
-  private static void create(Path program, Path target, Instant time, int requests)
-      throws IOException, InterruptedException {
-    Platform platform = Platform.current();
+  private static void create(PackageSettings settings) throws IOException, InterruptedException {
+    Path program = settings.program();
+    Path target = settings.target();
+    Path jmods = settings.jmods();
+    Platform platform = jmods == null ? Platform.current() : Platform.ofModules(jmods);
     Folders.delete(target);
-    link(program.resolve("lib"), target, platform);
+    link(settings, platform);
     Folders.copy(program.resolve("lib/jvm"), target.resolve("lib/jvm"));
     Files.copy(program.resolve("LICENSE"), target.resolve("LICENSE"));
     Path bin = Files.createDirectory(target.resolve("bin"));
@@ -64,29 +59,24 @@ public final class PackageCommand {
       if (!command.toFile().setExecutable(true, false)) {
         throw new IOException("cannot make executable: " + command);
       }
-      if (requests > 0) {
-        addArchives(command, requests);
+      if (settings.archives() != null) {
+        ClassArchives.copy(settings.archives(), target);
+      } else if (settings.requests() > 0) {
+        ClassArchives.record(target, settings.requests());
       }
     }
-    setTimes(target, time);
+    setTimes(target, settings.time());
   }
 
-  private static void link(Path jars, Path target, Platform platform) throws IOException {
+  private static void link(PackageSettings settings, Platform platform) throws IOException {
+    Path target = settings.target();
     Path work = Files.createDirectories(target.resolve("work"));
     Path classes = work.resolve("classes");
-    Libraries.unpack(jars, classes, target, platform);
+    Libraries.unpack(settings.program().resolve("lib"), classes, target, platform);
     UnusedAttributes.remove(classes);
-    JavaRuntime.link(ProgramModule.create(classes, work), target.resolve("runtime"), platform);
+    Path module = ProgramModule.create(classes, work);
+    JavaRuntime.link(module, settings.jmods(), target.resolve("runtime"), platform);
     Folders.delete(work);
-  }
-
-  private static void addArchives(Path command, int requests)
-      throws IOException, InterruptedException {
-    var training = new ProcessBuilder(command.toString(), "--prepare", Integer.toString(requests));
-    int code = training.inheritIO().start().waitFor();
-    if (code != 0) {
-      throw new IOException(command + " --prepare ended with " + code);
-    }
   }
 
   private static void setTimes(Path folder, Instant time) throws IOException {

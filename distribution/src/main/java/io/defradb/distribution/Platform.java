@@ -1,7 +1,11 @@
 package io.defradb.distribution;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The operating system and CPU architecture for which a release package is built.
@@ -9,6 +13,8 @@ import java.util.Locale;
  * @param isArm whether the processor is a 64-bit ARM; otherwise it is an x86-64
  */
 record Platform(OperatingSystem system, boolean isArm) {
+  private static final Pattern OF_MODULE = Pattern.compile("(?m)^platform (\\w+)-(\\w+)");
+
   enum OperatingSystem {
     LINUX,
     MACOS,
@@ -20,14 +26,36 @@ record Platform(OperatingSystem system, boolean isArm) {
     return of(System.getProperty("os.name"), System.getProperty("os.arch"));
   }
 
-  /** Returns the platform with these names, as Java's system properties have them. */
+  /** Returns the platform of the JDK whose modules are in a folder. */
+  static Platform ofModules(Path jmods) throws IOException {
+    String base = jmods.resolve("java.base.jmod").toString();
+    Matcher platform = OF_MODULE.matcher(JdkTool.run("jmod", List.of("describe", base)));
+    if (!platform.find()) {
+      throw new IOException(base + " names no platform");
+    }
+    return of(platform.group(1), platform.group(2));
+  }
+
+  /**
+   * Returns the platform with these names, as Java's system properties or its modules have them.
+   *
+   * @throws IllegalArgumentException if there are no native libraries for it
+   */
   static Platform of(String system, String processor) {
     String name = system.toLowerCase(Locale.ROOT);
-    return new Platform(
-        name.startsWith("mac")
-            ? OperatingSystem.MACOS
-            : name.startsWith("windows") ? OperatingSystem.WINDOWS : OperatingSystem.LINUX,
-        processor.equals("aarch64"));
+    boolean isArm = processor.equals("aarch64");
+    if (isArm || processor.equals("amd64") || processor.equals("x86_64")) {
+      if (name.equals("linux")) {
+        return new Platform(OperatingSystem.LINUX, isArm);
+      }
+      if (name.startsWith("mac")) {
+        return new Platform(OperatingSystem.MACOS, isArm);
+      }
+      if (name.startsWith("windows") && !isArm) {
+        return new Platform(OperatingSystem.WINDOWS, false);
+      }
+    }
+    throw new IllegalArgumentException("there is no package for " + system + " on " + processor);
   }
 
   boolean isWindows() {

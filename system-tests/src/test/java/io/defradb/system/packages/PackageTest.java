@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,13 +29,22 @@ class PackageTest {
   private static final long MINUTES_MAX = 5;
   private static final String QUIC = "/ip4/127.0.0.1/udp/0/quic-v1";
 
-  @TempDir Path folder;
+  /** The place in a Linux program that names its processor. */
+  private static final int ELF_MACHINE = 18;
+
+  private static final byte ELF_ARM64 = (byte) 183;
+
+  @TempDir static Path folder;
+  private static Path unpacked;
+
+  @BeforeAll
+  static void createAndMove() throws Exception {
+    unpacked = Files.move(create("made", 100), folder.resolve("an other place"));
+  }
 
   @Test
   void givenAMachineWithoutJava_whenThePackageIsUnpacked_thenAllPartsOfANodeWork()
       throws Exception {
-    create("made", 100);
-    Files.move(folder.resolve("made"), folder.resolve("an other place"));
     Path path = Files.createDirectory(folder.resolve("path"));
     for (String command : List.of("env", "readlink")) {
       Files.createSymbolicLink(path.resolve(command), Path.of("/usr/bin", command));
@@ -52,12 +62,15 @@ class PackageTest {
     try {
       Awaitility.await()
           .atMost(MINUTES_MAX, TimeUnit.MINUTES)
-          .until(() -> !node.isAlive() || Files.readString(log).contains("GraphQL endpoint"));
+          .until(() -> !node.isAlive() || Files.exists(folder.resolve("ready")));
       String url =
           Files.readString(log).replaceFirst("(?s).*endpoint at (\\S+)/api/v0/graphql.*", "$1");
       defradb("", "client", "--url", url, "schema", "add", "type User { name: String }");
       String create = "mutation { create_User(input: {name: \"Bob\"}) { name } }";
       assertThat(defradb("", "client", "--url", url, "query", create)).contains("\"Bob\"");
+      assertThat(defradb("-Xlog:class+load", "client", "--url", url, "query", "{ User { name } }"))
+          .as("a command that reads the node's config.yaml finds its classes in the archive")
+          .doesNotContain("source: jrt:/io.defradb");
       assertLibrariesWork(url);
       // The container image sets this address, and a container may not know its own name.
       String noNames = "-Djdk.net.hosts.file=" + Files.createFile(folder.resolve("hosts"));
@@ -101,12 +114,31 @@ class PackageTest {
   }
 
   @Test
-  void givenTwoBuilds_whenTheyMakeNoCaches_thenAllFilesAreEqual() throws Exception {
-    create("one", 0);
-    create("two", 0);
-    try (Stream<Path> files = Files.walk(folder.resolve("one"))) {
+  void givenAnArchive_whenAReleaseChecksIt_thenItsNodeKeepsADocument() throws Exception {
+    String archive = folder.resolve("package.tar").toString();
+    run("tar", "-C", folder.toString(), "-cf", archive, unpacked.getFileName().toString());
+    assertThat(run(CHECKOUT.resolve("distribution/src/release/check").toString(), archive))
+        .contains("Zoë");
+  }
+
+  @Test
+  void givenModulesForArm_whenAPackageIsLinked_thenAllItsProgramsAreForArm() throws Exception {
+    String jmods = System.getProperty("arm64.jmods");
+    assumeThat(jmods).as("-Darm64.jmods, the modules of a JDK for Linux on arm64").isNotNull();
+    Path arm = create("arm", 0, "--jmods=" + jmods);
+    try (Stream<Path> libraries = Files.list(arm.resolve("lib/native"))) {
+      assertThat(Stream.concat(libraries, Stream.of(arm.resolve("runtime/bin/java"))))
+          .hasSize(4)
+          .allSatisfy(it -> assertThat(Files.readAllBytes(it)[ELF_MACHINE]).isEqualTo(ELF_ARM64));
+    }
+  }
+
+  @Test
+  void givenThePackagesArchivesOfClasses_whenItIsMadeAgain_thenAllFilesAreEqual() throws Exception {
+    Path again = create("again", 100, "--archives=" + unpacked.resolve("lib"));
+    try (Stream<Path> files = Files.walk(unpacked)) {
       for (Path file : files.toList()) {
-        Path other = folder.resolve("two").resolve(folder.resolve("one").relativize(file));
+        Path other = again.resolve(unpacked.relativize(file));
         assertThat(Files.getLastModifiedTime(other)).isEqualTo(Files.getLastModifiedTime(file));
         if (Files.isRegularFile(file)) {
           assertThat(Files.mismatch(file, other)).as("%s", file).isEqualTo(-1);
@@ -116,21 +148,25 @@ class PackageTest {
   }
 
   /** Makes a package, or skips the test if there is no JDK for that. */
-  private void create(String name, int requests) throws Exception {
+  private static Path create(String name, int requests, String... options) throws Exception {
     Optional<Path> jdk = NewerJdk.find();
     assumeThat(jdk).as("a JDK 25 or newer, in JAVA_HOME or /usr/lib/jvm").isPresent();
-    run(
-        List.of(
-            jdk.orElseThrow().resolve("bin/java").toString(),
-            "-cp",
-            CHECKOUT.resolve("distribution/target/classes")
-                + File.pathSeparator
-                + System.getProperty("java.class.path"), // for ASM
-            "io.defradb.distribution.PackageCommand",
-            CHECKOUT.resolve("defradb-node/target/defradb").toString(),
-            folder.resolve(name).toString(),
-            "2026-01-01T00:00:00Z",
-            Integer.toString(requests)));
+    var command =
+        new ArrayList<>(
+            List.of(
+                jdk.orElseThrow().resolve("bin/java").toString(),
+                "-cp",
+                CHECKOUT.resolve("distribution/target/classes")
+                    + File.pathSeparator
+                    + System.getProperty("java.class.path"), // for ASM
+                "io.defradb.distribution.PackageCommand",
+                CHECKOUT.resolve("defradb-node/target/defradb").toString(),
+                folder.resolve(name).toString(),
+                "2026-01-01T00:00:00Z",
+                Integer.toString(requests)));
+    command.addAll(List.of(options));
+    run(command.toArray(String[]::new));
+    return folder.resolve(name);
   }
 
   private ProcessBuilder shell(String javaOptions, String... arguments) {
@@ -141,6 +177,7 @@ class PackageTest {
     builder.environment().put("PATH", folder.resolve("path").toString());
     builder.environment().put("HOME", folder.toString());
     builder.environment().put("DEFRA_KEYRING_SECRET", "secret");
+    builder.environment().put("DEFRADB_READY_FILE", "ready");
     builder.environment().put("DEFRADB_JAVA_OPTS", javaOptions);
     return builder;
   }
@@ -149,12 +186,12 @@ class PackageTest {
     return output(shell(javaOptions, arguments));
   }
 
-  private void run(List<String> command) throws Exception {
-    output(new ProcessBuilder(command).redirectErrorStream(true));
+  private static String run(String... command) throws Exception {
+    return output(new ProcessBuilder(command).redirectErrorStream(true));
   }
 
   /** Returns the output of a command that must succeed. */
-  private String output(ProcessBuilder command) throws Exception {
+  private static String output(ProcessBuilder command) throws Exception {
     Path output = Files.createTempFile(folder, "output", ".txt");
     Process process = command.redirectOutput(output.toFile()).start();
     try {
