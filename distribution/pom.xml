@@ -131,7 +131,7 @@
                 </goals>
                 <configuration>
                   <target>
-                    <java classname="io.defradb.distribution.PackageCommand" classpathref="maven.compile.classpath" fork="true" failonerror="true">
+                    <java classname="io.defradb.distribution.PackageCommand" classpathref="maven.compile.classpath" fork="true" resultproperty="code" errorproperty="cause">
                       <arg file="../defradb-node/target/defradb"/>
                       <arg file="${program}"/>
                       <arg value="${project.build.outputTimestamp}"/>
@@ -139,6 +139,12 @@
                       <arg value="--jmods=${package.jmods}"/>
                       <arg value="--archives=${package.archives}"/>
                     </java>
+                    <!-- A quiet Maven shows only the message of a failure. -->
+                    <fail message="${cause}">
+                      <condition>
+                        <isfailure code="${code}"/>
+                      </condition>
+                    </fail>
                     <copy file="${project.build.directory}/licenses/THIRD-PARTY.txt" todir="${program}"/>
                     <echo file="${program}/THIRD-PARTY.txt" append="true" message="${line.separator}The Java runtime is OpenJDK (GPL-2.0-only WITH Classpath-exception-2.0): see runtime/legal.${line.separator}"/>
                   </target>

@@ -23,21 +23,21 @@ final class ClassArchives {
    * Copies the archives of another build. Its runtime must be equal: Java compares only the size,
    * and would run the other build's classes.
    *
-   * @param lib the folder {@code lib} of the other build
+   * @param other the unpacked package of the other build
    */
-  static void copy(Path lib, Path target) throws IOException {
+  static void copy(Path other, Path target) throws IOException {
     Path modules = Path.of("runtime/lib/modules");
-    Path theirs = lib.resolveSibling(modules);
+    Path theirs = other.resolve(modules);
     if (Files.notExists(theirs)) {
-      throw new IOException(lib + " is not the folder lib of an unpacked package");
+      throw new IOException(other + " is not the folder of an unpacked package");
     }
     if (Files.mismatch(theirs, target.resolve(modules)) >= 0) {
-      throw new IOException("the archives in " + lib + " are from another commit or JDK");
+      throw new IOException("the archives in " + other + " are from another commit or JDK");
     }
     String version = JavaRuntime.version(target.resolve("runtime"));
     for (String role : List.of("client", "node")) {
-      String name = role + "-" + version + ".aot";
-      Files.copy(lib.resolve(name), target.resolve("lib").resolve(name));
+      String name = "lib/" + role + "-" + version + ".aot";
+      Files.copy(other.resolve(name), target.resolve(name));
     }
   }
 }

@@ -22,7 +22,7 @@ record PackageSettings(
         REQUESTS    number of requests from which method profiles are made; 0 = make no archives,
                     the only files that differ between two builds. Without effect for Windows
         --jmods     modules of a JDK for the package's platform; empty = those of the running JDK
-        --archives  folder lib of a package of the same commit and JDK, whose archives are copied;
+        --archives  unpacked package of the same commit and JDK, whose archives are copied;
                     empty = make new ones
       """;
 

@@ -14,19 +14,19 @@ class ClassArchivesTest {
   @Test
   void givenAnotherProgramOfTheSameSize_whenItsArchivesAreCopied_thenTheyAreRefused()
       throws IOException {
-    Path lib = writePackage("old").resolve("lib");
+    Path other = writePackage("old");
     Path target = writePackage("new");
-    assertThatThrownBy(() -> ClassArchives.copy(lib, target))
+    assertThatThrownBy(() -> ClassArchives.copy(other, target))
         .hasMessageEndingWith("are from another commit or JDK");
   }
 
   @Test
   void givenAnotherFolderOfAPackage_whenArchivesAreCopied_thenTheRightOneIsNamed()
       throws IOException {
-    Path other = writePackage("old");
+    Path other = writePackage("old").resolve("lib");
     Path target = writePackage("new");
     assertThatThrownBy(() -> ClassArchives.copy(other, target))
-        .hasMessageEndingWith("is not the folder lib of an unpacked package");
+        .hasMessageEndingWith("is not the folder of an unpacked package");
   }
 
   private Path writePackage(String name) throws IOException {

@@ -135,7 +135,7 @@ class PackageTest {
 
   @Test
   void givenThePackagesArchivesOfClasses_whenItIsMadeAgain_thenAllFilesAreEqual() throws Exception {
-    Path again = create("again", 100, "--archives=" + unpacked.resolve("lib"));
+    Path again = create("again", 100, "--archives=" + unpacked);
     try (Stream<Path> files = Files.walk(unpacked)) {
       for (Path file : files.toList()) {
         Path other = again.resolve(unpacked.relativize(file));
