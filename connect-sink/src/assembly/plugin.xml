@@ -24,22 +24,27 @@
     <file>
       <source>src/plugin/manifest.json</source>
       <filtered>true</filtered>
+      <fileMode>0644</fileMode>
     </file>
     <file>
       <source>../LICENSE</source>
       <outputDirectory>doc</outputDirectory>
+      <fileMode>0644</fileMode>
     </file>
     <file>
       <source>../config/connect/NOTICE</source>
       <outputDirectory>doc</outputDirectory>
+      <fileMode>0644</fileMode>
     </file>
     <file>
       <source>../config/connect/debezium-sink.properties</source>
       <outputDirectory>etc</outputDirectory>
+      <fileMode>0644</fileMode>
     </file>
     <file>
       <source>../config/connect/airports-sink.json</source>
       <outputDirectory>etc</outputDirectory>
+      <fileMode>0644</fileMode>
     </file>
   </files>
 </assembly>
