@@ -54,7 +54,7 @@ class LauncherTest {
         fi
         """);
     var command = new ProcessBuilder("sh", launcher.toString(), "start");
-    command.redirectErrorStream(true);
+    command.directory(folder.resolve("bin").toFile()).redirectErrorStream(true);
     command.environment().remove("MALLOC_ARENA_MAX");
     command.environment().put("JAVA_HOME", folder.toString());
     command.environment().put("JAVA_VERSION", "17.0.1");
@@ -110,6 +110,25 @@ class LauncherTest {
     Path link = Files.createDirectories(folder.resolve("other/place")).resolve("defradb");
     Files.createSymbolicLink(link, Path.of("../../bin/defradb"));
     assertThat(start(link, Map.of("PATH", path())))
+        .contains(" -cp " + folder.toRealPath().resolve("lib/defradb.jar"));
+  }
+
+  @Test
+  void givenALinkToTheFolderBin_whenTheLauncherIsStartedThere_thenItFindsTheProgram()
+      throws IOException {
+    Path link = Files.createDirectory(folder.resolve("other")).resolve("bin");
+    Files.createSymbolicLink(link, Path.of("../bin"));
+    assertThat(start(link.resolve("defradb"), Map.of()))
+        .contains(" -cp " + folder.toRealPath().resolve("lib/defradb.jar"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"defradb", "here/defradb"})
+  void givenASearchPathForFolders_whenTheLauncherHasARelativePath_thenItFindsTheProgram(Path path)
+      throws IOException {
+    Path link = Files.createDirectories(folder.resolve("bin/here")).resolve("defradb");
+    Files.createSymbolicLink(link, Path.of("../defradb"));
+    assertThat(start(path, Map.of("CDPATH", ".")))
         .contains(" -cp " + folder.toRealPath().resolve("lib/defradb.jar"));
   }
 
