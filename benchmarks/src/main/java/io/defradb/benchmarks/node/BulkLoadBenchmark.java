@@ -68,7 +68,9 @@ final class BulkLoadBenchmark {
   private static Figure restart(Target target) throws IOException {
     node(target);
     target.stop();
-    return Figure.of(target.node(Store.LOADED).startMillis());
+    double millis = target.node(Store.LOADED).startMillis();
+    target.stop(); // its background work would take the cores from the other node's start
+    return Figure.of(millis);
   }
 
   private static Figure fill(NodeProcess node, String collection, long documents)
