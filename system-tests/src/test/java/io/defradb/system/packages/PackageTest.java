@@ -88,8 +88,10 @@ class PackageTest {
 
   /** Code for the processor of the build would crash one with fewer instructions. */
   private void assertArchivesHaveNoMachineCode() throws Exception {
+    // Later updates of Java 25 look for such code only on request.
+    String load = "-XX:AOTMode=on -XX:+UnlockDiagnosticVMOptions -XX:+AOTAdapterCaching";
     for (String command : List.of("client", "start")) {
-      assertThat(defradb("-XX:AOTMode=on -Xlog:aot+codecache+init", command, "--help"))
+      assertThat(defradb(load + " -Xlog:aot+codecache+init", command, "--help"))
           .contains("AOT Code Cache is empty");
     }
   }
