@@ -137,10 +137,18 @@ class PackageTest {
 
   @Test
   void givenThePackagesArchivesOfClasses_whenItIsMadeAgain_thenAllFilesAreEqual() throws Exception {
-    Path again = create("again", 100, "--archives=" + unpacked);
-    try (Stream<Path> files = Files.walk(unpacked)) {
+    assertEqualFiles(unpacked, create("again", 100, "--archives=" + unpacked));
+  }
+
+  @Test
+  void givenTwoBuilds_whenTheyMakeNoCaches_thenAllFilesAreEqual() throws Exception {
+    assertEqualFiles(create("one", 0), create("two", 0));
+  }
+
+  private static void assertEqualFiles(Path first, Path second) throws Exception {
+    try (Stream<Path> files = Files.walk(first)) {
       for (Path file : files.toList()) {
-        Path other = again.resolve(unpacked.relativize(file));
+        Path other = second.resolve(first.relativize(file));
         assertThat(Files.getLastModifiedTime(other)).isEqualTo(Files.getLastModifiedTime(file));
         if (Files.isRegularFile(file)) {
           assertThat(Files.mismatch(file, other)).as("%s", file).isEqualTo(-1);
