@@ -30,12 +30,12 @@ class SamplesSystemTest {
     Map<String, String> sample = sample("debezium-sink.properties");
     try (Topic table = Topic.create(testCluster, sample.get("topics"), 1)) {
       testCluster.connect.put(sample.get("name"), sample);
-      table.write("{\"id\":1}", change("c", "null", "{\"id\":1,\"name\":\"Ann\"}"));
-      table.write("{\"id\":2}", change("c", "null", "{\"id\":2,\"name\":\"Bob\"}"));
-      table.write("{\"id\":1}", change("u", "null", "{\"id\":1,\"name\":\"Anna\"}"));
-      table.write("{\"id\":2}", change("d", "{\"id\":2,\"name\":\"Bob\"}", "null"));
-      table.write("{\"id\":2}", null);
-      table.write("{\"id\":3}", change("c", "null", "{\"id\":3,\"name\":\"Cem\"}"));
+      table.write(key(1), change("c", "null", "{\"id\":1,\"name\":\"Ann\"}"));
+      table.write(key(2), change("c", "null", "{\"id\":2,\"name\":\"Bob\"}"));
+      table.write(key(1), change("u", "null", "{\"id\":1,\"name\":\"Anna\",\"due\":\"B88=\"}"));
+      table.write(key(2), change("d", "{\"id\":2,\"name\":\"Bob\"}", "null"));
+      table.write(key(2), null);
+      table.write(key(3), change("c", "null", "{\"id\":3,\"name\":null}"));
       table.flush();
       await()
           .atMost(PATIENCE)
@@ -45,10 +45,11 @@ class SamplesSystemTest {
                   assertThat(
                           testCluster
                               .node
-                              .graphql("{ Customer(order: {id: ASC}) { id name } }", Map.of())
+                              .graphql("{ Customer(order: {id: ASC}) { id name due } }", Map.of())
                               .path("Customer"))
-                      .extracting(row -> row.path("id").asInt() + row.path("name").asText())
-                      .containsExactly("1Anna", "3Cem"));
+                      .extracting(
+                          row -> row.get("id") + " " + row.get("name") + " " + row.get("due"))
+                      .containsExactly("1 \"Anna\" \"19.99\"", "3 null null"));
     } finally {
       testCluster.connect.call("DELETE", "/connectors/" + sample.get("name"), "");
     }
@@ -84,11 +85,28 @@ class SamplesSystemTest {
     return sample;
   }
 
-  private static String change(String operation, String before, String after) {
+  private static String key(int id) {
     return """
-    {"before":%s,"after":%s,"op":"%s","ts_ms":1,
-     "source":{"connector":"postgresql","name":"inventory","schema":"public","table":"customers"}}\
+    {"schema":{"type":"struct","fields":[{"field":"id","type":"int32"}]},"payload":{"id":%d}}\
     """
-        .formatted(before, after, operation);
+        .formatted(id);
+  }
+
+  /** Returns a change event of a table with a numeric column and a column with a default. */
+  private static String change(String operation, String before, String after) {
+    String row =
+        """
+        "type":"struct","optional":true,"fields":[{"field":"id","type":"int32"},
+         {"field":"name","type":"string","optional":true,"default":"unknown"},
+         {"field":"due","type":"bytes","optional":true,
+          "name":"org.apache.kafka.connect.data.Decimal","parameters":{"scale":"2"}}]\
+        """;
+    return """
+    {"schema":{"type":"struct","fields":[{"field":"before",%s},{"field":"after",%s},
+      {"field":"op","type":"string"},
+      {"field":"source","type":"struct","fields":[{"field":"table","type":"string"}]}]},
+     "payload":{"before":%s,"after":%s,"op":"%s","source":{"table":"customers"}}}\
+    """
+        .formatted(row, row, before, after, operation);
   }
 }
