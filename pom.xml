@@ -87,6 +87,7 @@
     <jazzer.version>0.24.0</jazzer.version>
     <junit.version>6.1.3</junit.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
+    <postgresql.version>42.7.7</postgresql.version>
     <selenium.version>4.52.0</selenium.version>
     <swagger-parser.version>2.1.25</swagger-parser.version>
     <testcontainers.version>2.0.5</testcontainers.version>
