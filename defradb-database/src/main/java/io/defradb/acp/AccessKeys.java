@@ -59,6 +59,11 @@ enum AccessKeys {
     return key(RELATIONSHIP, policyNumber, resource, object, relation, actor);
   }
 
+  /** Returns the prefix of the keys of all relationships of an object. */
+  byte[] relationships(int policyNumber, String resource, String object) {
+    return key(RELATIONSHIP, policyNumber, resource, object);
+  }
+
   byte[] state() {
     return new byte[] {(byte) domain, STATE};
   }

@@ -13,4 +13,7 @@ public interface AccessStore {
   void put(byte[] key, byte[] value);
 
   void delete(byte[] key);
+
+  /** Deletes all keys that begin with {@code prefix}. */
+  void deleteAll(byte[] prefix);
 }

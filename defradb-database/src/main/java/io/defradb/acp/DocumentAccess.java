@@ -82,6 +82,12 @@ public interface DocumentAccess extends PolicyCheck {
   boolean removeRelationship(
       Principal requester, CollectionVersion collection, Relationship relationship);
 
+  /**
+   * Revokes all relations to a document whose collection is dropped. The owner stays, because the
+   * log keeps the document's values.
+   */
+  default void removeRelationships(CollectionVersion collection, DocId docId) {}
+
   /** Grants every permission; used on a node without document access control. */
   DocumentAccess OPEN =
       new DocumentAccess() {

@@ -106,7 +106,8 @@ final class LocalDocumentAccess implements DocumentAccess {
     var relationships = new Relationships(store, KEYS, stored, clock);
     var target = new Target(link.resourceName(), docId.text());
     if (principal.did().equals(relationships.owner(target))) {
-      return; // recreated after its collection was removed
+      relationships.removeAll(target); // a drop by release 0.1.0 left the relationships behind
+      return;
     }
     try {
       relationships.register(target, principal.did());
@@ -241,6 +242,16 @@ final class LocalDocumentAccess implements DocumentAccess {
         wanted,
         (relationships, target) ->
             relationships.remove(target, wanted.relation(), requester.did(), wanted.actor()));
+  }
+
+  @Override
+  public void removeRelationships(CollectionVersion collection, DocId docId) {
+    CollectionVersion.Policy link = collection.policy();
+    StoredPolicy stored = link == null ? null : find(link.id());
+    if (link != null && stored != null) {
+      new Relationships(store, KEYS, stored, clock)
+          .removeAll(new Target(link.resourceName(), docId.text()));
+    }
   }
 
   private interface Change {

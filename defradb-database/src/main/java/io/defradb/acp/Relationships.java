@@ -197,6 +197,11 @@ final class Relationships {
     return true;
   }
 
+  /** Revokes all relations to an object, except that of its owner. */
+  void removeAll(Target target) {
+    store.deleteAll(keys.relationships(stored.number(), target.resource, target.object));
+  }
+
   private void requireRelation(String prefix, Target target, String relation) {
     if (!policy.hasRelation(target.resource, relation)) {
       throw PolicyFault.NOT_FOUND.of(

@@ -31,4 +31,9 @@ final class AccessInMemory implements AccessStore {
   public void delete(byte[] key) {
     entries.remove(Bytes.wrap(key));
   }
+
+  @Override
+  public void deleteAll(byte[] prefix) {
+    entries.keySet().removeIf(key -> key.toHex().startsWith(Bytes.wrap(prefix).toHex()));
+  }
 }

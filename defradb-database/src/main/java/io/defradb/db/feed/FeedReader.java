@@ -7,7 +7,9 @@ import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
+import io.defradb.document.DocId;
 import io.defradb.multiformats.Bytes;
+import io.defradb.schema.CollectionVersion;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -196,10 +198,27 @@ public final class FeedReader {
       return query.collections().isEmpty() && entry.docId() == null;
     }
     return (query.collections().isEmpty() || query.collections().contains(fields.version().name()))
-        && (entry.docId() == null
-            || transaction
-                .access()
-                .isAllowed(principal, Permission.READ, fields.version(), entry.docId()));
+        && mayRead(entry, fields.version(), transaction);
+  }
+
+  /**
+   * Checks the right to the entry's document. Only the owner reads what a document contained before
+   * its collection was dropped, whoever may read a later document with the same DocID.
+   */
+  private boolean mayRead(LogEntry entry, CollectionVersion version, Transaction transaction) {
+    DocId docId = entry.docId();
+    if (docId == null) {
+      return true;
+    }
+    if (version.policy() != null
+        && !principal.isTrusted()
+        && entry.seq() <= transaction.catalog().removedUpTo().getOrDefault(version.collectionId(), 0L)) {
+      String owner = transaction.access().owner(version, docId);
+      if (owner != null) {
+        return owner.equals(principal.did());
+      }
+    }
+    return transaction.access().isAllowed(principal, Permission.READ, version, docId);
   }
 
   /**

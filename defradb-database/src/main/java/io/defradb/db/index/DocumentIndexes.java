@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,14 +134,27 @@ public final class DocumentIndexes {
     overlay.put(ColumnFamilies.INDEX, keys.entry(collection, index.id(), entry, docId), EMPTY);
   }
 
+  /**
+   * Returns the error for a violated index. It shows no document of a protected collection, because
+   * it also reaches callers that may not read it, such as an administrator who adds the index.
+   */
   private static DefraException violation(
       CollectionVersion version, IndexDescription index, DocId docId, Map<String, Bytes> values) {
     Map<String, Object> context = new LinkedHashMap<>();
-    context.put("DocID", docId);
-    for (IndexDescription.IndexedField field : index.fields()) {
-      FieldKind kind = kind(version, field.name());
-      Value value = ValueCbor.decode(kind, value(values, field.name()));
-      context.put(field.name(), ShownValue.of(kind, value));
+    if (version.policy() != null) {
+      context.put("Collection", version.name());
+      context.put(
+          "Fields",
+          index.fields().stream()
+              .map(IndexDescription.IndexedField::name)
+              .collect(Collectors.joining(",")));
+    } else {
+      context.put("DocID", docId);
+      for (IndexDescription.IndexedField field : index.fields()) {
+        FieldKind kind = kind(version, field.name());
+        Value value = ValueCbor.decode(kind, value(values, field.name()));
+        context.put(field.name(), ShownValue.of(kind, value));
+      }
     }
     return new DefraException(
         ErrorCode.UNIQUE_VIOLATION,

@@ -10,11 +10,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Wraps document access control to log each new permission grant in the node's change log, so that
  * the change feed delivers the document to the newly authorized reader. The reader receives it in
- * its current state.
+ * its current state. Every change of a relationship is reported, so that it reaches open
+ * transactions.
  *
  * @param granted called with the collection and the document
+ * @param changed called when a relationship is added or removed
  */
-record LoggedAccess(DocumentAccess access, BiConsumer<CollectionVersion, DocId> granted)
+record LoggedAccess(DocumentAccess access, BiConsumer<CollectionVersion, DocId> granted, Runnable changed)
     implements DocumentAccess {
   @Override
   public boolean isAllowed(
@@ -57,6 +59,7 @@ record LoggedAccess(DocumentAccess access, BiConsumer<CollectionVersion, DocId> 
       Principal requester, CollectionVersion collection, Relationship relationship) {
     boolean hasExisted = access.addRelationship(requester, collection, relationship);
     if (!hasExisted) {
+      changed.run();
       granted.accept(collection, new DocId(relationship.docId()));
     }
     return hasExisted;
@@ -65,6 +68,13 @@ record LoggedAccess(DocumentAccess access, BiConsumer<CollectionVersion, DocId> 
   @Override
   public boolean removeRelationship(
       Principal requester, CollectionVersion collection, Relationship relationship) {
+    changed.run();
     return access.removeRelationship(requester, collection, relationship);
+  }
+
+  @Override
+  public void removeRelationships(CollectionVersion collection, DocId docId) {
+    changed.run();
+    access.removeRelationships(collection, docId);
   }
 }

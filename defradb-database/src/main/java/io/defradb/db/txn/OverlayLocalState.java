@@ -62,7 +62,7 @@ record OverlayLocalState(Overlay overlay) implements LocalState {
     return count;
   }
 
-  private static byte[] stored(Space space, byte[] key) {
+  static byte[] stored(Space space, byte[] key) {
     return ByteBuffer.allocate(1 + key.length).put((byte) space.number()).put(key).array();
   }
 }

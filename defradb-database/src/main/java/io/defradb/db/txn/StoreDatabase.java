@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. Does not close the store.
  */
 public final class StoreDatabase implements Database {
-  private static final int OPEN_MAX = 4096;
+  private static final int OPEN_MAX = 8192;
   private static final int GROUP_MAX = 64;
   private static final int FINGERPRINTS_MAX = 2_000_000;
 
@@ -67,6 +67,7 @@ public final class StoreDatabase implements Database {
   private final List<Waiting> queue = new ArrayList<>();
   private final AtomicLong generations;
   private final AtomicLong largeTransactionBytes = new AtomicLong();
+  private final AtomicLong relationshipChanges = new AtomicLong();
   private final TransactionLimits limits;
   private final LargeWriter large;
   private CatalogState catalog;
@@ -220,6 +221,11 @@ public final class StoreDatabase implements Database {
   /** Returns the cache that all transactions share. */
   BlockCache recentBlocks() {
     return blockCache;
+  }
+
+  /** Requires the lock under which the overlay's snapshot was taken. */
+  LocalAccessStore accessStore(Overlay overlay) {
+    return new LocalAccessStore(overlay, store, relationshipChanges);
   }
 
   WriteSettings settings() {

@@ -53,7 +53,7 @@ final class StoreTransaction implements Transaction {
   private final SpilledCommits spilledCommits = new SpilledCommits();
   private final List<Runnable> afterCommit = new ArrayList<>();
   private final StoreCommits reader;
-  private final AccessStore accessStore;
+  private final LocalAccessStore accessStore;
   private final DocumentAccess access;
   private final ApplyContext target;
   private long counted;
@@ -80,9 +80,9 @@ final class StoreTransaction implements Transaction {
             versionId -> noteSchema(versionId, LogEntry.Op.DELETE));
     this.reader =
         new StoreCommits(overlay, catalog, commits, database.recentBlocks(), database.lastSeq());
-    this.accessStore = new LocalAccessStore(local());
+    this.accessStore = database.accessStore(overlay);
     this.access =
-        new LoggedAccess(database.settings().access().within(accessStore), this::noteGrant);
+        new LoggedAccess(database.settings().access().within(accessStore), this::noteGrant, accessStore::noteChange);
     this.target =
         new ApplyContext(
             overlay,
@@ -287,6 +287,7 @@ final class StoreTransaction implements Transaction {
     }
     if (overlay.hasWrites() || !commits.isEmpty()) {
       database.commit(this);
+      accessStore.publish();
     }
     close();
     afterCommit.forEach(Runnable::run);
@@ -296,7 +297,7 @@ final class StoreTransaction implements Transaction {
   public void close() {
     if (!isClosed) {
       isClosed = true;
-      try {
+      try (accessStore) {
         overlay.close();
       } finally {
         database.ended(this);

@@ -82,7 +82,9 @@ final class RelationRules {
     if (holder != null) {
       Map<String, Object> context = new LinkedHashMap<>();
       context.put("DocumentID", docId);
-      context.put("TargetID", holder);
+      if (collection.policy() == null) { // otherwise the caller may have no right to read it
+        context.put("TargetID", holder);
+      }
       context.put("RelationName", Objects.requireNonNull(field.field().relationName()));
       throw new DefraException(
           ErrorCode.UNIQUE_VIOLATION,

@@ -174,8 +174,14 @@ public final class CollectionEditor {
    */
   public Set<String> remove(
       Transaction transaction, Principal principal, List<String> names, boolean isForced) {
-    Set<String> removed = new CollectionRemoval(transaction, names).check(principal, isForced);
-    transaction.catalog().remove(removed);
+    var removal = new CollectionRemoval(transaction, names);
+    Set<String> removed = removal.check(principal, isForced);
+    Catalog catalog = transaction.catalog();
+    catalog.atomically(
+        () -> {
+          removal.removeRelationships();
+          catalog.remove(removed);
+        });
     return removed;
   }
 

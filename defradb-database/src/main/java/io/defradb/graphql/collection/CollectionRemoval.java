@@ -159,6 +159,21 @@ final class CollectionRemoval {
     }
   }
 
+  /** Revokes the relations to the documents of the collections, after {@link #check}. */
+  void removeRelationships() {
+    for (CollectionVersion collection : removed()) {
+      if (collection.policy() != null && !collection.isView()) {
+        try (DocumentCursor documents =
+            transaction.documents(Principal.NODE).scan(collection, null, true)) {
+          for (StoredDocument next = documents.next(); next != null; next = documents.next()) {
+            transaction.limitMemory();
+            transaction.access().removeRelationships(collection, next.docId());
+          }
+        }
+      }
+    }
+  }
+
   private static DefraException refused(String text, String key, String value) {
     return new DefraException(ErrorCode.INVALID_ARGUMENT, text, key, value);
   }
