@@ -14,17 +14,33 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates and verifies bearer tokens: JWTs whose subject is the signer's public key. All errors are
- * {@code FORBIDDEN}. Their texts are for logs; a node's response says only that access is
- * forbidden.
+ * {@code FORBIDDEN}.
  */
 public final class BearerTokens {
   /** The lifetime of tokens that clients create. */
   public static final Duration LIFETIME = Duration.ofMinutes(15);
 
+  /** How far the clock of a token's creator may be ahead. */
+  public static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
+
+  private static final String NODE = "node";
   private static final Base64.Encoder ENCODER = Base64.getUrlEncoder().withoutPadding();
+
+  /** The end of the year 9999, in seconds since 1970. */
+  private static final double SECONDS_MAX = 253_402_300_799.0;
+
   private static final int CHARACTERS_MAX = 16 * 1024;
 
   private BearerTokens() {}
+
+  /**
+   * The content of a valid token.
+   *
+   * @param expires {@code null} = never
+   * @param node the claim that restricts the token to one node; {@code null} = none
+   */
+  public record Verified(
+      PublicIdentity identity, @Nullable Instant expires, @Nullable String node) {}
 
   /**
    * Creates a signed token.
@@ -46,11 +62,30 @@ public final class BearerTokens {
       Instant now,
       Duration lifetime,
       @Nullable String authorizedAccount) {
+    return mint(identity, audience, now, lifetime, authorizedAccount, null);
+  }
+
+  /**
+   * Creates a signed token that can be restricted to one node.
+   *
+   * @param node the node's DID, empty for a node without an identity, or the address on which it
+   *     listens; null for any node that is reached under {@code audience}
+   */
+  public static String mint(
+      Identity identity,
+      String audience,
+      Instant now,
+      Duration lifetime,
+      @Nullable String authorizedAccount,
+      @Nullable String node) {
     KeyType type = identity.privateKey().type();
     String header = "{\"alg\":\"" + type.algorithm() + "\",\"typ\":\"JWT\"}";
     var claims = new StringBuilder("{\"aud\":[").append(FlatJson.quoted(audience)).append(']');
     if (authorizedAccount != null) {
       claims.append(",\"authorized_account\":").append(FlatJson.quoted(authorizedAccount));
+    }
+    if (node != null) {
+      claims.append(",\"" + NODE + "\":").append(FlatJson.quoted(node));
     }
     claims
         .append(",\"exp\":")
@@ -80,6 +115,15 @@ public final class BearerTokens {
    *     http://} or {@code https://} matches, too
    */
   public static PublicIdentity verify(String token, String audience, Instant now) {
+    return read(token, audience, now).identity();
+  }
+
+  /**
+   * Verifies a token like {@link #verify} and returns its content.
+   *
+   * @throws UnfitTokenException if the signature is right, but the time or the audience is not
+   */
+  public static Verified read(String token, String audience, Instant now) {
     String[] parts = token.split("\\.", -1);
     if (parts.length != 3 || token.length() > CHARACTERS_MAX) {
       throw forbidden("invalid JWT");
@@ -97,7 +141,11 @@ public final class BearerTokens {
     }
     checkTimes(claims, now);
     checkAudience(claims, audience);
-    return PublicIdentity.of(key);
+    Double expires = seconds(claims, "exp");
+    return new Verified(
+        PublicIdentity.of(key),
+        expires == null ? null : instant(expires),
+        claims.get(NODE) instanceof String node ? node : null);
   }
 
   private static PublicKey key(Map<String, @Nullable Object> claims) {
@@ -123,16 +171,29 @@ public final class BearerTokens {
     long second = now.getEpochSecond();
     Double expires = seconds(claims, "exp");
     if (expires != null && second >= expires) {
-      throw forbidden("\"exp\" not satisfied");
+      throw new UnfitTokenException(
+          "\"exp\" not satisfied",
+          "the token expired at "
+              + instant(expires)
+              + ", and the node's clock shows "
+              + instant(second));
     }
-    Double issued = seconds(claims, "iat");
-    if (issued != null && second < Math.floor(issued)) {
-      throw forbidden("\"iat\" not satisfied");
+    for (String name : List.of("iat", "nbf")) {
+      Double from = seconds(claims, name);
+      if (from != null && second + CLOCK_SKEW.toSeconds() < Math.floor(from)) {
+        throw new UnfitTokenException(
+            "\"" + name + "\" not satisfied",
+            "the token is not yet valid: it begins at "
+                + instant(from)
+                + ", and the node's clock shows "
+                + instant(second));
+      }
     }
-    Double from = seconds(claims, "nbf");
-    if (from != null && second < Math.floor(from)) {
-      throw forbidden("\"nbf\" not satisfied");
-    }
+  }
+
+  private static Instant instant(double seconds) {
+    double bounded = Math.max(0, Math.min(Math.ceil(seconds), SECONDS_MAX));
+    return Instant.ofEpochSecond((long) bounded);
   }
 
   private static @Nullable Double seconds(Map<String, @Nullable Object> claims, String name) {
@@ -152,7 +213,8 @@ public final class BearerTokens {
     if (!audiences.contains(audience)
         && !audiences.contains("http://" + audience)
         && !audiences.contains("https://" + audience)) {
-      throw forbidden("\"aud\" not satisfied");
+      throw new UnfitTokenException(
+          "\"aud\" not satisfied", "the token's audience is not " + audience);
     }
   }
 

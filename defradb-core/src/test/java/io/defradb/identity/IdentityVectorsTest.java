@@ -97,7 +97,9 @@ class IdentityVectorsTest {
         .hasMessage("\"aud\" not satisfied");
     assertThatThrownBy(() -> BearerTokens.verify(token, "127.0.0.1:9181", now.plusSeconds(900)))
         .hasMessage("\"exp\" not satisfied");
-    assertThatThrownBy(() -> BearerTokens.verify(token, "127.0.0.1:9181", now.minusSeconds(1)))
+    assertThat(BearerTokens.verify(token, "127.0.0.1:9181", now.minusSeconds(60)).did())
+        .isEqualTo(identity.did());
+    assertThatThrownBy(() -> BearerTokens.verify(token, "127.0.0.1:9181", now.minusSeconds(61)))
         .hasMessage("\"iat\" not satisfied");
   }
 

@@ -3,6 +3,7 @@ package io.defradb.http;
 import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.acp.Principal;
 import io.defradb.error.DefraException;
+import io.defradb.identity.UnfitTokenException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param refusal the response to a rejected request; {@code null} = admitted
  * @param mayChange false for a web page that may only read
  */
-record Admission(@Nullable Response refusal, Principal principal, boolean mayChange) {
+record Admission(@Nullable Response refusal, Credentials caller, boolean mayChange) {
   /**
    * Checks a request. Without an {@code operation}, below the API, it only authenticates.
    *
@@ -32,26 +33,32 @@ record Admission(@Nullable Response refusal, Principal principal, boolean mayCha
     }
     Permission permission = operation == null ? null : operation.permission();
     if (!request.isApi() && permission == null) {
-      return new Admission(null, Principal.ANONYMOUS, false);
+      return new Admission(null, Credentials.ANONYMOUS, false);
     }
     if (page == BrowserRequestPolicy.Verdict.FOREIGN_SITE) {
       return refused("origin not allowed: see --allowed-origins");
     }
-    Principal principal;
+    Credentials caller;
     try {
-      principal =
+      caller =
           httpApi.authenticator().authenticate(request.header("Authorization"), request.host());
+    } catch (UnfitTokenException unfit) {
+      return refused(Response.text(403, "forbidden: " + unfit.explanation() + "\n"));
     } catch (DefraException refused) {
       return refused(Response.text(403, "forbidden\n"));
     }
     if (permission != null) {
       try {
-        httpApi.administration().require(principal, permission);
+        httpApi.administration().require(caller.principal(), permission);
       } catch (DefraException refused) {
         return refused(ErrorResponses.of(refused, Operation.ErrorForm.CODED));
       }
     }
-    return new Admission(null, principal, page == BrowserRequestPolicy.Verdict.ALLOWED);
+    return new Admission(null, caller, page == BrowserRequestPolicy.Verdict.ALLOWED);
+  }
+
+  Principal principal() {
+    return caller.principal();
   }
 
   private static Admission refused(String text) {
@@ -59,6 +66,6 @@ record Admission(@Nullable Response refusal, Principal principal, boolean mayCha
   }
 
   private static Admission refused(Response response) {
-    return new Admission(response, Principal.ANONYMOUS, false);
+    return new Admission(response, Credentials.ANONYMOUS, false);
   }
 }

@@ -1,6 +1,5 @@
 package io.defradb.http;
 
-import io.defradb.acp.Principal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,5 +15,5 @@ public interface Authenticator {
    * @param host the request's Host header in lower case
    * @throws io.defradb.error.DefraException FORBIDDEN if there is a value but no valid token
    */
-  Principal authenticate(@Nullable String authorization, String host);
+  Credentials authenticate(@Nullable String authorization, String host);
 }

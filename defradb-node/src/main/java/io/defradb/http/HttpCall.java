@@ -8,6 +8,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.json.JsonMembers;
 import io.defradb.json.JsonShape;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -22,6 +23,7 @@ public final class HttpCall {
   private final Map<String, String> pathParameters;
   private final Admission admission;
   private final TransactionSessions transactions;
+  private final Administration administration;
   private final @Nullable TransactionSession session;
   private final RunningQuery query;
 
@@ -42,13 +44,14 @@ public final class HttpCall {
       Request request,
       Map<String, String> pathParameters,
       Admission admission,
-      TransactionSessions transactions,
+      HttpApi httpApi,
       @Nullable TransactionSession session,
       RunningQuery query) {
     this.request = request;
     this.pathParameters = pathParameters;
     this.admission = admission;
-    this.transactions = transactions;
+    this.transactions = httpApi.transactions();
+    this.administration = httpApi.administration();
     this.session = session;
     this.query = query;
   }
@@ -112,6 +115,16 @@ public final class HttpCall {
 
   public Principal principal() {
     return admission.principal();
+  }
+
+  /** Returns the remaining lifetime of the caller's token on arrival; {@code null} = unlimited. */
+  public @Nullable Duration tokenValidFor() {
+    return admission.caller().validFor();
+  }
+
+  /** Returns the caller's share of the resources that all callers use. */
+  public CallerQuota quota() {
+    return new CallerQuota(principal(), administration);
   }
 
   /**

@@ -1,10 +1,12 @@
 package io.defradb.http;
 
+import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.error.FileReason;
 import io.defradb.heap.HeapShare;
 import java.nio.file.InvalidPathException;
+import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -244,6 +246,7 @@ final class RequestExecution {
     if (!Router.isMethod(request.method())) {
       return new Response.Empty(405);
     }
+    long admittedNanos = System.nanoTime();
     Admission admission =
         Admission.of(
             request, server.pages(), apiDeployment.httpApi(), match.operation(), isProbe(match));
@@ -257,14 +260,41 @@ final class RequestExecution {
     if (endpoint == null) {
       return match.allowed().isEmpty() ? Response.unknownPath() : new Response.Empty(405);
     }
-    return endpoint.handle(
+    HttpApi httpApi = apiDeployment.httpApi();
+    Permission permission = match.operation() == null ? null : match.operation().permission();
+    if (session != null && permission != null) {
+      session.checkAtCommit(
+          permission, () -> httpApi.administration().require(admission.principal(), permission));
+    }
+    var call =
         new HttpCall(
-            request.asCallRequest(),
-            match.parameters(),
-            admission,
-            apiDeployment.httpApi().transactions(),
-            session,
-            query));
+            request.asCallRequest(), match.parameters(), admission, httpApi, session, query);
+    Response response = endpoint.handle(call);
+    return response instanceof Response.Streamed stream
+        ? limited(stream, call, admittedNanos)
+        : response;
+  }
+
+  /**
+   * Applies the caller's limits to a stream. Streams of anonymous callers may take three quarters
+   * of the connections.
+   */
+  private Response limited(Response.Streamed stream, HttpCall call, long admittedNanos) {
+    StreamSource source = stream.source();
+    int streamsMax = Math.max(1, server.settings().connectionsMax() * 3 / 4);
+    try {
+      call.quota().require("streams", server.stats().streams(), streamsMax);
+    } catch (DefraException busy) {
+      source.close();
+      throw busy;
+    }
+    Duration validFor = call.tokenValidFor();
+    return validFor == null || source.outlivesToken()
+        ? stream
+        : new Response.Streamed(
+            stream.contentType(),
+            new ExpiringStream(source, admittedNanos, validFor),
+            stream.isInTransaction());
   }
 
   private static boolean isProbe(Router.Match match) {

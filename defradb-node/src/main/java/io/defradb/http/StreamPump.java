@@ -174,6 +174,11 @@ final class StreamPump {
           finish(true);
           return false;
         }
+        case CUT -> {
+          channel.close();
+          finish(false);
+          return false;
+        }
       }
     }
   }

@@ -16,11 +16,15 @@ public interface StreamSource extends AutoCloseable {
       /** No data: pull when woken, and after {@code waitMillisMax} at the latest. */
       WAIT,
       /** The stream is complete. */
-      END
+      END,
+      /** The stream ends incomplete: the connection is closed. */
+      CUT
     }
 
     public static final Progress MORE = new Progress(Kind.MORE, 0);
     public static final Progress END = new Progress(Kind.END, 0);
+
+    static final Progress CUT = new Progress(Kind.CUT, 0);
 
     /** Waits indefinitely for a wake-up. */
     public static final Progress WAIT = new Progress(Kind.WAIT, Long.MAX_VALUE);
@@ -43,6 +47,14 @@ public interface StreamSource extends AutoCloseable {
    * closes its side, because most such clients have disconnected.
    */
   default boolean hasEnd() {
+    return false;
+  }
+
+  /**
+   * Returns whether the stream continues after the caller's token has expired. Only the progress of
+   * an operation that was admitted may do so; a stream that shows data must not.
+   */
+  default boolean outlivesToken() {
     return false;
   }
 

@@ -1,10 +1,13 @@
 package io.defradb.http;
 
+import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.acp.Principal;
 import io.defradb.db.Transaction;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +25,7 @@ public final class TransactionSession {
   private final Principal opener;
   private final LongSupplier nanoClock;
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+  private final Map<Permission, Runnable> commitChecks = new ConcurrentHashMap<>();
   private @Nullable Transaction transaction; // null after close
   private boolean isBusy;
   private boolean isInvalidated;
@@ -88,6 +92,14 @@ public final class TransactionSession {
     }
   }
 
+  /**
+   * Registers the check of a permission that a request in this transaction has used. The commit
+   * repeats it, so that an administrator whose relation is revoked cannot complete a change.
+   */
+  void checkAtCommit(Permission permission, Runnable check) {
+    commitChecks.putIfAbsent(permission, check);
+  }
+
   /** Commits the transaction. After a conflict only {@link #close} works. */
   public void commit() {
     synchronized (this) {
@@ -95,6 +107,7 @@ public final class TransactionSession {
         throw invalidated("Trying to commit a discarded txn");
       }
     }
+    commitChecks.values().forEach(Runnable::run);
     try {
       transaction().commit();
     } catch (DefraException failure) {

@@ -6,7 +6,6 @@ import io.defradb.db.Database;
 import io.defradb.db.RetryingTransactions;
 import io.defradb.db.Transaction;
 import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,8 +25,8 @@ public final class TransactionSessions implements AutoCloseable {
   public static final int ID_MIN = 1_000_000;
 
   /**
-   * The limit of open transactions. It is far below the database's, so that abandoned ones cannot
-   * stop the node.
+   * The limit of open transactions, without reserves. It is far below the database's, so that
+   * abandoned ones cannot stop the node.
    */
   private static final int OPEN_MAX = 1024;
 
@@ -64,16 +63,15 @@ public final class TransactionSessions implements AutoCloseable {
   /**
    * Opens a transaction that later requests find by its ID.
    *
-   * @param opener the only principal that may use it, unless anonymous
+   * @param opener the only caller that may use it, unless anonymous
    * @throws DefraException BUSY if too many are open
    */
-  public TransactionSession open(boolean isReadOnly, Principal opener) {
-    if (open.size() >= OPEN_MAX) { // concurrent requests may slightly exceed it
-      throw new DefraException(ErrorCode.BUSY, "too many open transactions", "Max", OPEN_MAX);
-    }
+  public TransactionSession open(boolean isReadOnly, CallerQuota opener) {
+    opener.require("transactions", open.size(), OPEN_MAX); // concurrent requests may exceed it
     Transaction transaction = database.begin(isReadOnly);
     var session =
-        new TransactionSession(this, nextId.getAndIncrement(), transaction, opener, nanoClock);
+        new TransactionSession(
+            this, nextId.getAndIncrement(), transaction, opener.principal(), nanoClock);
     open.put(session.id(), session);
     return session;
   }

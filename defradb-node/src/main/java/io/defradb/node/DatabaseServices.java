@@ -9,6 +9,7 @@ import io.defradb.engine.EngineSettings;
 import io.defradb.error.DefraException;
 import io.defradb.event.EventBus;
 import io.defradb.heap.HeapBudget;
+import io.defradb.http.Authenticator;
 import io.defradb.http.HttpApi;
 import io.defradb.http.TransactionSessions;
 import io.defradb.http.endpoint.backup.BackupPaths;
@@ -151,14 +152,21 @@ final class DatabaseServices implements AutoCloseable {
   }
 
   /** See {@link HttpApiFactory#open}. */
-  HttpApi httpApi(NodeControl control, @Nullable Replication replication, boolean hasConsole) {
-    return httpApiFactory.open(control, replication, hasConsole);
+  HttpApi httpApi(
+      NodeControl control,
+      Authenticator authenticator,
+      @Nullable Replication replication,
+      boolean hasConsole) {
+    return httpApiFactory.open(control, authenticator, replication, hasConsole);
   }
 
   /** See {@link HttpApiFactory#closed}. */
   HttpApi unavailableHttpApi(
-      NodeControl control, @Nullable Replication replication, boolean hasConsole) {
-    return httpApiFactory.closed(control, replication, hasConsole);
+      NodeControl control,
+      Authenticator authenticator,
+      @Nullable Replication replication,
+      boolean hasConsole) {
+    return httpApiFactory.closed(control, authenticator, replication, hasConsole);
   }
 
   /** Closes everything; it must not be in use any more. It may be called repeatedly. */

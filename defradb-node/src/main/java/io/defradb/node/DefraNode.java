@@ -13,6 +13,7 @@ import io.defradb.http.HttpSettings;
 import io.defradb.http.HttpStats;
 import io.defradb.http.endpoint.node.NodeControl;
 import io.defradb.http.tls.TlsSettings;
+import io.defradb.identity.Identity;
 import io.defradb.replication.Replication;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.rocksdb.StoreFolder;
@@ -202,6 +203,15 @@ public final class DefraNode implements AutoCloseable {
     return peers == null ? null : peers.replication();
   }
 
+  private NodeAuthenticator authenticator() {
+    Identity identity = keys.identity();
+    return new NodeAuthenticator(
+        InstantSource.system(),
+        identity == null ? "" : identity.did(),
+        httpAddress(),
+        config.api().tokenAudiences());
+  }
+
   private void listen(HttpServer httpServer) {
     server = httpServer;
     PeerServices peerServices = peers;
@@ -211,7 +221,7 @@ public final class DefraNode implements AutoCloseable {
     }
     httpServer.serve(
         databaseServices.httpApi(
-            new Control(), replication(peerServices), config.api().hasConsole()));
+            new Control(), authenticator(), replication(peerServices), config.api().hasConsole()));
     String url = url(httpServer);
     LOG.atInfo()
         .addKeyValue("PlaygroundEnabled", config.api().hasConsole())
@@ -318,10 +328,14 @@ public final class DefraNode implements AutoCloseable {
     }
     boolean hasConsole = config.api().hasConsole();
     server.replaceApi(
-        databaseServices.unavailableHttpApi(new Control(), replication(peers), hasConsole), 1);
+        databaseServices.unavailableHttpApi(
+            new Control(), authenticator(), replication(peers), hasConsole),
+        1);
     try {
       renew();
-      server.replaceApi(databaseServices.httpApi(new Control(), replication(peers), hasConsole), 0);
+      server.replaceApi(
+          databaseServices.httpApi(new Control(), authenticator(), replication(peers), hasConsole),
+          0);
     } catch (RuntimeException | Error failure) {
       LOG.error("The purge failed, stopping the node");
       new DaemonThreads("end").newThread(this::close).start(); // the caller gets a response

@@ -16,6 +16,7 @@ import io.defradb.graphql.execution.GraphqlExecutor;
 import io.defradb.graphql.view.StoredViewQueries;
 import io.defradb.heap.HeapBudget;
 import io.defradb.heap.HeapLimits;
+import io.defradb.http.Authenticator;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpApi;
 import io.defradb.http.TransactionSessions;
@@ -64,27 +65,33 @@ record HttpApiFactory(
   /**
    * @param replication {@code null} without peers
    */
-  HttpApi open(NodeControl control, @Nullable Replication replication, boolean hasConsole) {
-    return httpApi(control, endpoints(control, replication, hasConsole));
+  HttpApi open(
+      NodeControl control,
+      Authenticator authenticator,
+      @Nullable Replication replication,
+      boolean hasConsole) {
+    return httpApi(authenticator, endpoints(control, replication, hasConsole));
   }
 
   /**
    * Returns the same routes, each of which rejects requests, for the time during which a purge
    * replaces the database.
    */
-  HttpApi closed(NodeControl control, @Nullable Replication replication, boolean hasConsole) {
+  HttpApi closed(
+      NodeControl control,
+      Authenticator authenticator,
+      @Nullable Replication replication,
+      boolean hasConsole) {
     var restarting = new DefraException(ErrorCode.BUSY, "the node is restarting, try again");
     return httpApi(
-        control,
+        authenticator,
         endpoints(control, replication, hasConsole).stream()
             .<Endpoint>map(endpoint -> new RefusedEndpoint(endpoint.operation(), restarting))
             .toList());
   }
 
-  private HttpApi httpApi(NodeControl control, List<Endpoint> endpoints) {
-    String nodeDid = control.identity().map(NodeControl.PublicIdentity::did).orElse(null);
-    return new HttpApi(
-        endpoints, sessions, new NodeAuthenticator(clock, nodeDid), this::requireAdministrator);
+  private HttpApi httpApi(Authenticator authenticator, List<Endpoint> endpoints) {
+    return new HttpApi(endpoints, sessions, authenticator, this::requireAdministrator);
   }
 
   private void requireAdministrator(Principal principal, NodeAccess.Permission permission) {

@@ -6,6 +6,7 @@ import io.defradb.identity.Identity;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,7 @@ public record NodeConfig(
    * @param queryTimeout time limit of a query; zero = none
    * @param backupFolder the only folder for files that exports write and imports read; {@code null}
    *     = any but the node's own
+   * @param tokenAudiences the only audiences ({@code host:port}) that tokens may have; empty = any
    */
   public record Api(
       String host,
@@ -49,12 +51,36 @@ public record NodeConfig(
       boolean hasConsole,
       List<String> allowedHosts,
       Duration queryTimeout,
-      @Nullable Path backupFolder) {
+      @Nullable Path backupFolder,
+      List<String> tokenAudiences) {
     public static final Duration QUERY_TIMEOUT = Duration.ofMinutes(1);
 
     public Api {
       allowedOrigins = List.copyOf(allowedOrigins);
       allowedHosts = List.copyOf(allowedHosts);
+      tokenAudiences = tokenAudiences.stream().map(it -> it.toLowerCase(Locale.ROOT)).toList();
+    }
+
+    /** Creates a configuration that accepts tokens under any host name. */
+    public Api(
+        String host,
+        int port,
+        List<String> allowedOrigins,
+        @Nullable Tls tls,
+        boolean hasConsole,
+        List<String> allowedHosts,
+        Duration queryTimeout,
+        @Nullable Path backupFolder) {
+      this(
+          host,
+          port,
+          allowedOrigins,
+          tls,
+          hasConsole,
+          allowedHosts,
+          queryTimeout,
+          backupFolder,
+          List.of());
     }
 
     /**

@@ -37,13 +37,16 @@ public final class StoreServer implements AutoCloseable {
         new HttpApi(
             endpoints,
             transactions,
-            (authorization, host) -> Principal.ANONYMOUS,
+            (authorization, host) -> Credentials.ANONYMOUS,
             (principal, permission) -> {}));
   }
 
   /** Opens a transaction for a client, and returns its ID for the header {@code x-defradb-tx}. */
   public String openTransaction() {
-    return "" + transactions.open(false, Principal.ANONYMOUS).id();
+    return ""
+        + transactions
+            .open(false, new CallerQuota(Principal.ANONYMOUS, (principal, permission) -> {}))
+            .id();
   }
 
   /** Sends a POST request. {@code headers} are alternating names and values. */

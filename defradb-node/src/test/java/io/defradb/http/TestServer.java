@@ -155,12 +155,12 @@ final class TestServer implements AutoCloseable {
     server.close();
   }
 
-  private static Principal authenticate(@Nullable String authorization, String host) {
+  private static Credentials authenticate(@Nullable String authorization, String host) {
     if (authorization == null || authorization.isEmpty()) {
-      return Principal.ANONYMOUS;
+      return Credentials.ANONYMOUS;
     }
     if (authorization.equals("Bearer good")) {
-      return new Principal("did:key:good");
+      return new Credentials(new Principal("did:key:good"), null);
     }
     throw new DefraException(ErrorCode.FORBIDDEN, "invalid JWT");
   }

@@ -17,6 +17,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class TransactionSessionTest {
+  private static final CallerQuota ANONYMOUS =
+      new CallerQuota(Principal.ANONYMOUS, (principal, permission) -> {});
+
   private final FakeDatabase fake = new FakeDatabase();
 
   @Test
@@ -37,12 +40,12 @@ class TransactionSessionTest {
                       running.decrementAndGet();
                       return Response.text(200, "" + transaction.id());
                     }));
-    long id = sessions.open(false, Principal.ANONYMOUS).id();
+    long id = sessions.open(false, ANONYMOUS).id();
     var httpApi =
         new HttpApi(
             List.of(slow),
             sessions,
-            (authorization, host) -> Principal.ANONYMOUS,
+            (authorization, host) -> Credentials.ANONYMOUS,
             (principal, permission) -> {});
     try (var server = new TestServer(TestServer.settings(), httpApi)) {
       var clients = new ArrayList<RawClient>();
@@ -73,13 +76,13 @@ class TransactionSessionTest {
         TestServer.endpoint(
             TestServer.get("/in"),
             call -> Response.text(200, call.transact(false, t -> "" + call.hasTransaction())));
-    long open = sessions.open(false, Principal.ANONYMOUS).id();
+    long open = sessions.open(false, ANONYMOUS).id();
     assertThat(open).isPositive();
     var httpApi =
         new HttpApi(
             List.of(endpoint),
             sessions,
-            (authorization, host) -> Principal.ANONYMOUS,
+            (authorization, host) -> Credentials.ANONYMOUS,
             (principal, permission) -> {});
     try (var server = new TestServer(TestServer.settings(), httpApi);
         RawClient client = server.connect()) {
@@ -99,8 +102,8 @@ class TransactionSessionTest {
   void givenATransaction_whenNobodyUsesItForItsTimeToLive_thenNothingMoreRunsInIt() {
     var now = new AtomicLong(5);
     var sessions = new TransactionSessions(fake.database(), Duration.ofMinutes(10), 0, now::get, 1);
-    TransactionSession used = sessions.open(false, Principal.ANONYMOUS);
-    TransactionSession left = sessions.open(true, Principal.ANONYMOUS);
+    TransactionSession used = sessions.open(false, ANONYMOUS);
+    TransactionSession left = sessions.open(true, ANONYMOUS);
     now.addAndGet(Duration.ofMinutes(9).toNanos());
     used.enter(() -> {});
     used.leave();
@@ -115,13 +118,39 @@ class TransactionSessionTest {
     assertThatThrownBy(left::commit).hasMessage("invalid transaction id");
   }
 
+  @Test
+  void givenCallersThatOpenAllTheyMay_whenAnAdministratorOpensOne_thenItSucceeds() {
+    var sessions =
+        new TransactionSessions(fake.database(), Duration.ofMinutes(1), 0, System::nanoTime, 1);
+    var owner = new Principal("did:key:owner");
+    Administration onlyOwner =
+        (principal, permission) -> {
+          if (!principal.equals(owner)) {
+            throw new DefraException(ErrorCode.FORBIDDEN, "not authorized");
+          }
+        };
+    var opened = new ArrayList<Integer>();
+    for (Principal caller : List.of(Principal.ANONYMOUS, new Principal("did:key:other"), owner)) {
+      int[] count = {0};
+      assertThatThrownBy(
+              () -> {
+                for (; count[0] < 10_000; count[0]++) {
+                  sessions.open(true, new CallerQuota(caller, onlyOwner));
+                }
+              })
+          .hasMessageContaining("too many open transactions");
+      opened.add(count[0]);
+    }
+    assertThat(opened).containsExactly(1024, 128, 128);
+  }
+
   /** Requests sent in this transaction would be stored immediately. */
   @Test
   void givenAnIdOfAnEarlierRun_whenNamed_thenNothingRunsInIt() {
     var sessions =
         new TransactionSessions(
             fake.database(), Duration.ofMinutes(1), 0, System::nanoTime, 5_000_000);
-    assertThat(sessions.open(false, Principal.ANONYMOUS).id()).isEqualTo(5_000_000);
+    assertThat(sessions.open(false, ANONYMOUS).id()).isEqualTo(5_000_000);
     for (String earlier : List.of("1000000", "4999999", "5000001")) {
       TransactionSession left = sessions.find(earlier);
       assertThatThrownBy(left::transaction).hasMessage("invalid transaction id");
@@ -133,24 +162,24 @@ class TransactionSessionTest {
   void givenClientsThatLeaveTheirsOpen_whenTheyOpenMore_thenOnlyTheyAreRefused() {
     var sessions =
         new TransactionSessions(fake.database(), Duration.ofMinutes(1), 0, System::nanoTime, 1);
-    TransactionSession first = sessions.open(false, Principal.ANONYMOUS);
+    TransactionSession first = sessions.open(false, ANONYMOUS);
     for (int i = 1; i < 1024; i++) {
-      sessions.open(false, Principal.ANONYMOUS);
+      sessions.open(false, ANONYMOUS);
     }
-    assertThatThrownBy(() -> sessions.open(true, Principal.ANONYMOUS))
+    assertThatThrownBy(() -> sessions.open(true, ANONYMOUS))
         .hasMessageStartingWith("too many open transactions")
         .isInstanceOfSatisfying(
             DefraException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.BUSY));
     assertThat(sessions.<String>transact(false, transaction -> "done")).isEqualTo("done");
     first.close();
-    assertThat(sessions.open(true, Principal.ANONYMOUS).id()).isPositive();
+    assertThat(sessions.open(true, ANONYMOUS).id()).isPositive();
   }
 
   @Test
   void givenATransactionThatConflicted_whenUsedAgain_thenItIsSpentAndCanBeDiscarded() {
     var sessions =
         new TransactionSessions(fake.conflicting(1), Duration.ofMinutes(1), 0, System::nanoTime, 1);
-    TransactionSession session = sessions.open(false, Principal.ANONYMOUS);
+    TransactionSession session = sessions.open(false, ANONYMOUS);
     assertThatThrownBy(session::commit).hasMessage("transaction conflict");
     assertThatThrownBy(session::transaction).hasMessage("transaction discarded");
     assertThatThrownBy(session::commit).hasMessage("Trying to commit a discarded txn");
@@ -163,7 +192,7 @@ class TransactionSessionTest {
   void givenARunningRequest_whenSwept_thenItsTransactionStays() {
     var now = new AtomicLong();
     var sessions = new TransactionSessions(fake.database(), Duration.ofMinutes(10), 0, now::get, 1);
-    TransactionSession session = sessions.open(false, Principal.ANONYMOUS);
+    TransactionSession session = sessions.open(false, ANONYMOUS);
     session.enter(() -> {});
     now.addAndGet(Duration.ofHours(1).toNanos());
     sessions.sweep();
@@ -174,7 +203,7 @@ class TransactionSessionTest {
   void givenTooManyRequestsWaiting_whenOneMoreComes_thenItIsRefused() {
     var sessions =
         new TransactionSessions(fake.database(), Duration.ofMinutes(1), 0, System::nanoTime, 1);
-    TransactionSession session = sessions.open(false, Principal.ANONYMOUS);
+    TransactionSession session = sessions.open(false, ANONYMOUS);
     session.enter(() -> {});
     int accepted = 0;
     while (session.enter(() -> {})) {

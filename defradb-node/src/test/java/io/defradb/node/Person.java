@@ -48,11 +48,18 @@ record Person(@Nullable Identity identity) {
   /** Sends a request without a body in a transaction. */
   HttpResponse<String> postIn(DefraNode node, String transaction, String path)
       throws IOException, InterruptedException {
+    return sendIn(node, transaction, "POST", path, "");
+  }
+
+  /** Sends a request in a transaction. */
+  HttpResponse<String> sendIn(
+      DefraNode node, String transaction, String method, String path, String body)
+      throws IOException, InterruptedException {
     String host = "127.0.0.1:" + node.httpAddress().getPort();
     return send(
         request(host, host, path)
             .header("x-defradb-tx", transaction)
-            .POST(BodyPublishers.noBody()));
+            .method(method, BodyPublishers.ofString(body)));
   }
 
   private HttpRequest.Builder request(String host, String audience, String path) {

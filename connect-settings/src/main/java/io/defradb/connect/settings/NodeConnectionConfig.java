@@ -2,9 +2,12 @@ package io.defradb.connect.settings;
 
 import io.defradb.client.ClientSettings;
 import io.defradb.client.DefraClient;
+import io.defradb.client.NodeAnswer;
+import io.defradb.client.NodeTokens;
 import io.defradb.client.TrustedCertificates;
 import io.defradb.crypto.KeyType;
-import io.defradb.identity.BearerTokens;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.identity.Identity;
 import java.net.URI;
 import java.nio.file.Path;
@@ -55,19 +58,36 @@ public record NodeConnectionConfig(
    * @param clock clock for the start of a token's validity
    */
   public DefraClient client(InstantSource clock) {
-    String audience = audience(url);
-    Supplier<String> token =
-        () ->
-            identity
-                .map(signer -> BearerTokens.mint(signer, audience, clock.instant(), tokenLifetime))
-                .orElse("");
+    DefraClient anonymous = clientWith(() -> "");
+    return identity.isEmpty()
+        ? anonymous
+        : clientWith(
+            new NodeTokens(
+                identity.get(),
+                audience(url),
+                tokenLifetime,
+                null,
+                clock,
+                () -> nodeIdentity(anonymous)));
+  }
+
+  private DefraClient clientWith(Supplier<String> tokens) {
     return new DefraClient(
         new ClientSettings(
             url,
-            token,
+            tokens,
             CONNECT_TIMEOUT,
             requestTimeout,
             trusted.map(TrustedCertificates::read).orElse(null)));
+  }
+
+  private static NodeAnswer nodeIdentity(DefraClient client) {
+    try {
+      return client.exchange("GET", "/api/v0" + NodeTokens.IDENTITY_PATH, null);
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+      throw new DefraException(ErrorCode.UNAVAILABLE, "the request was interrupted", stopped);
+    }
   }
 
   /**

@@ -34,7 +34,7 @@ class NodeConnectionConfigTest {
   void start() throws Exception {
     node = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     node.createContext(
-        "/",
+        "/health-check",
         call -> {
           String header = call.getRequestHeaders().getFirst("Authorization");
           authorizations.add(header == null ? "" : header);

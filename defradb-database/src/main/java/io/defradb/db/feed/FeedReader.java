@@ -212,7 +212,8 @@ public final class FeedReader {
     }
     if (version.policy() != null
         && !principal.isTrusted()
-        && entry.seq() <= transaction.catalog().removedUpTo().getOrDefault(version.collectionId(), 0L)) {
+        && entry.seq()
+            <= transaction.catalog().removedUpTo().getOrDefault(version.collectionId(), 0L)) {
       String owner = transaction.access().owner(version, docId);
       if (owner != null) {
         return owner.equals(principal.did());

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param granted called with the collection and the document
  * @param changed called when a relationship is added or removed
  */
-record LoggedAccess(DocumentAccess access, BiConsumer<CollectionVersion, DocId> granted, Runnable changed)
+record LoggedAccess(
+    DocumentAccess access, BiConsumer<CollectionVersion, DocId> granted, Runnable changed)
     implements DocumentAccess {
   @Override
   public boolean isAllowed(

@@ -1,6 +1,5 @@
 package io.defradb.db.txn;
 
-import io.defradb.acp.AccessStore;
 import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.NodeAccess;
 import io.defradb.acp.Principal;
@@ -82,7 +81,10 @@ final class StoreTransaction implements Transaction {
         new StoreCommits(overlay, catalog, commits, database.recentBlocks(), database.lastSeq());
     this.accessStore = database.accessStore(overlay);
     this.access =
-        new LoggedAccess(database.settings().access().within(accessStore), this::noteGrant, accessStore::noteChange);
+        new LoggedAccess(
+            database.settings().access().within(accessStore),
+            this::noteGrant,
+            accessStore::noteChange);
     this.target =
         new ApplyContext(
             overlay,

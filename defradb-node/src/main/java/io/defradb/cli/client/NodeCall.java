@@ -3,19 +3,18 @@ package io.defradb.cli.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.CommandException;
+import io.defradb.cli.config.CommandTokens;
 import io.defradb.cli.config.Setting;
 import io.defradb.cli.config.Settings;
 import io.defradb.client.NodeAnswer;
+import io.defradb.client.NodeTokens;
 import io.defradb.client.oneshot.NodeUrl;
 import io.defradb.client.oneshot.OneShotClient;
-import io.defradb.identity.BearerTokens;
-import io.defradb.identity.Identity;
 import io.defradb.json.JsonTrees;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -56,8 +55,8 @@ final class NodeCall {
   static NodeCall of(Call call, InstantSource clock) {
     Settings settings = Settings.of(call);
     NodeUrl node = OneShotClient.parse(settings.text(Setting.ADDRESS));
-    Optional<Identity> identity = settings.identity();
-    String account = settings.text(Setting.SOURCE_HUB_ADDRESS);
+    Optional<NodeTokens> tokens =
+        settings.identity().map(it -> CommandTokens.of(settings, it, clock));
     Map<String, String> headers = new LinkedHashMap<>();
     String transaction = call.word("tx").orElse("0");
     if (transaction(transaction) != 0) {
@@ -66,17 +65,10 @@ final class NodeCall {
     Path trusted = settings.trustedCertificates();
     Supplier<OneShotClient> client =
         () -> {
-          identity
-              .map(it -> token(it, node.authority(), clock.instant(), account))
-              .ifPresent(token -> headers.put("Authorization", "Bearer " + token));
+          tokens.ifPresent(it -> headers.put("Authorization", "Bearer " + it.get()));
           return new OneShotClient(node, headers, CONNECT_MAX, FOR_EVER, trusted);
         };
     return new NodeCall(call, client, headers.containsKey(TRANSACTION));
-  }
-
-  private static String token(Identity identity, String node, Instant now, String account) {
-    return BearerTokens.mint(
-        identity, node, now, BearerTokens.LIFETIME, account.isEmpty() ? null : account);
   }
 
   /** Returns whether the command runs in an open transaction. */

@@ -60,6 +60,11 @@ public enum Setting {
       "60s",
       "Time limit of a query, such as 500ms or 5m; 0 = none"),
   TLS("api.tls", "tls", false, "Serve HTTPS with certs/server.crt and certs/server.key"),
+  TOKEN_AUDIENCES(
+      "api.token-audiences",
+      "token-audiences",
+      List.of(),
+      "The only addresses (host:port) for which tokens are accepted"),
   DATA_PATH("datastore.badger.path", null, "data", "Folder of the store"),
   VALUE_LOG_FILE_SIZE(
       "datastore.badger.valuelogfilesize",

@@ -40,6 +40,7 @@ public final class Settings {
   private static final List<Setting> EXTENSIONS =
       List.of(
           Setting.ALLOWED_HOSTS,
+          Setting.TOKEN_AUDIENCES,
           Setting.BACKUP_FOLDER,
           Setting.DOCUMENT_TOPICS,
           Setting.DURABILITY,

@@ -5,17 +5,16 @@ import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Command;
 import io.defradb.cli.command.Flag;
 import io.defradb.cli.command.Group;
+import io.defradb.cli.config.CommandTokens;
 import io.defradb.cli.config.IdentityKeyReader;
-import io.defradb.cli.config.Setting;
 import io.defradb.cli.config.Settings;
-import io.defradb.client.oneshot.OneShotClient;
+import io.defradb.client.NodeTokens;
 import io.defradb.crypto.KeyType;
 import io.defradb.crypto.PrivateKey;
-import io.defradb.identity.BearerTokens;
+import io.defradb.error.DefraException;
 import io.defradb.identity.Identity;
 import java.security.SecureRandom;
 import java.time.Clock;
-import java.time.Instant;
 import java.util.List;
 
 /**
@@ -64,12 +63,17 @@ public final class IdentityGroup {
             ? Identity.parse(type(call), IdentityKeyReader.hex(call.console(), key))
             : IdentityKeyReader.identity(call.console(), key);
     Settings settings = Settings.of(call);
-    String node = OneShotClient.parse(settings.text(Setting.ADDRESS)).authority();
-    String account = settings.text(Setting.SOURCE_HUB_ADDRESS);
-    Instant now = Clock.systemUTC().instant();
-    String token =
-        BearerTokens.mint(
-            identity, node, now, BearerTokens.LIFETIME, account.isEmpty() ? null : account);
+    NodeTokens tokens = CommandTokens.of(settings, identity, Clock.systemUTC());
+    String token;
+    try {
+      token = tokens.get();
+    } catch (DefraException unreachable) {
+      call.console()
+          .err()
+          .println(
+              "Warning: the token cannot name the node's identity: " + unreachable.getMessage());
+      token = CommandTokens.offline(settings, identity, Clock.systemUTC());
+    }
     call.console().out().println(token);
   }
 

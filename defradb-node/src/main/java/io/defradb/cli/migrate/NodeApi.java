@@ -5,10 +5,11 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.cli.command.CommandException;
+import io.defradb.cli.config.CommandTokens;
 import io.defradb.client.NodeAnswer;
+import io.defradb.client.NodeTokens;
 import io.defradb.client.oneshot.NodeUrl;
 import io.defradb.client.oneshot.OneShotClient;
-import io.defradb.identity.BearerTokens;
 import io.defradb.identity.Identity;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -37,7 +38,7 @@ final class NodeApi {
   private static final Duration SILENCE_MAX = Duration.ofMinutes(10);
 
   private final NodeUrl url;
-  private final @Nullable Identity identity;
+  private final @Nullable NodeTokens tokens;
   private final @Nullable Path trusted;
 
   /**
@@ -47,7 +48,8 @@ final class NodeApi {
    */
   NodeApi(NodeUrl url, @Nullable Identity identity, @Nullable Path trusted) {
     this.url = url;
-    this.identity = identity;
+    this.tokens =
+        identity == null ? null : CommandTokens.of(url, trusted, identity, null, Clock.systemUTC());
     this.trusted = trusted;
   }
 
@@ -56,7 +58,7 @@ final class NodeApi {
   }
 
   boolean hasIdentity() {
-    return identity != null;
+    return tokens != null;
   }
 
   /** Returns the same API for anonymous requests. */
@@ -69,16 +71,7 @@ final class NodeApi {
    */
   private OneShotClient client() {
     Map<String, String> headers =
-        identity == null
-            ? Map.of()
-            : Map.of(
-                "Authorization",
-                "Bearer "
-                    + BearerTokens.mint(
-                        identity,
-                        url.authority(),
-                        Clock.systemUTC().instant(),
-                        BearerTokens.LIFETIME));
+        tokens == null ? Map.of() : Map.of("Authorization", "Bearer " + tokens.get());
     return new OneShotClient(url, headers, CONNECT_MAX, SILENCE_MAX, trusted);
   }
 

@@ -92,7 +92,8 @@ final class NodeConfigs {
         !settings.isOn(Setting.NO_CONSOLE),
         names(settings, Setting.ALLOWED_HOSTS),
         queryTimeout(settings),
-        settings.path(Setting.BACKUP_FOLDER));
+        settings.path(Setting.BACKUP_FOLDER),
+        names(settings, Setting.TOKEN_AUDIENCES));
   }
 
   private static List<String> names(Settings settings, Setting setting) {

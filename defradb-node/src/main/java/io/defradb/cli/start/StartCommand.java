@@ -41,6 +41,7 @@ public final class StartCommand {
   private static final List<Setting> SETTINGS =
       List.of(
           Setting.ALLOWED_HOSTS,
+          Setting.TOKEN_AUDIENCES,
           Setting.ALLOWED_ORIGINS,
           Setting.BACKUP_FOLDER,
           Setting.DEFAULT_KEY_TYPE,

@@ -43,7 +43,7 @@ class NodeCallTest {
   void startServer() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
-        "/",
+        "/api/v0/collections",
         exchange -> {
           String header = exchange.getRequestHeaders().getFirst("Authorization");
           token = header.substring("Bearer ".length());

@@ -30,6 +30,11 @@ final class ImportProgressStream implements StreamSource {
   }
 
   @Override
+  public boolean outlivesToken() {
+    return true;
+  }
+
+  @Override
   public Progress pull(StreamBuffer out) {
     JsonWriter event;
     boolean isDone;

@@ -12,6 +12,7 @@ import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.format.DateTimeParseException;
@@ -124,7 +125,8 @@ final class ReadChangesEndpoint implements Endpoint {
     Place place = place(parameters, mode);
     long limit = parameters.number("limit", LIMIT, 1, LIMIT_MAX);
     long heartbeatMillis = parameters.number("heartbeat", HEARTBEAT_MILLIS, 100, 60_000);
-    long timeoutMillis = parameters.number("timeout", TIMEOUT_MILLIS, 0, 600_000);
+    long timeoutMillis =
+        withinToken(parameters.number("timeout", TIMEOUT_MILLIS, 0, 600_000), call);
     try {
       FeedQuery query = query(parameters, fold(parameters, mode) == Fold.DOCUMENT);
       FeedReader reader = feed.open(place.feedId, place.start, query, call.principal());
@@ -144,6 +146,12 @@ final class ReadChangesEndpoint implements Endpoint {
     } catch (FeedGoneException gone) {
       return GoneResponse.of(gone);
     }
+  }
+
+  /** Shortens a long poll, so that its page is complete before the caller's token expires. */
+  private static long withinToken(long timeoutMillis, HttpCall call) {
+    Duration validFor = call.tokenValidFor();
+    return validFor == null ? timeoutMillis : Math.min(timeoutMillis, validFor.toMillis() / 4 * 3);
   }
 
   /**

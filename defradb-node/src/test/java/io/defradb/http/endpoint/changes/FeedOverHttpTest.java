@@ -16,6 +16,7 @@ import io.defradb.document.DocId;
 import io.defradb.document.Value;
 import io.defradb.graphql.GraphqlParser;
 import io.defradb.heap.HeapBudget;
+import io.defradb.http.Credentials;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpApi;
 import io.defradb.http.HttpServer;
@@ -85,7 +86,7 @@ class FeedOverHttpTest {
         new HttpApi(
             endpoints,
             new TransactionSessions(node.database(), Duration.ofMinutes(1), 0, System::nanoTime, 1),
-            (authorization, host) -> Principal.ANONYMOUS,
+            (authorization, host) -> Credentials.ANONYMOUS,
             (principal, permission) -> {}));
   }
 
