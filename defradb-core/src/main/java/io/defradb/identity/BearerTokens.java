@@ -176,7 +176,7 @@ public final class BearerTokens {
           "the token expired at "
               + instant(expires)
               + ", and the node's clock shows "
-              + instant(second));
+              + Instant.ofEpochSecond(second));
     }
     for (String name : List.of("iat", "nbf")) {
       Double from = seconds(claims, name);
@@ -186,7 +186,7 @@ public final class BearerTokens {
             "the token is not yet valid: it begins at "
                 + instant(from)
                 + ", and the node's clock shows "
-                + instant(second));
+                + Instant.ofEpochSecond(second));
       }
     }
   }

@@ -32,7 +32,7 @@ final class VersionCommand {
       first += " (" + build.commit() + " " + build.date() + ")";
     }
     call.console()
-        .err()
+        .out()
         .println(
             call.isOn("full")
                 ? first

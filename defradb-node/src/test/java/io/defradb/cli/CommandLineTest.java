@@ -21,6 +21,7 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -105,7 +106,9 @@ class CommandLineTest {
   void givenASubscriptionAfterItsFragment_thenEachEventIsPrinted() {
     answers.put("POST /api/v0/graphql", "data: {\"data\":1}\n\ndata: {\"data\":2}\n\n");
     Ran ran = run("client", "query", "fragment F on U { n } subscription { U { ...F } }");
-    assertThat(ran.err()).isEqualTo("------ Subscription Results ------\n");
+    assertThat(ran.err())
+        .startsWith("------ Subscription Results ------\nError: the subscription has ended");
+    assertThat(ran.exit()).isEqualTo(1);
     assertThat(ran.out()).isEqualTo("{\n  \"data\": 1\n}\n{\n  \"data\": 2\n}\n");
   }
 
@@ -142,22 +145,14 @@ class CommandLineTest {
   }
 
   @Test
-  void givenANodeThatIsAway_whenQueried_thenTheExitCodeIsStillZero() {
-    int port = server.getAddress().getPort();
+  void givenAnUnavailableNode_whenACommandIsSent_thenItFailsWithoutAResult() {
     server.stop(0);
-    Ran ran = run("client", "query", "{ x }");
-    assertThat(ran.exit()).isZero();
-    assertThat(ran.out())
-        .contains(
-            "\"message\": \"Post \\\"http://127.0.0.1:"
-                + port
-                + "/api/v0/graphql\\\": dial tcp 127.0.0.1:"
-                + port
-                + ": connect: connection refused\"");
-    assertThat(run("client", "p2p", "info").out())
-        .isEqualTo("{\n  \"ID\": \"\",\n  \"Addrs\": []\n}\n");
-    assertThat(run("client", "schema", "add", "type X { a: Int }").err())
-        .startsWith("Error: failed to add schema: Post \"http://127.0.0.1:");
+    for (String words : List.of("query {x}", "p2p info", "tx discard 1", "schema add x")) {
+      Ran ran = run(("client " + words).split(" "));
+      assertThat(ran.exit()).as(words).isEqualTo(1);
+      assertThat(ran.out()).as(words).isEmpty();
+      assertThat(ran.err()).as(words).endsWith(": connect: connection refused\n");
+    }
   }
 
   @Test
@@ -166,7 +161,8 @@ class CommandLineTest {
     answers.put("DELETE /api/v0/tx/9", "{\"error\":\"" + OPEN_TX + "\"}\n");
     assertThat(run("client", "tx", "commit", "9"))
         .isEqualTo(new Ran(1, "", "Error: " + OPEN_TX + "\n"));
-    assertThat(run("client", "tx", "discard", "9")).isEqualTo(new Ran(0, "", ""));
+    assertThat(run("client", "tx", "discard", "9"))
+        .isEqualTo(new Ran(1, "", "Error: " + OPEN_TX + "\n"));
   }
 
   @Test
@@ -290,17 +286,15 @@ class CommandLineTest {
   }
 
   @Test
-  void givenNoOneCollection_thenUsageIsShownAndTheExitCodeIsZero() {
+  void givenNoOneCollection_thenTheCommandFails() {
     answers.put("GET /api/v0/collections?name=Nope", "[]");
-    Ran ran = run("client", "collection", "create", "--name", "Nope", "{}");
-    assertThat(ran.exit()).isZero();
-    assertThat(ran.out()).isEmpty();
-    assertThat(ran.err())
-        .startsWith("Usage:\n  defradb client collection create")
-        .endsWith("\nNothing was changed: no such collection\n");
+    for (String words : List.of("collection create {}", "collection describe", "view refresh")) {
+      assertThat(run(("client " + words + " --name Nope").split(" ")))
+          .isEqualTo(new Ran(1, "", "Error: no such collection: Nope\n"));
+    }
     answers.put("GET /api/v0/collections", "[{},{}]");
-    assertThat(run("client", "collection", "create", "{}").err())
-        .endsWith("\nNothing was changed: several collections match, choose one with --name\n");
+    assertThat(run("client", "collection", "create", "{}"))
+        .isEqualTo(new Ran(1, "", "Error: several collections match, choose one with --name\n"));
   }
 
   @Test
@@ -374,7 +368,7 @@ class CommandLineTest {
             + " a:b:c",
         "client tx commit zz | strconv.ParseUint: parsing \"zz\": invalid syntax",
         "client backup export -f xml x | invalid export format",
-        "client view add x | accepts between 2 and 4 arg(s), received 1",
+        "client view add x | accepts between 2 and 3 arg(s), received 1",
         "client view add x y {\"x\":1} | invalid lens configuration: json: unknown field \"x\"",
         "client lens set a b | lens config cannot be empty",
         "client lens set a b { | invalid lens configuration: unexpected EOF",
@@ -418,7 +412,7 @@ class CommandLineTest {
   }
 
   @Test
-  void givenAnUnknownWord_thenTheRootRefusesAndAGroupHelps() {
+  void givenAnUnknownWord_thenTheRootAndEveryGroupFail() {
     assertThat(run("nope"))
         .isEqualTo(
             new Ran(
@@ -426,9 +420,14 @@ class CommandLineTest {
                 "",
                 "Error: unknown command \"nope\" for \"defradb\"\n"
                     + "Run 'defradb --help' for usage.\n"));
-    Ran group = run("client", "nope");
-    assertThat(group.exit()).isZero();
-    assertThat(group.out()).contains("Usage:\n  defradb client [command]");
+    Ran group = run("client", "qeury", "{ x }");
+    assertThat(group.exit()).isEqualTo(1);
+    assertThat(group.err())
+        .contains("\"qeury\" for \"defradb client\"", "Did you mean this?\n\tquery");
+    Ran incomplete = run("client", "collection", "--name", "User");
+    assertThat(incomplete.exit()).isEqualTo(1);
+    assertThat(incomplete.err()).contains("Usage:\n  defradb client collection [command]");
+    assertThat(run("client", "--help").exit()).isZero();
     assertThat(run("help", "client", "query").out()).contains("--variables=string");
     assertThat(run("start", "--help").out()).contains("--max-txn-retries=int");
   }
@@ -444,9 +443,9 @@ class CommandLineTest {
     assertThat(run("--name", "client", "query").err())
         .startsWith("Error: unknown command \"query\"");
     Ran topic = run("help", "nope");
-    assertThat(topic.exit()).isZero();
+    assertThat(topic.exit()).isEqualTo(1);
     assertThat(topic.out()).isEmpty();
-    assertThat(topic.err()).startsWith("Unknown help topic [`nope`]\nUsage:\n  defradb [command]");
+    assertThat(topic.err()).startsWith("Error: unknown command \"nope\"");
   }
 
   @Test
@@ -486,7 +485,7 @@ class CommandLineTest {
   void givenAnOddAddress_whenNobodyIsThere_thenTheReferencesTextSaysSo(String url, String text) {
     assertThat(run("client", "tx", "create", "--url", url).err())
         .isEqualTo("Error: " + text + "\n");
-    assertThat(run("client", "tx", "discard", "1", "--url", ":1")).isEqualTo(new Ran(0, "", ""));
+    assertThat(run("client", "tx", "discard", "1", "--url", url).exit()).isEqualTo(1);
   }
 
   @Test
@@ -496,15 +495,15 @@ class CommandLineTest {
   }
 
   @Test
-  void givenAKeyring_thenKeysComeAndGoOnStandardError() throws IOException {
+  void givenAKeyring_thenNamesAndKeysGoToStandardOutput() throws IOException {
     Files.writeString(folder.resolve(".env"), "# secret\nexport DEFRA_KEYRING_SECRET='s e'\n");
-    assertThat(run("keyring", "list").err()).isEqualTo("No keys found in the keyring.\n");
+    assertThat(run("keyring", "list").out()).isEqualTo("No keys found in the keyring.\n");
     assertThat(run("keyring", "import", "my-key", "00FF")).isEqualTo(new Ran(0, "", ""));
     assertThat(run("keyring", "generate", "--no-peer-key", "--log-level", "error"))
         .isEqualTo(new Ran(0, "", "")); // its effects are in the log, as in the reference
-    assertThat(run("keyring", "list").err())
+    assertThat(run("keyring", "list").out())
         .isEqualTo("Keys in the keyring:\n- encryption-key\n- my-key\n");
-    assertThat(run("keyring", "export", "my-key")).isEqualTo(new Ran(0, "", "00ff\n"));
+    assertThat(run("keyring", "export", "my-key")).isEqualTo(new Ran(0, "00ff\n", ""));
     assertThat(run("keyring", "export", "nope").err())
         .isEqualTo("Error: secret not found in keyring\n");
     environment.put("DEFRA_KEYRING_SECRET", "other");
@@ -520,7 +519,7 @@ class CommandLineTest {
     String file = run("identity", "new", "--type", type).out();
     Files.writeString(folder.resolve("node.json"), file);
     run("keyring", "import", "node-identity-key", "node.json");
-    String stored = run("keyring", "export", "node-identity-key").err().strip();
+    String stored = run("keyring", "export", "node-identity-key").out().strip();
     assertThat(file).contains(Identity.fromStored(HexFormat.of().parseHex(stored)).did());
   }
 
@@ -569,9 +568,51 @@ class CommandLineTest {
   }
 
   @Test
-  void givenThreeArguments_whenASchemaIsPatched_thenThePatchAloneIsSent() {
-    assertThat(run("client", "schema", "patch", "a", "b", "c").exit()).isZero();
-    assertThat(lastBody).contains("\"Patch\":\"a\"").contains("\"Migration\":null");
+  void givenArgumentsThatACommandWouldIgnore_thenItFailsAndChangesNothing() {
+    answers.put("GET /api/v0/collections", "[{\"version\":{\"Name\":\"U\"}}]");
+    for (String words :
+        List.of(
+            "schema patch a b c",
+            "view add a b c d",
+            "query { x }",
+            "collection delete --docID a --filter {}",
+            "collection update --docID a --filter {} --updater {}")) {
+      lastRequest = "";
+      assertThat(run(("client " + words).split(" ")).exit()).as(words).isEqualTo(1);
+      assertThat(lastRequest).as(words).isIn("", "GET /api/v0/collections");
+    }
+  }
+
+  @Test
+  void givenAResponseWithErrors_whenQueried_thenTheExitCodeIsZeroUnlessItShouldFail() {
+    answers.put(
+        "POST /api/v0/graphql", "{\"errors\":[{\"message\":\"no such field\"}],\"data\":null}");
+    assertThat(run("client", "query", "{ x }").exit()).isZero();
+    Ran failed = run("client", "query", "--fail", "{ x }");
+    assertThat(failed.exit()).isEqualTo(1);
+    assertThat(failed.out()).contains("no such field");
+    assertThat(failed.err()).endsWith("Error: no such field\n");
+
+    environment.put("DEFRA_FAIL", "1");
+
+    assertThat(run("client", "query", "{ x }").exit()).isEqualTo(1);
+    assertThat(run("client", "query", "--fail=false", "{ x }").exit()).isZero();
+    answers.put("POST /api/v0/graphql", "{\"data\":{\"errors\":[1]}}");
+    assertThat(run("client", "query", "{ errors }").exit()).isZero();
+  }
+
+  @Test
+  void givenAStore_whenKeysAreGeneratedAgain_thenItsEncryptionKeyStays() throws IOException {
+    environment.put("DEFRA_KEYRING_SECRET", "secret");
+    assertThat(run("keyring", "generate", "--rootdir", "node").exit()).isZero();
+    String key = run("keyring", "export", "encryption-key", "--rootdir", "node").out();
+    Files.createFile(Files.createDirectories(folder.resolve("node/data")).resolve("CURRENT"));
+
+    assertThat(run("keyring", "generate", "--rootdir", "node").err()).contains("unreadable");
+
+    assertThat(run("keyring", "generate", "--no-encryption", "--rootdir", "node").exit()).isZero();
+    assertThat(run("keyring", "export", "encryption-key", "--rootdir", "node").out())
+        .isEqualTo(key);
   }
 
   @Test

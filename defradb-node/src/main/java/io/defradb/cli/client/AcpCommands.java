@@ -37,7 +37,7 @@ final class AcpCommands {
             () ->
                 List.of(
                     Command.named("add", "Add a policy, in YAML or JSON", AcpCommands::addPolicy)
-                        .taking(Arguments.free("[policy | -]"))
+                        .taking(Arguments.between(0, 1, "[policy | -]"))
                         .with(Flag.text("file", "File that holds the policy").withShorthand('f')))),
         new Group(
             "relationship",

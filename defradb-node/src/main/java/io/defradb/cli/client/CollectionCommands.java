@@ -18,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The CLI commands {@code defradb client collection}, which create, read, update and delete
@@ -101,9 +100,6 @@ final class CollectionCommands {
     try (DocumentArguments documents = DocumentArguments.of(call)) {
       NodeCall node = NodeCall.of(call);
       String path = path(call, node);
-      if (path == null) {
-        return;
-      }
       Map<String, String> parameters = new LinkedHashMap<>();
       if (call.isOn("encrypt")) {
         parameters.put("encrypt", "true");
@@ -124,11 +120,9 @@ final class CollectionCommands {
   private static void delete(Call call) throws IOException {
     NodeCall node = NodeCall.of(call);
     String path = path(call, node);
-    if (path == null) {
-      return;
-    }
     Optional<String> docId = call.text("docID");
     Optional<String> filter = call.text("filter");
+    requireOneTarget(docId, filter);
     if (docId.isPresent()) {
       node.send("DELETE", document(path, docId.get()), Map.of(), null);
     } else if (filter.isPresent()) {
@@ -142,11 +136,9 @@ final class CollectionCommands {
   private static void update(Call call) throws IOException {
     NodeCall node = NodeCall.of(call);
     String path = path(call, node);
-    if (path == null) {
-      return;
-    }
     Optional<String> docId = call.text("docID");
     Optional<String> filter = call.text("filter");
+    requireOneTarget(docId, filter);
     if (call.text("updater").isEmpty()) {
       throw new CommandException("missing required flag. Flag: updater");
     }
@@ -165,9 +157,6 @@ final class CollectionCommands {
   private static void get(Call call) throws IOException {
     NodeCall node = NodeCall.of(call);
     String path = path(call, node);
-    if (path == null) {
-      return;
-    }
     Map<String, String> parameters =
         call.isOn("show-deleted") ? Map.of("show_deleted", "true") : Map.of();
     String docId = call.arguments().get(0);
@@ -180,9 +169,6 @@ final class CollectionCommands {
   private static void docIds(Call call) throws IOException {
     NodeCall node = NodeCall.of(call);
     String path = path(call, node);
-    if (path == null) {
-      return;
-    }
     try (OneShotClient.Opened opened = node.openResult("GET", path, Map.of(), null);
         var lines =
             new BufferedReader(new InputStreamReader(opened.body(), StandardCharsets.UTF_8))) {
@@ -207,7 +193,7 @@ final class CollectionCommands {
 
   private static void describe(Call call) throws IOException {
     NodeCall node = NodeCall.of(call);
-    node.print(node.get("/collections", picked(call)));
+    node.print(described(call, node));
   }
 
   private static void patch(Call call) throws IOException {
@@ -219,23 +205,28 @@ final class CollectionCommands {
     NodeCall.of(call).send("PATCH", "/collections", Map.of(), body);
   }
 
-  /**
-   * Returns the path of the selected collection. If none or several match, prints the usage and the
-   * reason and returns {@code null}.
-   */
-  private static @Nullable String path(Call call, NodeCall node) throws IOException {
-    JsonNode found = NodeCall.parse(node.get("/collections", picked(call)));
-    if (found.size() != 1) {
-      call.usage().run();
-      String why =
-          found.isEmpty()
-              ? "no such collection"
-              : "several collections match, choose one with --name";
-      call.console().err().println("\nNothing was changed: " + why);
-      return null;
+  /** Returns the path of the selected collection. Throws unless exactly one matches. */
+  private static String path(Call call, NodeCall node) throws IOException {
+    JsonNode found = NodeCall.parse(described(call, node));
+    if (found.isEmpty()) {
+      throw new CommandException("the node has no collections");
+    }
+    if (found.size() > 1) {
+      throw new CommandException("several collections match, choose one with --name");
     }
     String name = found.get(0).path("version").path("Name").asText();
     return "/collections/" + OneShotClient.escape(name);
+  }
+
+  /** Returns the descriptions of the selected collections. Throws if a name or ID is unknown. */
+  static byte[] described(Call call, NodeCall node) {
+    return node.getExisting("collection", "/collections", picked(call));
+  }
+
+  private static void requireOneTarget(Optional<String> docId, Optional<String> filter) {
+    if (docId.isPresent() && filter.isPresent()) {
+      throw new CommandException("give --docID or --filter, not both");
+    }
   }
 
   private static String document(String path, String docId) {

@@ -12,6 +12,7 @@ import io.defradb.client.oneshot.NodeUrl;
 import io.defradb.client.oneshot.OneShotClient;
 import io.defradb.json.JsonTrees;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -113,6 +114,23 @@ final class NodeCall {
 
   byte[] get(String path, Map<String, String> parameters) {
     return send("GET", path, parameters, null);
+  }
+
+  /**
+   * Returns a list of descriptions. Throws if it is empty although the parameters ask for a name or
+   * an ID.
+   *
+   * @param kind what is described, for the error message
+   */
+  byte[] getExisting(String kind, String path, Map<String, String> parameters) {
+    byte[] found = get(path, parameters);
+    Map<String, String> named = new LinkedHashMap<>(parameters);
+    named.remove("get_inactive");
+    String list = found.length > 16 ? "" : new String(found, StandardCharsets.UTF_8).strip();
+    if (!named.isEmpty() && (list.equals("[]") || list.equals("null"))) {
+      throw new CommandException("no such " + kind + ": " + String.join(", ", named.values()));
+    }
+    return found;
   }
 
   byte[] post(String path, JsonBody body) {

@@ -4,17 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.cli.command.Arguments;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Command;
-import io.defradb.cli.command.CommandException;
 import io.defradb.cli.command.Entry;
 import io.defradb.cli.command.Flag;
 import io.defradb.cli.command.Group;
 import io.defradb.client.NodeAnswer;
-import io.defradb.error.DefraException;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The CLI commands {@code defradb client p2p}, which configure and inspect replication between
@@ -22,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * documents.
  */
 final class P2pCommands {
-  private static final int FORBIDDEN = 403;
+  private static final int WITHOUT_NETWORK = 400;
 
   private static final Arguments ONE_LIST = Arguments.exactly(1, "<one[,another...]>");
 
@@ -91,25 +88,17 @@ final class P2pCommands {
   }
 
   /**
-   * Shows the node's peer ID and addresses. As in the reference, an unreachable node or one without
-   * a network is shown as a peer without an ID; scripts rely on it.
+   * Shows the node's peer ID and addresses. As in the Go node, a node without a network is shown as
+   * a peer without an ID; scripts rely on it.
    */
   private static void info(Call call) throws IOException {
     NodeCall node = NodeCall.of(call);
-    @Nullable NodeAnswer answer = null;
-    try {
-      answer = node.answer("GET", "/p2p/info", Map.of(), null);
-    } catch (DefraException unreachable) {
-      // The empty result shows this.
-    }
-    if (answer != null && answer.status() == FORBIDDEN) {
-      throw new CommandException(NodeCall.errorText(answer));
-    }
-    if (answer != null && answer.isSuccess()) {
-      node.print(answer.body());
-      explainReach(call, node);
-    } else {
+    NodeAnswer answer = node.answer("GET", "/p2p/info", Map.of(), null);
+    if (answer.status() == WITHOUT_NETWORK) {
       node.print(JsonBody.utf8("{\"ID\":\"\",\"Addrs\":[]}"));
+    } else {
+      node.print(NodeCall.result(answer));
+      explainReach(call, node);
     }
   }
 

@@ -1,13 +1,13 @@
 package io.defradb.cli.client;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.cli.command.Arguments;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Command;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.command.Flag;
-import io.defradb.client.NodeAnswer;
+import io.defradb.cli.config.Settings;
 import io.defradb.client.oneshot.OneShotClient;
-import io.defradb.error.DefraException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,23 +15,24 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The CLI command {@code defradb client query}, which sends a GraphQL query, mutation or
- * subscription to a node and prints the results. The request's errors are part of the result and do
- * not change the exit code 0, on which scripts rely.
+ * subscription to a node and prints the results. GraphQL errors are part of the result. Scripts
+ * rely on the exit code 0 for them, so they fail the command only on request.
  */
 final class QueryCommand {
   private static final String EVENT = "data: ";
+  private static final String FAIL = "fail";
 
   private QueryCommand() {}
 
   static Command command() {
     return Command.named(
             "query", "Run a GraphQL query, mutation or subscription", QueryCommand::run)
-        .taking(Arguments.free("[request | -]"))
+        .taking(Arguments.between(0, 1, "[request | -]"))
         .with(
+            Flag.on(FAIL, "Exit with 1 if the response has errors; also by DEFRA_FAIL=true"),
             Flag.text("file", "File that holds the request").withShorthand('f'),
             Flag.text("operation", "Name of the operation to run").withShorthand('o'),
             Flag.text("variables", "Variables, a JSON object").withShorthand('v'));
@@ -49,65 +50,66 @@ final class QueryCommand {
       body.json("variables", JsonBody.checkedObject(variables.get()));
     }
     NodeCall node = NodeCall.of(call);
-    OneShotClient.Opened opened;
-    try {
-      opened = node.open("POST", "/graphql", Map.of(), body.bytes());
-    } catch (DefraException unreachable) {
-      if (isSubscription(request)) {
-        throw unreachable;
-      }
-      printResults(call, node, failed(unreachable.getMessage()));
-      return;
-    }
-    try (opened) {
+    boolean failsOnErrors = Settings.of(call).isOn(FAIL, Settings.FAIL);
+    try (OneShotClient.Opened opened =
+        node.openResult("POST", "/graphql", Map.of(), body.bytes())) {
       if (opened.isEventStream()) {
-        printEvents(call, node, opened.body());
+        printEvents(call, node, opened.body(), failsOnErrors);
       } else {
-        printResults(call, node, answer(opened));
+        byte[] response = response(opened);
+        call.console().err().println("------ Request Results ------");
+        print(node, response, failsOnErrors);
       }
     }
   }
 
-  private static void printResults(Call call, NodeCall node, byte[] answer) throws IOException {
-    call.console().err().println("------ Request Results ------");
-    node.print(answer);
-  }
-
-  private static byte[] answer(OneShotClient.Opened opened) {
+  private static byte[] response(OneShotClient.Opened opened) {
     try {
-      NodeAnswer answer = new NodeAnswer(opened.status(), opened.body().readAllBytes());
-      return answer.isSuccess() ? answer.body() : failed(NodeCall.errorText(answer));
+      return opened.body().readAllBytes();
     } catch (IOException interrupted) {
-      return failed("the response was interrupted: " + interrupted.getMessage());
+      throw new CommandException(
+          "the response was interrupted: " + interrupted.getMessage(), interrupted);
     }
   }
 
-  private static byte[] failed(@Nullable String message) {
-    return JsonBody.utf8(
-        "{\"errors\":[{\"message\":"
-            + JsonBody.quoted(String.valueOf(message))
-            + "}],\"data\":null}");
+  private static void print(NodeCall node, byte[] response, boolean failsOnErrors)
+      throws IOException {
+    node.print(response);
+    if (failsOnErrors) {
+      JsonNode errors = NodeCall.parse(response).path("errors");
+      if (!errors.isEmpty()) {
+        throw new CommandException(errors.path(0).path("message").asText());
+      }
+    }
   }
 
-  private static void printEvents(Call call, NodeCall node, InputStream events) throws IOException {
+  /** Prints the events of a subscription, which never ends regularly. */
+  private static void printEvents(
+      Call call, NodeCall node, InputStream events, boolean failsOnErrors) throws IOException {
     call.console().err().println("------ Subscription Results ------");
     var lines = new BufferedReader(new InputStreamReader(events, StandardCharsets.UTF_8));
-    for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+    while (true) {
+      String line = nextLine(lines);
       if (line.startsWith(EVENT)) {
-        node.print(JsonBody.utf8(line.substring(EVENT.length())));
+        print(node, JsonBody.utf8(line.substring(EVENT.length())), failsOnErrors);
         call.console().out().flush();
       }
     }
   }
 
-  /** Returns whether the first word outside of comments is {@code subscription}. */
-  private static boolean isSubscription(String request) {
-    for (String line : request.split("\n", -1)) {
-      String text = line.strip();
-      if (!text.isEmpty() && !text.startsWith("#")) {
-        return text.startsWith("subscription");
+  private static String nextLine(BufferedReader lines) {
+    IOException cause = null;
+    try {
+      String line = lines.readLine();
+      if (line != null) {
+        return line;
       }
+    } catch (IOException interrupted) {
+      cause = interrupted;
     }
-    return false;
+    throw new CommandException(
+        "the subscription has ended: the node has stopped, the token has expired, or the collection"
+            + " was dropped",
+        cause);
   }
 }

@@ -31,7 +31,7 @@ final class SchemaCommands {
                 Flag.text("root", "Root of the schema"),
                 Flag.text("version", "ID of a schema version")),
         Command.named("patch", "Change types by a JSON patch", SchemaCommands::patch)
-            .taking(Arguments.free("[patch | -] [migration]"))
+            .taking(Arguments.between(0, 2, "[patch | -] [migration]"))
             .with(
                 Flag.text("patch-file", "File that holds the patch").withShorthand('p'),
                 Flag.text("lens-file", "File that holds the migration").withShorthand('t'),
@@ -54,10 +54,8 @@ final class SchemaCommands {
     for (String file : call.list("file")) {
       sdl.append(file(call, file)).append('\n');
     }
-    if (call.list("file").isEmpty()) {
-      String given =
-          call.argument(0).orElseThrow(() -> new CommandException("schema cannot be empty"));
-      sdl.append(given).append('\n');
+    for (int i = 0; i < call.arguments().size(); i++) {
+      sdl.append(call.argument(i).orElseThrow()).append('\n');
     }
     if (sdl.toString().isBlank()) {
       throw new CommandException("schema cannot be empty");
@@ -86,7 +84,7 @@ final class SchemaCommands {
     call.text("root").ifPresent(value -> parameters.put("root", value));
     call.text("version").ifPresent(value -> parameters.put("version_id", value));
     NodeCall node = NodeCall.of(call);
-    node.print(node.get("/schema", parameters));
+    node.print(node.getExisting("schema", "/schema", parameters));
   }
 
   private static void patch(Call call) throws IOException {
@@ -95,10 +93,8 @@ final class SchemaCommands {
       throw new CommandException("patch cannot be empty");
     }
     int migrationAt = call.text("patch-file").isPresent() ? 0 : 1;
-    // With more than two arguments, the reference uses only the patch.
-    Optional<String> lens =
-        call.arguments().size() > 2 ? Optional.empty() : call.textOrFile(migrationAt, "lens-file");
-    String migration = lens.map(LensCommands::checked).orElse("null");
+    String migration =
+        call.textOrFile(migrationAt, "lens-file").map(LensCommands::checked).orElse("null");
     NodeCall.of(call)
         .send(
             "PATCH",

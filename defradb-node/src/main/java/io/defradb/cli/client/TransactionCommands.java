@@ -5,7 +5,6 @@ import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Command;
 import io.defradb.cli.command.Entry;
 import io.defradb.cli.command.Flag;
-import io.defradb.error.DefraException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +27,10 @@ final class TransactionCommands {
             .with(
                 Flag.on("concurrent", "May be used by several requests at once"),
                 Flag.on("read-only", "Refuse writes")),
-        Command.named("discard", "Discard a transaction", TransactionCommands::discard)
+        Command.named(
+                "discard",
+                "Discard a transaction",
+                call -> NodeCall.of(call).send("DELETE", path(call), Map.of(), null))
             .taking(Arguments.exactly(1, "<id>")));
   }
 
@@ -38,19 +40,6 @@ final class TransactionCommands {
     Map<String, String> parameters =
         call.isOn("read-only") ? Map.of("read_only", "true") : Map.of();
     node.print(node.send("POST", path, parameters, null));
-  }
-
-  /**
-   * Discards a transaction. It succeeds even if the node cannot be reached: the node discards idle
-   * transactions itself.
-   */
-  private static void discard(Call call) {
-    String path = path(call);
-    try {
-      NodeCall.of(call).answer("DELETE", path, Map.of(), null);
-    } catch (DefraException unreached) {
-      return;
-    }
   }
 
   private static String path(Call call) {

@@ -19,22 +19,20 @@ final class ViewCommands {
   static List<Entry> entries() {
     return List.of(
         Command.named("add", "Add a view: a query, and the types of its rows", ViewCommands::add)
-            .taking(Arguments.between(2, 4, "<query> <sdl> [transform | -]"))
+            .taking(Arguments.between(2, 3, "<query> <sdl> [transform | -]"))
             .with(Flag.text("file", "File that holds the transform").withShorthand('f')),
-        Command.named(
-                "refresh",
-                "Refresh materialized views",
-                call ->
-                    NodeCall.of(call)
-                        .send("POST", "/view/refresh", CollectionCommands.picked(call), null))
+        Command.named("refresh", "Refresh materialized views", ViewCommands::refresh)
             .with(CollectionCommands.picking().toArray(Flag[]::new)));
   }
 
+  private static void refresh(Call call) {
+    NodeCall node = NodeCall.of(call);
+    CollectionCommands.described(call, node); // the node refreshes nothing for an unknown name
+    node.send("POST", "/view/refresh", CollectionCommands.picked(call), null);
+  }
+
   private static void add(Call call) throws IOException {
-    Optional<String> lens =
-        call.arguments().size() > 3 && call.text("file").isEmpty()
-            ? Optional.empty()
-            : call.textOrFile(2, "file");
+    Optional<String> lens = call.textOrFile(2, "file");
     String transform = lens.filter(it -> !it.isEmpty()).map(LensCommands::checked).orElse("null");
     JsonBody body =
         JsonBody.object()

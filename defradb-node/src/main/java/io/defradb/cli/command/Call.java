@@ -15,11 +15,7 @@ import java.util.Optional;
  * @param flags values by flag name; a switch has {@code true} or {@code false}
  */
 public record Call(
-    Console console,
-    List<String> words,
-    List<String> arguments,
-    Map<String, List<String>> flags,
-    Runnable usage) {
+    Console console, List<String> words, List<String> arguments, Map<String, List<String>> flags) {
 
   /** Returns the last value of a flag. An empty value counts as missing. */
   public Optional<String> text(String flag) {

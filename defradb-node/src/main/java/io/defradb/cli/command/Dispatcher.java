@@ -54,12 +54,8 @@ public final class Dispatcher {
   private void dispatch(Console console, List<String> given) throws Exception {
     if (!given.isEmpty() && given.get(0).equals("help")) {
       CommandLookup topic = CommandLookup.find(root, given.subList(1, given.size()));
-      if (topic.end() == root && topic.unknownWord().isPresent()) {
-        String words = String.join("` `", topic.rest());
-        console.err().print("Unknown help topic [`" + words + "`]\n" + usage(topic));
-      } else {
-        help(console, topic);
-      }
+      requireKnown(topic);
+      help(console, topic);
       return;
     }
     CommandLookup route = CommandLookup.find(root, given);
@@ -67,24 +63,31 @@ public final class Dispatcher {
       run(console, route, command);
       return;
     }
-    Optional<String> unknown = route.unknownWord();
-    if (unknown.isPresent() && route.end() == root) {
-      throw new CommandException(
-          "unknown command \""
-              + unknown.get()
-              + "\" for \"defradb\""
-              + suggestions(unknown.get())
-              + "\nRun 'defradb --help' for usage.");
+    requireKnown(route);
+    if (parse(route, route.rest()).flags().containsKey(FlagParser.HELP) || given.isEmpty()) {
+      help(console, route);
+      return;
     }
-    parse(route, route.rest());
-    help(console, route);
+    console.err().print(usage(route) + "\n");
+    throw new CommandException("\"" + String.join(" ", route.words()) + "\" needs a command");
+  }
+
+  /** Throws if the word after a group is not one of its commands. */
+  private static void requireKnown(CommandLookup route) {
+    Optional<String> unknown = route.unknownWord();
+    if (unknown.isPresent() && route.end() instanceof Group group) {
+      String name = String.join(" ", route.words());
+      throw new CommandException(
+          "unknown command \"%s\" for \"%s\"%s\nRun '%s --help' for usage."
+              .formatted(unknown.get(), name, suggestions(group, unknown.get()), name));
+    }
   }
 
   /** Returns similar commands: those that begin with the text or are at most two edits away. */
-  private String suggestions(String given) {
+  private static String suggestions(Group group, String given) {
     String typed = given.toLowerCase(Locale.ROOT);
     String near =
-        root.entries().get().stream()
+        group.entries().get().stream()
             .map(Entry::name)
             .filter(name -> name.startsWith(typed) || Suggestions.distance(typed, name) <= 2)
             .map(name -> "\t" + name + "\n")
@@ -117,15 +120,7 @@ public final class Dispatcher {
       throw new CommandException("required flag(s) " + String.join(", ", missing) + " not set");
     }
     Map<String, List<String>> flags = parsed.flags();
-    command
-        .action()
-        .run(
-            new Call(
-                console,
-                route.words(),
-                parsed.arguments(),
-                flags,
-                () -> console.err().print(usage(route))));
+    command.action().run(new Call(console, route.words(), parsed.arguments(), flags));
   }
 
   private static FlagParser.Parsed parse(CommandLookup route, List<String> rest) {

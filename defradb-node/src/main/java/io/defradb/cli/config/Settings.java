@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * the secret file), {@code config.yaml}, default. The configuration file is read when first needed.
  */
 public final class Settings {
+  /** The environment variable that makes GraphQL errors fail {@code client query}. */
+  public static final String FAIL = "DEFRA_FAIL";
+
   private static final String ROOT_FLAG = "rootdir";
 
   /** The variable with the caller's private key; not a setting of the configuration file. */
@@ -152,7 +155,17 @@ public final class Settings {
    * values: a node would otherwise start without the protection that its operator wanted.
    */
   public boolean isOn(Setting setting) {
-    String value = text(setting);
+    return parseSwitch(setting.key(), text(setting));
+  }
+
+  /** Returns a switch of one command that an environment variable can set, too. */
+  public boolean isOn(String flag, String variable) {
+    return call.isGiven(flag)
+        ? call.isOn(flag)
+        : parseSwitch(variable, environment.getOrDefault(variable, ""));
+  }
+
+  private static boolean parseSwitch(String name, String value) {
     String word = value.toLowerCase(Locale.ROOT);
     if (FlagValues.isOn(value) || word.equals("yes") || word.equals("on")) {
       return true;
@@ -161,7 +174,7 @@ public final class Settings {
       return false;
     }
     throw new CommandException(
-        "invalid argument \"" + value + "\" for " + setting.key() + ": must be true or false");
+        "invalid argument \"" + value + "\" for " + name + ": must be true or false");
   }
 
   /** Returns an integer setting. Throws if the value is not an integer. */

@@ -47,6 +47,7 @@ final class UnknownSettings {
     return Stream.concat(
             variables.stream()
                 .filter(name -> name.startsWith(PREFIX) && !name.equals(Settings.IDENTITY))
+                .filter(name -> !name.equals(Settings.FAIL))
                 .filter(name -> !knownVariables.contains(name)),
             keys.stream()
                 .filter(key -> key.indexOf('.') < 0 || sections.contains(section(key)))

@@ -3,6 +3,7 @@ package io.defradb.cli.keyring;
 import io.defradb.cli.command.Arguments;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Command;
+import io.defradb.cli.command.CommandException;
 import io.defradb.cli.command.Entry;
 import io.defradb.cli.command.Flag;
 import io.defradb.cli.command.Group;
@@ -17,6 +18,8 @@ import io.defradb.identity.FileKeyring;
 import io.defradb.identity.Identity;
 import io.defradb.identity.Keyring;
 import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
@@ -26,8 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The CLI commands {@code defradb keyring}, which generate, import, export and list the private
- * keys in a node's keyring. Names and keys go to standard error, as in the Go implementation of
- * DefraDB.
+ * keys in a node's keyring.
  */
 public final class KeyringGroup {
   private static final int ENCRYPTION_KEY_BYTES = 32;
@@ -74,7 +76,7 @@ public final class KeyringGroup {
 
   private static void export(Call call) {
     byte[] key = keyring(call).get(call.arguments().get(0)).orElseThrow(FileKeyring::notFound);
-    call.console().err().println(HexFormat.of().formatHex(key));
+    call.console().out().println(HexFormat.of().formatHex(key));
   }
 
   private static void generate(Call call) {
@@ -83,6 +85,7 @@ public final class KeyringGroup {
     Logger log = LoggerFactory.getLogger("cli");
     var random = new SecureRandom();
     if (!call.isOn("no-encryption")) {
+      requireUnusedEncryptionKey(Settings.of(call), keyring);
       byte[] key = new byte[ENCRYPTION_KEY_BYTES];
       random.nextBytes(key);
       keyring.set(Keyring.ENCRYPTION_KEY, key);
@@ -95,10 +98,24 @@ public final class KeyringGroup {
     }
   }
 
+  /** Throws if a new encryption key would replace the only key to an existing store. */
+  private static void requireUnusedEncryptionKey(Settings settings, Keyring keyring) {
+    Path store = settings.path(Setting.DATA_PATH);
+    if (store != null
+        && Files.exists(store.resolve("CURRENT"))
+        && keyring.names().contains(Keyring.ENCRYPTION_KEY)) {
+      throw new CommandException(
+          "a new encryption key would make the store in "
+              + store
+              + " unreadable. Nothing was changed. Use --no-encryption to generate only a peer key,"
+              + " or remove the store first");
+    }
+  }
+
   private static void list(Call call) {
     List<String> names = keyring(call).names();
-    PrintStream err = call.console().err();
-    err.println(names.isEmpty() ? "No keys found in the keyring." : "Keys in the keyring:");
-    names.forEach(name -> err.println("- " + name));
+    PrintStream out = call.console().out();
+    out.println(names.isEmpty() ? "No keys found in the keyring." : "Keys in the keyring:");
+    names.forEach(name -> out.println("- " + name));
   }
 }

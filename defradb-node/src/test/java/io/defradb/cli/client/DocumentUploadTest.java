@@ -104,7 +104,7 @@ class DocumentUploadTest {
     var in = new ByteArrayInputStream(documents.toString().getBytes(StandardCharsets.UTF_8));
     var nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
     var console = new Console(in, nowhere, nowhere, Map.of(), folder);
-    var call = new Call(console, List.of("defradb", "client"), List.of("-"), flags, () -> {});
+    var call = new Call(console, List.of("defradb", "client"), List.of("-"), flags);
     try (DocumentArguments all = DocumentArguments.of(call)) {
       new DocumentUpload(
               NodeCall.of(call), "/collections/U", Map.of(), nowhere, Duration.ofMillis(1))

@@ -84,6 +84,6 @@ class NodeCallTest {
   private Call call() {
     var nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
     var console = new Console(InputStream.nullInputStream(), nowhere, nowhere, Map.of(), folder);
-    return new Call(console, List.of("defradb", "client"), List.of(), flags, () -> {});
+    return new Call(console, List.of("defradb", "client"), List.of(), flags);
   }
 }

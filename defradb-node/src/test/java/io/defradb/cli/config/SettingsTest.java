@@ -333,6 +333,6 @@ class SettingsTest {
     given.putIfAbsent("rootdir", List.of(folder.resolve("root").toString()));
     var nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
     var console = new Console(InputStream.nullInputStream(), nowhere, nowhere, environment, folder);
-    return Settings.of(new Call(console, List.of("defradb"), List.of(), given, () -> {}));
+    return Settings.of(new Call(console, List.of("defradb"), List.of(), given));
   }
 }

@@ -174,7 +174,7 @@ class NodeConfigsTest {
     given.put("rootdir", List.of(folder.resolve("root").toString()));
     var nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
     var console = new Console(InputStream.nullInputStream(), nowhere, nowhere, Map.of(), folder);
-    var call = new Call(console, List.of("defradb", "start"), List.of(), given, () -> {});
+    var call = new Call(console, List.of("defradb", "start"), List.of(), given);
     return NodeConfigs.of(Settings.of(call), null);
   }
 }

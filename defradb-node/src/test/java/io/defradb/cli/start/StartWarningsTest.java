@@ -90,8 +90,7 @@ class StartWarningsTest {
     given.put("rootdir", List.of(root.toString()));
     var nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
     var console = new Console(InputStream.nullInputStream(), nowhere, nowhere, environment, root);
-    var settings =
-        Settings.of(new Call(console, List.of("defradb", "start"), List.of(), given, () -> {}));
+    var settings = Settings.of(new Call(console, List.of("defradb", "start"), List.of(), given));
     return StartWarnings.of(settings, NodeConfigs.of(settings, null));
   }
 }

@@ -68,7 +68,7 @@ class GettingStartedTest {
   @Test
   void givenAnEmptyHome_whenTheGuideIsTyped_thenEveryAnswerIsTheGuides() throws Exception {
     newcomer.succeed("export DEFRA_KEYRING_SECRET='a secret'; defradb keyring generate");
-    assertThat(newcomer.succeed("defradb keyring list").err())
+    assertThat(newcomer.succeed("defradb keyring list").out())
         .contains("- encryption-key", "- peer-key");
     Path log = start("");
     assertThat(newcomer.succeed("defradb client collection describe").json()).isEmpty();
