@@ -1,5 +1,8 @@
 package io.defradb.interop;
 
+import java.util.Objects;
+import org.apache.kafka.connect.transforms.ValueToKey;
+import io.defradb.connect.source.transform.ExtractNewDocumentState;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.debezium.transforms.ByLogicalTableRouter;
@@ -68,6 +71,24 @@ class DebeziumTransformTest {
       assertThat(deleted.getString("__deleted")).isEqualTo("true");
       assertThat(deleted.getString("name")).isEqualTo("Eve");
       assertThat(deleted.getInt64("age")).isEqualTo(7);
+    }
+  }
+
+  /** The manual recommends this chain for a key that is a field. */
+  @Test
+  void givenRewrittenDeletes_whenValueToKeyFollows_thenEveryRecordHasTheFieldAsKey()
+      throws Exception {
+    try (var topic = new ChangeTopic(folder);
+        var document = new ExtractNewDocumentState<SinkRecord>();
+        var key = new ValueToKey<SinkRecord>()) {
+      document.configure(Map.of("delete.tombstone.handling.mode", "rewrite"));
+      key.configure(Map.of("fields", "name"));
+      topic.mutate("create_User(input: {name: \"Eve\"}) { _docID }");
+      topic.mutate("delete_User(filter: {name: {_eq: \"Eve\"}}) { _docID }");
+      assertThat(
+              topic.take(3).stream().map(document::apply).filter(Objects::nonNull).map(key::apply))
+          .extracting(row -> row.key() + " " + ((Struct) row.value()).get("__deleted"))
+          .containsExactly("Struct{name=Eve} false", "Struct{name=Eve} true");
     }
   }
 

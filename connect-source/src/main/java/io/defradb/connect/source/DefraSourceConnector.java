@@ -1,5 +1,6 @@
 package io.defradb.connect.source;
 
+import io.defradb.connect.source.settings.UnsafeSettings;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.client.DefraClient;
 import io.defradb.connect.settings.ConfigErrors;
@@ -133,17 +134,20 @@ public final class DefraSourceConnector extends SourceConnector {
     settings.values().removeIf(Objects::isNull);
     Config config = super.validate(settings);
     if (SourceValidation.checkKeys(config, settings)) {
-      probe(config, SourceSettings.of(settings));
+      SourceSettings own = SourceSettings.of(settings);
+      List<String> collections = own.choice().of(probe(config, own));
+      new UnsafeSettings(own, settings).report(config, collections);
     }
     return config;
   }
 
-  private static void probe(Config config, SourceSettings settings) {
+  /** Checks the settings against the node; returns its collections, unless all are named. */
+  private static List<String> probe(Config config, SourceSettings settings) {
+    List<String> present = new ArrayList<>();
     try {
       DefraClient client = settings.node().client(Clock.systemUTC());
       client.requireFeed();
       Set<String> fields = new HashSet<>();
-      List<String> present = new ArrayList<>();
       for (String collection : settings.collections()) {
         try {
           addFields(client.collection(collection).path("schema"), fields);
@@ -172,6 +176,7 @@ public final class DefraSourceConnector extends SourceConnector {
       Thread.currentThread().interrupt();
       throw new ConnectException("interrupted", e);
     }
+    return present;
   }
 
   /**

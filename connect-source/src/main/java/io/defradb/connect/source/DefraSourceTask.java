@@ -1,5 +1,6 @@
 package io.defradb.connect.source;
 
+import io.defradb.connect.source.settings.UnsafeSettings;
 import io.defradb.connect.settings.Version;
 import io.defradb.connect.source.settings.SourceSettings;
 import java.util.List;
@@ -23,7 +24,9 @@ public final class DefraSourceTask extends SourceTask {
 
   @Override
   public void start(Map<String, String> given) {
-    started = new StartedSource(SourceSettings.of(given), TaskShards.parse(given), context);
+    SourceSettings settings = SourceSettings.of(given);
+    new UnsafeSettings(settings, given).requireNone();
+    started = new StartedSource(settings, TaskShards.parse(given), context);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.defradb.connect.source;
 
+import io.defradb.connect.source.record.RecordSizeCheck;
 import io.defradb.client.DefraClient;
 import io.defradb.connect.settings.Version;
 import io.defradb.connect.source.jmx.BeanNames;
@@ -57,6 +58,7 @@ final class StartedSource implements AutoCloseable {
   private final Supplier<EventMapper> mappers;
   private final EventMapper mapper;
   private final RowReader rows;
+  private final RecordSizeCheck sizes;
   private final Heartbeats heartbeats;
   private final StoredOffsets offsets;
   private final FeedRetention feedRetention;
@@ -90,6 +92,7 @@ final class StartedSource implements AutoCloseable {
     this.mappers = () -> new EventMapper(settings, shards.get(0), Version.TEXT, clock, schemas);
     this.mapper = mappers.get();
     this.rows = new RowReader(schemas);
+    this.sizes = new RecordSizeCheck(settings.producerLimit());
     for (int shard : shards) {
       for (String collection : settings.collections()) {
         sourcePartitions.add(
@@ -110,6 +113,7 @@ final class StartedSource implements AutoCloseable {
     this.auxiliaryEvents =
         new AuxiliaryEvents(
             settings,
+            schemas,
             new SchemaChangeEvents(settings, collectionVersionCache::of),
             metrics.streaming());
     this.incremental = new IncrementalSnapshots(settings, client, mapper, rows, snapshotProgress);
@@ -132,6 +136,7 @@ final class StartedSource implements AutoCloseable {
     }
     try {
       List<SourceRecord> records = pollOnce();
+      records.forEach(sizes::check);
       if (phase instanceof TaskPhase.Streaming) { // a snapshot reports it by its next batch
         backoff.succeeded();
       }

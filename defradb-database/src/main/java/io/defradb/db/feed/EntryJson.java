@@ -56,18 +56,21 @@ final class EntryJson {
   /**
    * Prints an entry. The result is valid until the next call.
    *
-   * @param fields {@code null} if this node does not know the schema version
+   * @param own the commit's version; {@code null} if this node does not know the schema version
    * @param images of this entry
    * @param access of the reader
    */
   JsonWriter write(
       FoldedEntry folded,
-      @Nullable VersionFields fields,
+      @Nullable VersionFields own,
       Transaction transaction,
       EntryImages images,
       CommitAccess access) {
     CommitReader commits = transaction.commits();
     LogEntry entry = folded.last();
+    boolean hasImages = (hasBefore || hasAfter) && entry.kind() == LogEntry.Kind.DOCUMENT;
+    VersionFields fields =
+        own != null && hasImages ? own.covering(images, transaction.catalog()) : own;
     json.reset();
     json.beginObject().name(SEQ).number(entry.seq());
     json.name(TXN).beginObject().name(ID).number(entry.txnId());

@@ -1,5 +1,6 @@
 package io.defradb.db.feed;
 
+import io.defradb.db.Catalog;
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.FeedQuery.Detail;
 import io.defradb.db.log.LogEntry;
@@ -49,6 +50,25 @@ record VersionFields(
       members.name("collectionID").string(version.collectionId());
     }
     return members.name("schemaVersionID").string(version.versionId()).toBytes();
+  }
+
+  /**
+   * Returns the version in which to show a change: the active one if an image has a field that this
+   * version lacks. A peer with an older schema changes such documents.
+   */
+  VersionFields covering(EntryImages images, Catalog catalog) {
+    CollectionVersion active = catalog.activeById(version.collectionId()).orElse(version);
+    boolean isCovered =
+        active.versionId().equals(version.versionId())
+            || covers(images.after(), active) && covers(images.before(), active);
+    return isCovered ? this : of(active);
+  }
+
+  private boolean covers(@Nullable SortedMap<String, Bytes> image, CollectionVersion active) {
+    return image == null
+        || active.fields().stream()
+            .map(CollectionField::name)
+            .allMatch(name -> kinds.containsKey(name) || !image.containsKey(name));
   }
 
   /** Writes an object from value CBOR by name; JSON null for {@code null}. */

@@ -54,25 +54,44 @@ class UnknownVersionTest {
 
   private static List<String> feed(
       Replica replica, Set<String> collections, DocumentFilter filter) {
-    var state = FeedState.open(replica.store(), Durability.OS, "boot", new Random(3));
-    var feed = new Feed(replica.database(), state, replica.events(), InstantSource.system());
     FeedQuery query =
         new FeedQueryBuilder().collections(collections).parts(Part.AFTER).filter(filter).build();
     List<String> entries = new ArrayList<>();
-    var sink =
-        new FeedSink() {
-          @Override
-          public void accept(long seq, JsonWriter json) {
-            entries.add(new String(json.toBytes(), StandardCharsets.UTF_8));
-          }
-
-          @Override
-          public boolean isFull() {
-            return false;
-          }
-        };
-    feed.open(null, new Feed.Start.After(0), query, Principal.ANONYMOUS).read(sink, Long.MAX_VALUE);
+    open(replica)
+        .open(null, new Feed.Start.After(0), query, Principal.ANONYMOUS)
+        .read(into(entries), Long.MAX_VALUE);
     return entries;
+  }
+
+  /** Returns the only document of a snapshot. */
+  private static String snapshot(Replica replica) {
+    var query =
+        new SnapshotQuery(List.of("User"), Shard.ALL, null, Long.MAX_VALUE, DocumentFilter.NONE);
+    List<String> lines = new ArrayList<>();
+    try (SnapshotReader reader = open(replica).snapshot(query, Principal.ANONYMOUS)) {
+      reader.read(into(lines), Long.MAX_VALUE);
+    }
+    assertThat(lines).hasSize(1);
+    return lines.get(0);
+  }
+
+  private static Feed open(Replica replica) {
+    var state = FeedState.open(replica.store(), Durability.OS, "boot", new Random(3));
+    return new Feed(replica.database(), state, replica.events(), InstantSource.system());
+  }
+
+  private static FeedSink into(List<String> lines) {
+    return new FeedSink() {
+      @Override
+      public void accept(long seq, JsonWriter json) {
+        lines.add(new String(json.toBytes(), StandardCharsets.UTF_8));
+      }
+
+      @Override
+      public boolean isFull() {
+        return false;
+      }
+    };
   }
 
   private static String activeVersion(Replica replica) {
@@ -113,7 +132,7 @@ class UnknownVersionTest {
   }
 
   @Test
-  void givenACommitAtAVersionBeforeAField_whenFilteredByThatField_thenItsValueCounts() {
+  void givenACommitAtAVersionBeforeAField_whenFilteredByThatField_thenItsValueCountsAndIsShown() {
     DocId docId = behind.create("User", "{\"name\":\"old\"}", EncryptionChoice.NONE);
     sync(behind, patched);
     try (Transaction transaction = patched.database().begin(false)) {
@@ -130,7 +149,12 @@ class UnknownVersionTest {
             values -> values.apply("more").equals(new Value.Text("x")));
     List<String> entries = feed(patched, Set.of(), catalog -> Map.of("User", isWanted));
     assertThat(entries).hasSize(2);
-    assertThat(entries.get(1)).contains("\"name\":\"new\"");
+    String version = "\"schemaVersionID\":\"" + activeVersion(patched) + "\"";
+    assertThat(entries.get(1)).contains(version, "\"after\":{\"more\":\"x\",\"name\":\"new\"}");
+    assertThat(snapshot(patched)).contains(version, "\"more\":\"x\"");
+    assertThat(feed(patched, Set.of("User"), DocumentFilter.NONE).get(0))
+        .as("a change from before the field")
+        .contains("\"schemaVersionID\":\"" + activeVersion(behind) + "\"");
   }
 
   @Test
@@ -150,5 +174,6 @@ class UnknownVersionTest {
       assertThat(entries.get(1))
           .contains("\"collection\":\"User\"", "\"op\":\"update\"", "\"after\":{\"name\":\"new\"}");
     }
+    assertThat(snapshot(behind)).contains("\"schemaVersionID\":\"" + activeVersion(behind) + "\"");
   }
 }

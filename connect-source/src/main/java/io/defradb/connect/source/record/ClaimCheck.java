@@ -5,7 +5,6 @@ import io.defradb.connect.source.settings.EventFormat.Oversize;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -19,9 +18,6 @@ import org.jspecify.annotations.Nullable;
 final class ClaimCheck {
   /** The header that lists removed values, such as {@code after.photo,before.photo}. */
   static final String HEADER = "defradb.claim";
-
-  /** The length of the longest number in JSON. */
-  private static final int NUMBER_BYTES = 24;
 
   private final Oversize oversize;
 
@@ -42,7 +38,8 @@ final class ClaimCheck {
    * Removes values until the event fits. Throws ConnectException if oversized events are errors.
    */
   Fitted fit(Change<?> entry, @Nullable Struct before, @Nullable Struct after) {
-    if (oversize.mode() == Oversize.Mode.SEND) {
+    if (!oversize.mode().hasThreshold()
+        || JsonSize.atMost(before) + JsonSize.atMost(after) <= oversize.bytesMax()) {
       return new Fitted(before, after, List.of());
     }
     List<Value> values = new ArrayList<>();
@@ -105,35 +102,8 @@ final class ClaimCheck {
   private static void addValues(String image, @Nullable Struct row, List<Value> values) {
     if (row != null) {
       for (Field field : row.schema().fields()) {
-        values.add(new Value(image, field, bytes(row.get(field))));
+        values.add(new Value(image, field, JsonSize.of(row.get(field))));
       }
     }
-  }
-
-  /** Returns the size of a value in JSON, which is the largest format of all converters. */
-  private static long bytes(@Nullable Object value) {
-    if (value instanceof String text) {
-      return quotedBytes(text);
-    }
-    if (value instanceof byte[] bytes) {
-      return 2 + 4 * ((bytes.length + 2L) / 3);
-    }
-    if (value instanceof List<?> items) {
-      return items.stream().mapToLong(item -> bytes(item) + 1).sum();
-    }
-    return value == null ? 4 : NUMBER_BYTES;
-  }
-
-  private static long quotedBytes(String text) {
-    long bytes = 2L + Utils.utf8Length(text);
-    for (int i = 0; i < text.length(); i++) {
-      char letter = text.charAt(i);
-      if (letter == '"' || letter == '\\') {
-        bytes++;
-      } else if (letter < ' ') {
-        bytes += "\b\t\n\f\r".indexOf(letter) >= 0 ? 1 : 5;
-      }
-    }
-    return bytes;
   }
 }

@@ -1,5 +1,6 @@
 package io.defradb.connect.source.record;
 
+import java.util.List;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.connect.source.settings.ChangeFilter;
 import io.defradb.document.FieldKind;
@@ -17,6 +18,7 @@ import java.util.Map;
  */
 public record CollectionDescription(
     String name, String schemaVersionId, int ordinal, Map<String, FieldKind> fields) {
+  private static final String LINK_SUFFIX = "_id";
 
   public CollectionDescription {
     fields = Collections.unmodifiableMap(new LinkedHashMap<>(fields));
@@ -25,8 +27,18 @@ public record CollectionDescription(
   /** Returns the version without fields that the filter excludes. */
   CollectionDescription only(ChangeFilter filter) {
     Map<String, FieldKind> selected = new LinkedHashMap<>(fields);
-    selected.keySet().removeIf(field -> !filter.hasField(name, field));
+    selected.keySet().removeIf(field -> !isSent(field, filter));
     return new CollectionDescription(name, schemaVersionId, ordinal, selected);
+  }
+
+  /** Returns whether the filter selects a field. A relation's name stands for its ID field, too. */
+  boolean isSent(String field, ChangeFilter filter) {
+    boolean isLink = fields.get(field) == FieldKind.ID && field.endsWith(LINK_SUFFIX);
+    return filter.hasField(
+        name,
+        isLink
+            ? List.of(field, field.substring(0, field.length() - LINK_SUFFIX.length()))
+            : List.of(field));
   }
 
   /**

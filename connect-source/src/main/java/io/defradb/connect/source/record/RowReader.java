@@ -1,5 +1,10 @@
 package io.defradb.connect.source.record;
 
+import java.time.Instant;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -20,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  * null, and excluded ones are skipped. Safe for use by many threads.
  */
 public final class RowReader implements ImageReader<Struct> {
+  private static final Logger LOG = LoggerFactory.getLogger(RowReader.class);
+
   private final VersionSchemas schemas;
+  private final Set<List<String>> warned = ConcurrentHashMap.newKeySet();
 
   public RowReader(VersionSchemas schemas) {
     this.schemas = schemas;
@@ -36,36 +44,63 @@ public final class RowReader implements ImageReader<Struct> {
       if (column == null || token == JsonToken.VALUE_NULL) {
         json.skipChildren();
       } else {
-        row.put(column.field(), value(column.kind(), json));
+        row.put(column.field(), value(column.kind(), json, types, name));
       }
     }
     return row;
   }
 
-  private @Nullable Object value(FieldKind kind, JsonParser json) throws IOException {
+  private @Nullable Object value(FieldKind kind, JsonParser json, EventSchemas types, String field)
+      throws IOException {
     FieldKind element = kind.element();
     if (element != null) {
-      @Nullable Object none = kind.hasNillableElements() ? null : zero(element);
       List<@Nullable Object> items = new ArrayList<>();
       while (json.nextToken() != JsonToken.END_ARRAY) {
-        items.add(json.currentToken() == JsonToken.VALUE_NULL ? none : value(element, json));
+        if (json.currentToken() != JsonToken.VALUE_NULL) {
+          items.add(value(element, json, types, field));
+        } else if (kind.hasNillableElements()) {
+          items.add(null);
+        } else {
+          warnOnce(
+              types, field, "has a null in a list without nulls, which is sent as zero or empty");
+          items.add(zero(element));
+        }
       }
       return items;
     }
     return switch (kind) {
       case BOOLEAN -> json.getBooleanValue();
       case INT -> json.getLongValue();
-      case FLOAT64 -> json.getDoubleValue();
-      case FLOAT32 -> (float) json.getDoubleValue();
+      case FLOAT64 -> // as an integer, -0 would lose its sign
+          json.currentToken() == JsonToken.VALUE_NUMBER_INT
+              ? Double.parseDouble(json.getText())
+              : json.getDoubleValue();
+      case FLOAT32 -> Float.parseFloat(json.getText()); // a double would be rounded twice
       case JSON -> json.<JsonNode>readValueAsTree().toString();
       case BLOB -> schemas.eventFormat().binary().of(json.getText());
-      case DATE_TIME -> time(json.getText());
+      case DATE_TIME -> time(json.getText(), types, field);
       default -> json.getText();
     };
   }
 
-  private Object time(String text) {
-    return schemas.eventFormat().areTimesOfConnect() ? Date.from(DateTimes.instant(text)) : text;
+  private Object time(String text, EventSchemas types, String field) {
+    if (!schemas.eventFormat().areTimesOfConnect()) {
+      return text;
+    }
+    Instant time = DateTimes.instant(text);
+    if (time.getNano() % 1_000_000 != 0) {
+      warnOnce(
+          types,
+          field,
+          "is truncated to milliseconds: time.precision.mode=adaptive keeps every digit");
+    }
+    return Date.from(time);
+  }
+
+  private void warnOnce(EventSchemas types, String field, String loss) {
+    if (warned.add(List.of(types.topic(), field))) {
+      LOG.warn("The field {} in the topic {} {}", field, types.topic(), loss);
+    }
   }
 
   /**

@@ -16,7 +16,7 @@ public final class VersionSchemas {
   private final Map<String, EventSchemas> known = new ConcurrentHashMap<>();
 
   /**
-   * @param descriptions supplies collection versions by ID; called by one thread at a time
+   * @param descriptions supplies collection versions by ID, from a cache; must be thread-safe
    */
   public VersionSchemas(
       SourceSettings settings, Function<String, CollectionDescription> descriptions) {
@@ -28,6 +28,11 @@ public final class VersionSchemas {
   public EventSchemas of(String schemaVersionId) {
     EventSchemas found = known.get(schemaVersionId);
     return found == null ? make(schemaVersionId) : found;
+  }
+
+  /** Returns whether the field lists allow a field's values to be sent. */
+  public boolean isSent(String schemaVersionId, String field) {
+    return descriptions.apply(schemaVersionId).isSent(field, settings.filter());
   }
 
   /** Returns the format of values. */

@@ -45,11 +45,19 @@ public record ChangeFilter(
         config.getBoolean(FilterConfigKeys.SKIP_UNCHANGED));
   }
 
-  public boolean hasField(String collection, String field) {
-    String full = collection + "." + field;
-    boolean isIncluded =
-        fieldsIncluded.isEmpty() || fieldsIncluded.contains(field) || fieldsIncluded.contains(full);
-    return isIncluded && !fieldsExcluded.contains(field) && !fieldsExcluded.contains(full);
+  /**
+   * Returns whether a field is sent.
+   *
+   * @param names by which the lists may name the field
+   */
+  public boolean hasField(String collection, List<String> names) {
+    return (fieldsIncluded.isEmpty() || isListed(fieldsIncluded, collection, names))
+        && !isListed(fieldsExcluded, collection, names);
+  }
+
+  private static boolean isListed(Set<String> list, String collection, List<String> names) {
+    return names.stream()
+        .anyMatch(name -> list.contains(name) || list.contains(collection + "." + name));
   }
 
   public boolean hasDocument(String docId) {

@@ -1,5 +1,6 @@
 package io.defradb.connect.source.settings;
 
+import java.util.Arrays;
 import io.defradb.connect.settings.AllowedValues;
 import io.defradb.connect.settings.ConfigErrors;
 import java.util.Locale;
@@ -35,7 +36,7 @@ final class EventConfigKeys {
         Importance.MEDIUM,
         "envelope: change events with before and after; document: the after image, null for a"
             + " delete; commit: every commit with the bytes of its blocks, to be verified. A"
-            + " snapshot of commits is their history.",
+            + " snapshot of commits is their history. Commits cannot leave out fields.",
         EVENTS,
         1,
         Width.SHORT,
@@ -71,8 +72,8 @@ final class EventConfigKeys {
         AllowedValues.of("adaptive", "connect"),
         Importance.LOW,
         "Format of a DateTime. adaptive: as it was written, with its nanoseconds and its offset;"
-            + " connect: as Connect's Timestamp, which has milliseconds and no offset. The sink"
-            + " accepts a Timestamp from converters that keep schemas.",
+            + " connect: as Connect's Timestamp, which has milliseconds and no offset; the log warns"
+            + " of fields that lose digits. The sink accepts a Timestamp from converters that keep schemas.",
         EVENTS,
         4,
         Width.SHORT,
@@ -103,10 +104,12 @@ final class EventConfigKeys {
     def.define(
         OVERSIZE,
         Type.STRING,
-        "send",
-        AllowedValues.of("send", "fail", "claim"),
+        "auto",
+        AllowedValues.of("auto", "send", "fail", "claim"),
         Importance.MEDIUM,
-        "Handling of oversized events. send: Kafka decides; fail: the task fails and names"
+        "Handling of oversized events. auto: the task fails and names the document of a record"
+            + " that exceeds producer.override.max.request.size or its default, 1 MiB; send: Kafka"
+            + " decides; fail: the task fails above the threshold and names"
             + " document and CID; claim: the event is sent without its largest values. The header"
             + " defradb.claim names them; consumers can read them from the node, in the document"
             + " as of the event's CID.",
@@ -131,9 +134,15 @@ final class EventConfigKeys {
   /** Reports contradictory settings. */
   static void check(Config config, Map<String, String> given) {
     boolean areCommits = "commit".equalsIgnoreCase(given.get(OUTPUT_FORMAT));
-    if (areCommits && !"send".equalsIgnoreCase(given.getOrDefault(OVERSIZE, "send"))) {
-      ConfigErrors.add(config, OVERSIZE, "must be send: a commit cannot be sent in part");
+    if (areCommits && hasThreshold(given.getOrDefault(OVERSIZE, ""))) {
+      ConfigErrors.add(config, OVERSIZE, "must be send or auto: a commit cannot be sent in part");
     }
+  }
+
+  /** Returns whether a value of {@link #OVERSIZE} uses {@link #OVERSIZE_BYTES}. */
+  static boolean hasThreshold(Object mode) {
+    return Arrays.stream(EventFormat.Oversize.Mode.values())
+        .anyMatch(it -> it.hasThreshold() && it.name().equalsIgnoreCase(mode.toString().strip()));
   }
 
   static EventFormat eventFormat(AbstractConfig config) {

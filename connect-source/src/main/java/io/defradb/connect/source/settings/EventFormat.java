@@ -27,14 +27,20 @@ public record EventFormat(
   /**
    * The handling of oversized events.
    *
-   * @param bytesMax approximate limit for both images together; ignored for {@code SEND}
+   * @param bytesMax approximate limit for both images together; see {@link Mode#hasThreshold}
    */
   public record Oversize(Mode mode, long bytesMax) {
     /** The actions for an oversized event; {@code CLAIM} sends it without its largest values. */
     public enum Mode {
+      AUTO,
       SEND,
       FAIL,
-      CLAIM
+      CLAIM;
+
+      /** Returns whether the mode has a limit of its own, in addition to the producer's. */
+      public boolean hasThreshold() {
+        return this == FAIL || this == CLAIM;
+      }
     }
   }
 

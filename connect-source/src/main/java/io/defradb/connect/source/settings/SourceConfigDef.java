@@ -41,7 +41,8 @@ public final class SourceConfigDef {
               TopicConfigKeys.CONFLICT_TOPIC, VisibleWhen.is(TopicConfigKeys.CONFLICTS, "true")),
           Map.entry(TopicConfigKeys.HEARTBEAT_PREFIX, VisibleWhen.not(HEARTBEAT_INTERVAL, "0")),
           Map.entry(
-              EventConfigKeys.OVERSIZE_BYTES, VisibleWhen.not(EventConfigKeys.OVERSIZE, "send")),
+              EventConfigKeys.OVERSIZE_BYTES,
+              new VisibleWhen(EventConfigKeys.OVERSIZE, EventConfigKeys::hasThreshold)),
           Map.entry(Guardrail.ACTION, VisibleWhen.not(Guardrail.MAX, "0")),
           Map.entry(SignalConfigKeys.TOPIC, VisibleWhen.has(SignalConfigKeys.CHANNELS, "kafka")),
           Map.entry(SignalConfigKeys.BROKERS, VisibleWhen.has(SignalConfigKeys.CHANNELS, "kafka")),

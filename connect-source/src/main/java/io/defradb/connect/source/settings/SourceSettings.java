@@ -16,6 +16,7 @@ import org.apache.kafka.common.config.AbstractConfig;
  * The parsed and validated configuration of a Kafka Connect source task. Immutable.
  *
  * @param name name of the connector
+ * @param otherTopics topics in use that belong to no collection, by the setting that names each
  * @param choice configured selection of collections
  * @param collections selected collections: all that were named, or those that the connector has
  *     found, without those whose topic Kafka rejects
@@ -26,12 +27,14 @@ public record SourceSettings(
     NodeConnectionConfig node,
     String topicPrefix,
     TopicNamingStrategy topics,
+    Map<String, String> otherTopics,
     CollectionSelector choice,
     Guardrail guardrail,
     List<String> collections,
     Duration discovery,
     OutputFormat format,
     EventFormat eventFormat,
+    ProducerLimit producerLimit,
     boolean areTombstonesSent,
     ChangeFilter filter,
     boolean hasTransactionEvents,
@@ -78,11 +81,13 @@ public record SourceSettings(
     String prefix = config.getString(TopicConfigKeys.PREFIX);
     TopicNamingStrategy topics = TopicConfigKeys.strategy(config);
     CollectionSelector choice = FilterConfigKeys.collections(config);
+    EventFormat eventFormat = EventConfigKeys.eventFormat(config);
     return new SourceSettings(
         given.getOrDefault("name", prefix),
         NodeConfigKeys.access(config),
         prefix,
         topics,
+        TopicConfigKeys.otherTopics(config, topics),
         choice,
         Guardrail.of(config),
         choice.of(chosen(given)).stream()
@@ -90,7 +95,8 @@ public record SourceSettings(
             .toList(),
         Duration.ofMillis(config.getLong(FilterConfigKeys.DISCOVERY)),
         OutputFormat.valueOf(upper(config.getString(EventConfigKeys.OUTPUT_FORMAT))),
-        EventConfigKeys.eventFormat(config),
+        eventFormat,
+        ProducerLimit.of(given, eventFormat.oversize().mode()),
         config.getBoolean(EventConfigKeys.TOMBSTONES),
         ChangeFilter.of(config),
         config.getBoolean(TopicConfigKeys.TRANSACTIONS),

@@ -15,6 +15,8 @@ import org.apache.kafka.common.config.ConfigDef;
  * contradictory settings, which the validator of a single setting cannot detect.
  */
 public final class SourceValidation {
+  private static final String KEY_COLUMNS = "message.key.columns";
+
   /** Prefixes of settings that belong to Connect's sources, to tasks or to clients. */
   private static final List<String> FRAMEWORK_KEYS =
       List.of(
@@ -31,6 +33,15 @@ public final class SourceValidation {
     ConfigDef strategy = TopicConfigKeys.ownSettings(given);
     Set<String> known = new HashSet<>(SourceConfigDef.DEF.names());
     known.addAll(strategy.names());
+    known.add(KEY_COLUMNS);
+    if (given.containsKey(KEY_COLUMNS)) {
+      ConfigErrors.add(
+          config,
+          KEY_COLUMNS,
+          "is not supported: the key is the DocID. For another key, use the transform"
+              + " ExtractNewDocumentState with delete.tombstone.handling.mode=rewrite, and then"
+              + " Kafka's ValueToKey. Deletes are then records with __deleted=true.");
+    }
     ConfigErrors.addUnknown(config, given.keySet(), known, FRAMEWORK_KEYS);
     strategy.validate(given).stream()
         .filter(value -> !value.errorMessages().isEmpty())

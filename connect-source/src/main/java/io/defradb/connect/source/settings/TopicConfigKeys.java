@@ -241,32 +241,39 @@ final class TopicConfigKeys {
       ConfigErrors.add(
           config, PREFIX, "is too long for a collection: the shortest topic " + shortest);
     }
-    if (settings.getBoolean(TRANSACTIONS)) {
-      checkName(config, TRANSACTION_TOPIC, strategy.transactionTopic());
-    }
-    if (settings.getBoolean(CONFLICTS)) {
-      checkName(config, CONFLICT_TOPIC, strategy.conflictTopic());
-    }
-    if (settings.getBoolean(SCHEMA_CHANGES)) {
-      checkName(config, PREFIX, strategy.schemaChangeTopic());
-    }
-    if (settings.getLong(SourceConfigDef.HEARTBEAT_INTERVAL) > 0
-        || SnapshotConfigKeys.start(settings).mode() == SourceSettings.SnapshotMode.NO_DATA) {
-      checkName(config, HEARTBEAT_PREFIX, strategy.heartbeatTopic());
-    }
-    SignalSettings signals = SignalConfigKeys.settings(settings, settings.getString(PREFIX));
-    if (signals.channels().contains("kafka")) {
-      checkName(config, SignalConfigKeys.TOPIC, signals.topic());
-    }
-    NotificationSettings notifications = NotificationConfigKeys.settings(settings);
-    if (notifications.channels().contains("sink")) {
-      checkName(config, NotificationConfigKeys.TOPIC, notifications.topic());
-    }
+    otherTopics(settings, strategy).forEach((key, topic) -> checkName(config, key, topic));
     String replacement = settings.getString(REPLACEMENT);
     String fault = TopicNames.faultOfReplacement(replacement);
     if (strategy instanceof RegexTopicNamingStrategy && fault != null) {
       ConfigErrors.add(config, REPLACEMENT, fault);
     }
+  }
+
+  /** Returns the topics in use that belong to no collection, by the setting that names each. */
+  static Map<String, String> otherTopics(AbstractConfig settings, TopicNamingStrategy strategy) {
+    Map<String, String> topics = new HashMap<>();
+    if (settings.getBoolean(TRANSACTIONS)) {
+      topics.put(TRANSACTION_TOPIC, strategy.transactionTopic());
+    }
+    if (settings.getBoolean(CONFLICTS)) {
+      topics.put(CONFLICT_TOPIC, strategy.conflictTopic());
+    }
+    if (settings.getBoolean(SCHEMA_CHANGES)) {
+      topics.put(PREFIX, strategy.schemaChangeTopic());
+    }
+    if (settings.getLong(SourceConfigDef.HEARTBEAT_INTERVAL) > 0
+        || SnapshotConfigKeys.start(settings).mode() == SourceSettings.SnapshotMode.NO_DATA) {
+      topics.put(HEARTBEAT_PREFIX, strategy.heartbeatTopic());
+    }
+    SignalSettings signals = SignalConfigKeys.settings(settings, settings.getString(PREFIX));
+    if (signals.channels().contains("kafka")) {
+      topics.put(SignalConfigKeys.TOPIC, signals.topic());
+    }
+    NotificationSettings notifications = NotificationConfigKeys.settings(settings);
+    if (notifications.channels().contains("sink")) {
+      topics.put(NotificationConfigKeys.TOPIC, notifications.topic());
+    }
+    return Map.copyOf(topics);
   }
 
   /**

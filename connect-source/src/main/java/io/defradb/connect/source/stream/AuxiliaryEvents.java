@@ -1,5 +1,6 @@
 package io.defradb.connect.source.stream;
 
+import io.defradb.connect.source.record.VersionSchemas;
 import io.defradb.client.Change;
 import io.defradb.client.Change.FieldConflict;
 import io.defradb.connect.source.metrics.StreamingMetrics;
@@ -20,6 +21,7 @@ import org.apache.kafka.connect.source.SourceRecord;
  */
 public final class AuxiliaryEvents {
   private final SourceSettings settings;
+  private final VersionSchemas versions;
   private final ConflictEvents conflicts;
   private final SchemaChangeEvents schemas;
   private final StreamingMetrics metrics;
@@ -27,8 +29,12 @@ public final class AuxiliaryEvents {
   private final Map<String, String> pending = new HashMap<>();
 
   public AuxiliaryEvents(
-      SourceSettings settings, SchemaChangeEvents schemas, StreamingMetrics metrics) {
+      SourceSettings settings,
+      VersionSchemas versions,
+      SchemaChangeEvents schemas,
+      StreamingMetrics metrics) {
     this.settings = settings;
+    this.versions = versions;
     this.conflicts = new ConflictEvents(settings);
     this.schemas = schemas;
     this.metrics = metrics;
@@ -63,7 +69,7 @@ public final class AuxiliaryEvents {
     }
     List<FieldConflict> selected =
         change.conflicts().stream()
-            .filter(conflict -> settings.filter().hasField(entry.collection(), conflict.field()))
+            .filter(conflict -> versions.isSent(entry.schemaVersionId(), conflict.field()))
             .toList();
     int left = selected.size();
     for (FieldConflict conflict : selected) {

@@ -58,7 +58,7 @@ public final class TopicNames {
    * Returns the key by which Kafka detects collisions. It rejects a second topic with the same key,
    * because its metrics could not distinguish them.
    */
-  static String collisionKey(String name) {
+  public static String collisionKey(String name) {
     return name.replace('.', '_');
   }
 

@@ -21,6 +21,9 @@ final class Envelopes {
       String name = struct.schema().name();
       return name != null && name.endsWith(".Envelope");
     }
-    return value instanceof Map<?, ?> map && map.containsKey("op") && map.containsKey("source");
+    return value instanceof Map<?, ?> map
+        && map.containsKey("op")
+        && map.containsKey("source")
+        && (map.containsKey("after") || map.containsKey("before"));
   }
 }

@@ -1,5 +1,6 @@
 package io.defradb.connect.source.transform;
 
+import org.apache.kafka.connect.errors.DataException;
 import io.defradb.connect.settings.AllowedValues;
 import io.defradb.connect.settings.Version;
 import java.util.LinkedHashMap;
@@ -167,7 +168,7 @@ public final class ExtractNewDocumentState<R extends ConnectRecord<R>>
     }
     Struct document = new Struct(schema);
     for (Field field : row.schema().fields()) {
-      document.put(field.name(), row.get(field));
+      document.put(field.name(), row.getWithoutDefault(field.name()));
     }
     for (AddedMember member : fields) {
       document.put(member.name(), member.of(RecordValueAccessor.of(envelope)));
@@ -185,6 +186,7 @@ public final class ExtractNewDocumentState<R extends ConnectRecord<R>>
     }
     row.fields().forEach(field -> schema.field(field.name(), field.schema()));
     for (AddedMember member : fields) {
+      requireUnused(schema.field(member.name()) != null, member);
       schema.field(member.name(), member.schema(envelope));
     }
     if (isRewritten()) {
@@ -200,12 +202,24 @@ public final class ExtractNewDocumentState<R extends ConnectRecord<R>>
       map.forEach((name, value) -> document.put(String.valueOf(name), value));
     }
     for (AddedMember member : fields) {
+      requireUnused(document.containsKey(member.name()), member);
       document.put(member.name(), member.of(envelope));
     }
     if (isRewritten()) {
       document.put(DELETED, String.valueOf(isDelete));
     }
     return document;
+  }
+
+  private static void requireUnused(boolean isUsed, AddedMember member) {
+    if (isUsed) {
+      throw new DataException(
+          FIELDS
+              + " would overwrite the field "
+              + member.name()
+              + ": give another name as member:name, or set "
+              + FIELDS_PREFIX);
+    }
   }
 
   private R with(

@@ -1,15 +1,12 @@
 package io.defradb.connect.source.transform;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import java.util.HexFormat;
+import org.apache.kafka.connect.data.Struct;
 import io.defradb.connect.settings.Version;
-import java.math.BigInteger;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Date;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -39,7 +36,6 @@ public final class OutboxRouter<R extends ConnectRecord<R>>
   /** The header that lists values which the source removed from an oversized event. */
   private static final String CLAIM = "defradb.claim";
 
-  private final ObjectMapper json = new ObjectMapper();
   private OutboxSettings settings = OutboxSettings.of(Map.of());
   private DocumentTopics topics = new DocumentTopics(true);
 
@@ -72,7 +68,9 @@ public final class OutboxRouter<R extends ConnectRecord<R>>
     return switch (envelope.text("op")) {
       case "c", "r" -> {
         requireWhole(record, docId);
-        yield message(record, docId, RecordValueAccessor.of(envelope.get("after")));
+        Object document = envelope.get("after");
+        requirePayloadField(document, docId);
+        yield message(record, docId, RecordValueAccessor.of(document));
       }
       case "d" -> null;
       default -> {
@@ -112,6 +110,18 @@ public final class OutboxRouter<R extends ConnectRecord<R>>
     }
   }
 
+  /** Rejects a document whose schema lacks the payload: every message would be a tombstone. */
+  private void requirePayloadField(@Nullable Object document, @Nullable String docId) {
+    if (document instanceof Struct struct && struct.schema().field(settings.payload()) == null) {
+      throw new DataException(
+          "the event of document "
+              + docId
+              + " has no field "
+              + settings.payload()
+              + ": check collection.field.event.payload, field.include.list and field.exclude.list");
+    }
+  }
+
   private R message(R record, @Nullable String docId, RecordValueAccessor document) {
     var headers = new ConnectHeaders(record.headers());
     headers.add(
@@ -125,7 +135,9 @@ public final class OutboxRouter<R extends ConnectRecord<R>>
     String key = text(document, settings.key());
     Object payload = value(document, settings.payload());
     Object value =
-        settings.isExpanded() && payload instanceof String text ? expanded(text) : payload;
+        settings.isExpanded() && payload instanceof String text
+            ? JsonPayload.expand(text, String.valueOf(docId))
+            : payload;
     if (settings.isEmptyPayloadATombstone() && "".equals(value)) {
       value = null;
     }
@@ -175,9 +187,12 @@ public final class OutboxRouter<R extends ConnectRecord<R>>
     }
   }
 
-  /** Returns strings and numbers as text; {@code null} = missing. */
+  /** Returns a value as text, bytes in hexadecimal; {@code null} = missing. */
   private static @Nullable String text(RecordValueAccessor document, String field) {
     Object value = value(document, field);
+    if (value instanceof byte[] bytes) {
+      return HexFormat.of().formatHex(bytes);
+    }
     return value == null ? null : value.toString();
   }
 
@@ -188,36 +203,6 @@ public final class OutboxRouter<R extends ConnectRecord<R>>
   private static @Nullable Object value(RecordValueAccessor document, String field) {
     Object value = document.get(field);
     return value instanceof Date date ? date.toInstant().toString() : value;
-  }
-
-  private @Nullable Object expanded(String payload) {
-    try {
-      return known(json.readValue(payload, Object.class));
-    } catch (JsonProcessingException e) {
-      LOG.warn("Sending a payload unchanged that is not valid JSON: {}", e.getOriginalMessage());
-      return payload;
-    }
-  }
-
-  /**
-   * Converts integers beyond 64 bits, which Connect does not have, to floating-point numbers, as
-   * most JSON parsers do.
-   */
-  private static @Nullable Object known(@Nullable Object value) {
-    if (value instanceof BigInteger number) {
-      return number.doubleValue();
-    }
-    if (value instanceof List<?> list) {
-      List<@Nullable Object> items = new ArrayList<>(list.size());
-      list.forEach(item -> items.add(known(item)));
-      return items;
-    }
-    if (value instanceof Map<?, ?> map) {
-      Map<String, @Nullable Object> members = new LinkedHashMap<>();
-      map.forEach((name, item) -> members.put(String.valueOf(name), known(item)));
-      return members;
-    }
-    return value;
   }
 
   @Override

@@ -20,7 +20,7 @@ interface RecordValueAccessor {
   /** Returns the members of a value. Throws DataException if it has none. */
   static RecordValueAccessor of(@Nullable Object value) {
     if (value instanceof Struct struct) {
-      return name -> struct.schema().field(name) == null ? null : struct.get(name);
+      return name -> struct.schema().field(name) == null ? null : struct.getWithoutDefault(name);
     }
     if (value instanceof Map<?, ?> map) {
       return map::get;

@@ -1,5 +1,6 @@
 package io.defradb.connect.source.record;
 
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -133,7 +134,65 @@ class EventMapperTest {
     assertThat(fields(Map.of("field.include.list", "name,User.n"), after))
         .containsExactly("name", "n");
     assertThat(fields(Map.of("field.exclude.list", "j,Other.n"), after))
-        .containsExactly("name", "n", "tags", "raw", "vector", "at");
+        .containsExactly("name", "n", "tags", "raw", "vector", "at", "boss_id", "n_id", "f");
+  }
+
+  @Test
+  void givenARelationInAFieldList_whenMapped_thenItsIdFieldIsMeant() {
+    assertThat(fields(Map.of("field.exclude.list", "User.boss,n"), "{}"))
+        .doesNotContain("boss_id", "n")
+        .contains("n_id");
+    assertThat(fields(Map.of("field.include.list", "boss"), "{}")).containsExactly("boss_id");
+    VersionSchemas schemas = schemas(source(Map.of("field.exclude.list", "boss")));
+    assertThat(schemas.isSent("v1", "boss_id")).as("in conflicts").isFalse();
+  }
+
+  /** The nearest double of the second number lies midway between two floats. */
+  @Test
+  void givenFloats_whenMapped_thenEveryBitIsKept() {
+    Struct value =
+        (Struct) map(Map.of(), "c", "{\"f\":-0,\"vector\":[7.038531e-26,-0]}").get(0).value();
+    assertThat(value.getStruct("after").get("f")).isEqualTo(-0.0);
+    assertThat(value.getStruct("after").getArray("vector")).containsExactly(7.038531e-26f, -0f);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', '', 1100000, true",
+    "'', '', 1000000, false",
+    "output.format, document, 1100000, true",
+    "producer.override.max.request.size, 2000000, 1100000, false",
+    "producer.override.max.request.size, 50000, 60000, true",
+    "event.oversize.handling.mode, send, 1100000, false",
+    "transforms, unwrap, 1100000, false",
+    "value.converter, com.example.AvroConverter, 1100000, false",
+    "errors.tolerance, all, 1100000, false"
+  })
+  void givenALargeDocument_whenTheProducerWouldRejectItsRecord_thenTheErrorNamesDocumentAndRemedy(
+      String key, String value, int length, boolean isRejected) {
+    Map<String, String> settings = Map.of(key, value);
+    SourceRecord record = map(settings, "u", "{\"name\":\"" + "x".repeat(length) + "\"}").get(0);
+    var sizes = new RecordSizeCheck(source(settings).producerLimit());
+    if (isRejected) {
+      assertThatThrownBy(() -> sizes.check(record))
+          .hasMessageContainingAll(
+              "bae-1", "p.User", "max.request.size", "event.oversize.handling.mode");
+    } else {
+      assertThatCode(() -> sizes.check(record)).doesNotThrowAnyException();
+    }
+  }
+
+  @Test
+  void givenAnEvent_whenMeasured_thenItHasTheSizeThatTheJsonConverterWrites() {
+    String after =
+        "{\"name\":\"\\\"\\n\\u0001\\u00e9\",\"vector\":[1.5,2],\"raw\":\"00ff\",\"n\":7}";
+    SourceRecord record = map(Map.of("binary.handling.mode", "bytes"), "u", after).get(0);
+    try (var converter = new JsonConverter()) {
+      converter.configure(Map.of("schemas.enable", "false"), false);
+      int written = converter.fromConnectData("t", record.valueSchema(), record.value()).length;
+      assertThat(JsonSize.of(record.value())).isEqualTo(written);
+      assertThat(JsonSize.atMost(record.value())).isGreaterThanOrEqualTo(written);
+    }
   }
 
   @Test
@@ -341,7 +400,7 @@ class EventMapperTest {
                 """
                 {"Name":"User","VersionID":"v1","Fields":[{"Name":"_docID","Kind":1},{"Name":"name","Kind":11},
                  {"Name":"n","Kind":4},{"Name":"tags","Kind":21},{"Name":"j","Kind":14},{"Name":"raw","Kind":13},{"Name":"boss","Kind":{"Root":"x"}},
-                 {"Name":"vector","Kind":9},{"Name":"at","Kind":10}]}
+                 {"Name":"vector","Kind":9},{"Name":"at","Kind":10},{"Name":"boss_id","Kind":1},{"Name":"n_id","Kind":4},{"Name":"f","Kind":6}]}
                 """),
             1);
     return new VersionSchemas(source, id -> collection);

@@ -142,6 +142,37 @@ class ExtractNewDocumentStateTest {
     }
   }
 
+  @Test
+  void givenAMemberWithTheNameOfAField_whenAdded_thenTheErrorNamesTheSetting() {
+    Map<String, String> settings = Map.of("add.fields", "op:name", "add.fields.prefix", "");
+    Map<String, Object> plain = Map.of("op", "c", "source", Map.of(), "after", Map.of("name", "a"));
+    assertThatThrownBy(() -> apply(plain, null, settings))
+        .hasMessageContainingAll("add.fields", "field name");
+    assertThatThrownBy(() -> apply(envelope("c"), ENVELOPE, settings))
+        .hasMessageContainingAll("add.fields", "field name");
+  }
+
+  @Test
+  void givenANullInAFieldWithADefault_whenExtracted_thenItStaysNull() {
+    Schema country = SchemaBuilder.string().optional().defaultValue("DE").build();
+    Schema row = SchemaBuilder.struct().field("country", country).build();
+    Schema schema =
+        SchemaBuilder.struct()
+            .name("t.Envelope")
+            .field("after", row)
+            .field("op", Schema.STRING_SCHEMA)
+            .build();
+    Struct envelope = new Struct(schema).put("op", "c").put("after", new Struct(row));
+    Struct document = (Struct) apply(envelope, schema, Map.of()).value();
+    assertThat(document.getWithoutDefault("country")).isNull();
+  }
+
+  @Test
+  void givenAPlainDocumentWithFieldsOpAndSource_whenExtracted_thenItIsUnchanged() {
+    Map<String, Object> document = Map.of("op", "add", "source", "web");
+    assertThat(apply(document, null, Map.of()).value()).isSameAs(document);
+  }
+
   private static Map<String, String> mode(String mode) {
     return Map.of("delete.tombstone.handling.mode", mode);
   }

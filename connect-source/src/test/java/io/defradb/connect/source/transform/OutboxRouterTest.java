@@ -1,5 +1,6 @@
 package io.defradb.connect.source.transform;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -166,6 +167,43 @@ class OutboxRouterTest {
     event.getStruct("after").put("payload", "{\"n\":[12345678901234567000,7,null]}");
     Object value = apply(Map.of("collection.expand.json.payload", "true"), event).value();
     assertThat(value).isEqualTo(Map.of("n", Arrays.asList(12345678901234567000.0, 7, null)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1234567890123456.78", "12345678901234567891", "1e400"})
+  void givenANumberThatWouldLoseDigits_whenItsPayloadIsExpanded_thenTheErrorNamesTheSetting(
+      String number) {
+    Struct event = event("c");
+    event.getStruct("after").put("payload", "{\"amounts\":[19.90," + number + "]}");
+    assertThatThrownBy(() -> apply(Map.of("collection.expand.json.payload", "true"), event))
+        .isInstanceOf(DataException.class)
+        .hasMessageContainingAll("bae-1", "collection.expand.json.payload");
+    event.getStruct("after").put("payload", "[19.90,2e23]");
+    assertThat(apply(Map.of("collection.expand.json.payload", "true"), event).value())
+        .isEqualTo(List.of(19.9, 2e23));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"12 apples", "{\"a\":1} {\"b\":2}", "{\"a\":1,\"a\":2}"})
+  void givenMoreThanOneJsonValue_whenItIsToBeExpanded_thenNoPartIsLost(String payload) {
+    Struct event = event("c");
+    event.getStruct("after").put("payload", payload);
+    assertThat(apply(Map.of("collection.expand.json.payload", "true"), event).value())
+        .isEqualTo(payload);
+  }
+
+  @Test
+  void givenEventsWithoutThePayloadsField_whenRouted_thenTheyAreNoTombstones() {
+    assertThatThrownBy(() -> apply(Map.of("collection.field.event.payload", "body"), event("c")))
+        .isInstanceOf(DataException.class)
+        .hasMessageContainingAll("bae-1", "body", "field.exclude.list");
+  }
+
+  @Test
+  void givenBytesAsKey_whenRouted_thenEqualBytesGiveEqualKeys() {
+    Map<String, Object> row = Map.of("aggregatetype", "a", "aggregateid", new byte[] {0, -1});
+    assertThat(apply(Map.of(), Map.of("op", "c", "source", Map.of(), "after", row)).key())
+        .isEqualTo("00ff");
   }
 
   /** A message without its payload would be a tombstone, and delete the aggregate. */

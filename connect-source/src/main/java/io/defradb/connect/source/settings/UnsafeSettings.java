@@ -1,0 +1,128 @@
+package io.defradb.connect.source.settings;
+
+import io.defradb.connect.settings.ConfigErrors;
+import io.defradb.connect.source.settings.SourceSettings.OutputFormat;
+import io.defradb.connect.source.topic.TopicNames;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.apache.kafka.common.config.Config;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds combinations of the Kafka source connector's settings that would expose, lose or mix data.
+ * Tasks check them again, because Kafka Connect does not validate a stored configuration, and
+ * because collections can be added later.
+ */
+public final class UnsafeSettings {
+  private static final Logger LOG = LoggerFactory.getLogger(UnsafeSettings.class);
+  private static final String OWN_TRANSFORMS = "io.defradb.connect.source.transform.";
+
+  private final SourceSettings settings;
+  private final Map<String, String> given;
+
+  public UnsafeSettings(SourceSettings settings, Map<String, String> given) {
+    this.settings = settings;
+    this.given = given;
+  }
+
+  /** Adds an error to each setting that is unsafe when these collections are read. */
+  public void report(Config config, List<String> collections) {
+    find(collections, (key, clause) -> ConfigErrors.add(config, key, clause));
+  }
+
+  /** Throws ConnectException for the first unsafe setting of a task. */
+  public void requireNone() {
+    find(
+        settings.collections(),
+        (key, clause) -> {
+          throw new ConnectException(key + " " + clause);
+        });
+  }
+
+  private void find(List<String> collections, BiConsumer<String, String> errors) {
+    checkFieldLists(errors);
+    checkTransforms(errors);
+    checkTopics(collections, errors);
+  }
+
+  private void checkFieldLists(BiConsumer<String, String> errors) {
+    for (String key : List.of(FilterConfigKeys.FIELDS_INCLUDED, FilterConfigKeys.FIELDS_EXCLUDED)) {
+      if (settings.format() == OutputFormat.COMMIT && !setting(key).isEmpty()) {
+        errors.accept(
+            key,
+            "cannot be given together with output.format=commit: a commit has the blocks of all"
+                + " its fields. Use output.format=envelope or document");
+      }
+    }
+  }
+
+  private void checkTransforms(BiConsumer<String, String> errors) {
+    boolean isFirst = true;
+    for (String alias : setting("transforms").split(",", -1)) {
+      String prefix = "transforms." + alias.strip() + ".";
+      String type = setting(prefix + "type");
+      if (type.equals(OWN_TRANSFORMS + "OutboxRouter")
+          && settings.format() != OutputFormat.ENVELOPE) {
+        errors.accept(
+            EventConfigKeys.OUTPUT_FORMAT,
+            "must be envelope: OutboxRouter makes no messages of other records");
+      }
+      String deletes = setting(prefix + "delete.tombstone.handling.mode").toLowerCase(Locale.ROOT);
+      if (type.equals(OWN_TRANSFORMS + "ExtractNewDocumentState")
+          && settings.format() == OutputFormat.DOCUMENT
+          && !Set.of("drop", "rewrite-with-tombstone").contains(deletes)) {
+        errors.accept(
+            EventConfigKeys.OUTPUT_FORMAT,
+            "must be envelope: ExtractNewDocumentState would drop every delete");
+      }
+      if (isFirst && type.endsWith("ValueToKey") && settings.format() != OutputFormat.COMMIT) {
+        LOG.warn(
+            "The transform {} cannot make a key for deletes, because a tombstone has no fields. Use"
+                + " output.format=envelope, and put ExtractNewDocumentState with"
+                + " delete.tombstone.handling.mode=rewrite before it.",
+            alias.strip());
+      }
+      isFirst = false;
+    }
+  }
+
+  /** Allows collections to share a topic with each other, but not with other kinds of records. */
+  private void checkTopics(List<String> collections, BiConsumer<String, String> errors) {
+    Map<String, String> collectionsByTopic = new HashMap<>();
+    for (String collection : collections) {
+      if (TopicNames.fault(settings.topics(), collection) != null) {
+        continue;
+      }
+      String topic = settings.topic(collection);
+      String other = collectionsByTopic.putIfAbsent(TopicNames.collisionKey(topic), collection);
+      if (other != null && !settings.topic(other).equals(topic)) {
+        errors.accept(
+            TopicConfigKeys.STRATEGY,
+            "gives the collections %s and %s topics that differ in . and _ only, which Kafka refuses"
+                .formatted(other, collection));
+      }
+    }
+    settings
+        .otherTopics()
+        .forEach(
+            (key, topic) -> {
+              String collection = collectionsByTopic.get(TopicNames.collisionKey(topic));
+              if (collection != null) {
+                errors.accept(
+                    key,
+                    "names the topic %s, which collides with that of the collection %s: choose another name"
+                        .formatted(topic, collection));
+              }
+            });
+  }
+
+  private String setting(String key) {
+    return given.getOrDefault(key, "").strip();
+  }
+}
