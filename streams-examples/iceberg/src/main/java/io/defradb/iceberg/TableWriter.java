@@ -136,7 +136,7 @@ final class TableWriter implements AutoCloseable {
       return;
     }
     try {
-      table.stage(batch).commit();
+      table.commit(batch);
     } catch (ValidationException e) {
       throw new TableException("Another writer has changed the table meanwhile", e);
     }

@@ -3,6 +3,7 @@ package io.defradb.iceberg;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,6 +19,7 @@ import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.RowDelta;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.catalog.Catalog;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.data.GenericRecord;
@@ -30,6 +32,7 @@ import org.apache.iceberg.io.CloseableIterable;
 import org.apache.iceberg.io.DataWriter;
 import org.apache.iceberg.io.OutputFileFactory;
 import org.apache.iceberg.parquet.Parquet;
+import org.apache.iceberg.util.PropertyUtil;
 
 /**
  * An Iceberg table that mirrors the documents of a DefraDB collection, and applies batches of
@@ -38,8 +41,15 @@ import org.apache.iceberg.parquet.Parquet;
  * exist, and the position. Writing reads no data of the table. Not thread-safe.
  */
 final class UpsertTable {
+  /** The age at which the snapshots of a new table expire. Each one enlarges all later metadata. */
+  private static final Duration SNAPSHOT_AGE_MAX = Duration.ofHours(1);
+
+  private static final int METADATA_FILES_MAX = 10;
+  private static final int COMMITS_PER_EXPIRY = 20;
+
   private final Table table;
   private final Set<String> knownVersions = new HashSet<>();
+  private long commits;
 
   private UpsertTable(Table table) {
     this.table = table;
@@ -53,7 +63,9 @@ final class UpsertTable {
             : catalog
                 .buildTable(name, Columns.OWN)
                 .withPartitionSpec(PartitionSpec.unpartitioned())
-                .withProperty("format-version", "2")
+                .withProperty(TableProperties.FORMAT_VERSION, "2")
+                .withProperty(
+                    TableProperties.MAX_SNAPSHOT_AGE_MS, Long.toString(SNAPSHOT_AGE_MAX.toMillis()))
                 .create());
   }
 
@@ -89,6 +101,41 @@ final class UpsertTable {
     delta.set(Position.PROPERTY, batch.end().toString());
     delta.validateWith(snapshots -> Position.of(snapshots).equals(batch.start()));
     return delta;
+  }
+
+  /**
+   * Commits a batch, and bounds the table's metadata.
+   *
+   * @throws org.apache.iceberg.exceptions.ValidationException if another writer was first
+   */
+  void commit(Batch batch) throws IOException {
+    stage(batch).commit();
+    if (commits++ % COMMITS_PER_EXPIRY == 0) {
+      deleteOldMetadataFiles();
+      expireSnapshots();
+    }
+  }
+
+  /** Makes later commits delete old metadata files, unless the table's owner has decided on it. */
+  private void deleteOldMetadataFiles() {
+    if (!table.properties().containsKey(TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED)) {
+      table
+          .updateProperties()
+          .set(TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED, "true")
+          .set(TableProperties.METADATA_PREVIOUS_VERSIONS_MAX, Integer.toString(METADATA_FILES_MAX))
+          .commit();
+    }
+  }
+
+  /**
+   * Expires snapshots if the table limits their age. The snapshot that was just committed stays,
+   * because it has the position, even if a compaction has added snapshots since.
+   */
+  private void expireSnapshots() {
+    if (table.properties().containsKey(TableProperties.MAX_SNAPSHOT_AGE_MS)) {
+      int kept = PropertyUtil.propertyAsInt(table.properties(), TableProperties.MIN_SNAPSHOTS_TO_KEEP, 0);
+      table.expireSnapshots().retainLast(Math.max(kept, COMMITS_PER_EXPIRY)).commit();
+    }
   }
 
   private void evolve(Batch batch) {

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.iceberg.RowDelta;
 import org.apache.iceberg.Schema;
+import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.exceptions.ValidationException;
 import org.apache.iceberg.hadoop.HadoopCatalog;
@@ -98,6 +99,28 @@ class UpsertTableTest {
             "{\"_docID\":\"a\",\"name\":\"Anna\",\"age\":1}",
             "{\"_docID\":\"b\",\"name\":\"Bob\",\"age\":2}");
     assertThat(table().position().offsets()).containsEntry(0, 3L);
+  }
+
+  @Test
+  void givenManyCommits_whenTheirSnapshotsAreOld_thenMetadataStaysBoundedAndRowsStay() throws Exception {
+    table();
+    catalog.loadTable(NAME).updateProperties().set(TableProperties.MAX_SNAPSHOT_AGE_MS, "1").commit();
+    UpsertTable table = table();
+    write("c", 1, "b", "{\"name\":\"Bob\",\"age\":0}");
+    for (int age = 1; age <= 41; age++) {
+      write("u", 1 + age, "a", "{\"name\":\"Ann\",\"age\":" + age + "}");
+      table.commit(batch(table));
+    }
+
+    assertThat(catalog.loadTable(NAME).snapshots()).hasSize(20);
+    try (var files = Files.walk(warehouse)) {
+      assertThat(files.filter(file -> file.toString().endsWith(".metadata.json"))).hasSizeLessThan(15);
+    }
+    assertThat(table().position().offsets()).containsEntry(0, 42L);
+    assertThat(documents())
+        .containsExactly(
+            "{\"_docID\":\"a\",\"name\":\"Ann\",\"age\":41}",
+            "{\"_docID\":\"b\",\"name\":\"Bob\",\"age\":0}");
   }
 
   @Test
