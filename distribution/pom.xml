@@ -296,6 +296,31 @@
             </executions>
           </plugin>
           <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- RPM sorts 0.3.0~rc.1 before 0.3.0, but 0.3.0-rc.1 after it. -->
+                <id>rpm-version</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <exportAntProperties>true</exportAntProperties>
+                  <target>
+                    <loadresource property="rpm.version">
+                      <string value="${project.version}"/>
+                      <filterchain>
+                        <replaceregex pattern="-(?!SNAPSHOT$)" replace="~" flags="g"/>
+                      </filterchain>
+                    </loadresource>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
             <groupId>de.dentrassi.maven</groupId>
             <artifactId>rpm</artifactId>
             <executions>
@@ -305,6 +330,8 @@
                 </goals>
                 <configuration>
                   <packageName>defradb</packageName>
+                  <version>${rpm.version}</version>
+                  <outputFileName>defradb-${project.version}-1.${rpm.architecture}.rpm</outputFileName>
                   <architecture>${rpm.architecture}</architecture>
                   <targetDir>${packages}</targetDir>
                   <attach>false</attach>

@@ -77,6 +77,12 @@ class LauncherTest {
   }
 
   @Test
+  void givenAnotherCollector_whenANodeIsStarted_thenTheDefaultOneIsTurnedOff() throws IOException {
+    assertThat(start(Map.of("DEFRADB_JAVA_OPTS", "-XX:+UseG1GC")))
+        .contains(" -XX:-UseSerialGC -XX:+UseG1GC ");
+  }
+
+  @Test
   void givenABoundOfNativeHeaps_whenANodeIsStarted_thenItStays() throws IOException {
     assertThat(start(Map.of("MALLOC_ARENA_MAX", "5"))).startsWith("arenas=5 ");
   }

@@ -133,7 +133,8 @@ final class UpsertTable {
    */
   private void expireSnapshots() {
     if (table.properties().containsKey(TableProperties.MAX_SNAPSHOT_AGE_MS)) {
-      int kept = PropertyUtil.propertyAsInt(table.properties(), TableProperties.MIN_SNAPSHOTS_TO_KEEP, 0);
+      int kept =
+          PropertyUtil.propertyAsInt(table.properties(), TableProperties.MIN_SNAPSHOTS_TO_KEEP, 0);
       table.expireSnapshots().retainLast(Math.max(kept, COMMITS_PER_EXPIRY)).commit();
     }
   }

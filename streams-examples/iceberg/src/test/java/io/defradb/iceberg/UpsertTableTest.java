@@ -102,9 +102,14 @@ class UpsertTableTest {
   }
 
   @Test
-  void givenManyCommits_whenTheirSnapshotsAreOld_thenMetadataStaysBoundedAndRowsStay() throws Exception {
+  void givenManyCommits_whenTheirSnapshotsAreOld_thenMetadataStaysBoundedAndRowsStay()
+      throws Exception {
     table();
-    catalog.loadTable(NAME).updateProperties().set(TableProperties.MAX_SNAPSHOT_AGE_MS, "1").commit();
+    catalog
+        .loadTable(NAME)
+        .updateProperties()
+        .set(TableProperties.MAX_SNAPSHOT_AGE_MS, "1")
+        .commit();
     UpsertTable table = table();
     write("c", 1, "b", "{\"name\":\"Bob\",\"age\":0}");
     for (int age = 1; age <= 41; age++) {
@@ -114,7 +119,8 @@ class UpsertTableTest {
 
     assertThat(catalog.loadTable(NAME).snapshots()).hasSize(20);
     try (var files = Files.walk(warehouse)) {
-      assertThat(files.filter(file -> file.toString().endsWith(".metadata.json"))).hasSizeLessThan(15);
+      assertThat(files.filter(file -> file.toString().endsWith(".metadata.json")))
+          .hasSizeLessThan(15);
     }
     assertThat(table().position().offsets()).containsEntry(0, 42L);
     assertThat(documents())
