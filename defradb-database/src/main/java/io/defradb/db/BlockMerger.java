@@ -1,5 +1,8 @@
 package io.defradb.db;
 
+import io.defradb.document.DocId;
+import java.util.List;
+import java.util.function.Predicate;
 import io.defradb.dag.Block;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
@@ -104,7 +107,20 @@ public interface BlockMerger {
    * Applies changes of a field that arrived before the collection had the field, and writes the
    * documents to the log again.
    *
-   * @return number of changed documents; if less than {@code documentsMax}, none are left
+   * @param after the document after which to continue; {@code null}: from the beginning
+   * @return the last document that was examined; {@code null} if none are left
    */
-  int applyLate(CollectionVersion collection, String fieldName, int documentsMax);
+  @Nullable DocId applyLate(CollectionVersion collection, String fieldName, @Nullable DocId after, int documentsMax);
+
+  /** Returns the fields of a document whose received values this node does not show. */
+  List<UnshownField> unshownFields(CollectionVersion collection, DocId docId);
+
+  /**
+   * Passes the unshown fields of all documents of a collection to {@code visitor}, until it returns
+   * false. Their order is equal on all nodes.
+   */
+  void scanUnshownFields(CollectionVersion collection, Predicate<UnshownField> visitor);
+
+  /** Returns the decrypted CBOR value of an applied field block. */
+  Bytes value(Cid fieldBlock);
 }

@@ -1,5 +1,7 @@
 package io.defradb.db.merge;
 
+import io.defradb.document.DocId;
+import org.jspecify.annotations.Nullable;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.Origin;
@@ -42,10 +44,8 @@ public final class DeferredChanges {
     try {
       for (CollectionVersion collection : collections) {
         for (CollectionField field : collection.fields()) {
-          boolean isMore = true;
-          while (isMore) {
-            isMore = applySome(collection.name(), field.name());
-          }
+          DocId last = null;
+ do { last = applySome(collection.name(), field.name(), last); } while (last != null);
         }
       }
       doneFor = generation;
@@ -56,17 +56,14 @@ public final class DeferredChanges {
     }
   }
 
-  /** Returns whether there may be more. */
-  private boolean applySome(String collection, String field) {
+  /** Returns the document after which to continue, {@code null} = none are left. */
+  private @Nullable DocId applySome(String collection, String field, @Nullable DocId after) {
     try (Transaction transaction = database.begin(Origin.LOCAL)) {
-      int documents =
-          transaction
-              .catalog()
-              .activeByName(collection)
-              .map(version -> transaction.merger().applyLate(version, field, DOCUMENTS_AT_ONCE))
-              .orElse(0);
+      DocId last = transaction.catalog().activeByName(collection)
+              .map(version -> transaction.merger().applyLate(version, field, after, DOCUMENTS_AT_ONCE))
+              .orElse(null);
       transaction.commit();
-      return documents == DOCUMENTS_AT_ONCE;
+      return last;
     }
   }
 }

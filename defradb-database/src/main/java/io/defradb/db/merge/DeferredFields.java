@@ -1,5 +1,10 @@
 package io.defradb.db.merge;
 
+import java.util.Arrays;
+import io.defradb.crdt.Delta;
+import io.defradb.db.keys.Head;
+import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 import io.defradb.dag.Block;
 import io.defradb.db.LocalState;
 import io.defradb.db.LocalState.Space;
@@ -15,8 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Records field changes received from peers for fields that the local schema lacks, so that they
- * can be applied once the field is added. It stores the heads of those fields' chains.
+ * Records field changes received from peers that the local schema cannot hold, because it lacks the field or has it with another kind. They are reported, and applied once the schema fits. It stores the heads of those fields' chains.
  *
  * <pre>
  * collection short ID u32be | SHA-256 of the field's name | UUID of the DocID
@@ -24,6 +28,8 @@ import java.util.List;
  * </pre>
  */
 record DeferredFields(LocalState local) {
+ private static final int PAGE = 1_000;
+
   /** The heads of the field's chain in one document. */
   record Chain(DocId docId, List<Cid> heads) {}
 
@@ -36,18 +42,69 @@ record DeferredFields(LocalState local) {
     local.put(Space.LATE_FIELD, key, HeadList.encode(heads.heads()));
   }
 
+  /**
+   * Adds an applied block whose value the field's kind cannot hold. One such block is enough to
+   * report a counter, and the highest ones are enough for a register.
+   */
+  void noteMisfit(int collection, String field, DocId docId, Cid cid, Block block) {
+    byte[] key = key(collection, field, docId);
+    List<Head> heads = HeadList.decode(local.get(Space.LATE_FIELD, key));
+    if (heads.isEmpty() || block.delta() instanceof Delta.Lww) {
+      long height = block.delta().priority();
+      heads.removeIf(head -> head.height() < height);
+      heads.add(new Head(cid, height));
+      local.put(Space.LATE_FIELD, key, HeadList.encode(heads));
+    }
+  }
+
   boolean isEmpty() {
     return local.list(Space.LATE_FIELD, new byte[0], 1).isEmpty();
   }
 
-  /** Returns at most {@code max} chains of the field. */
-  List<Chain> first(int collection, String field, int max) {
+  /**
+   * Returns at most {@code max} chains of the field, after that of the document {@code after}, or
+   * from the beginning if it is {@code null}.
+   */
+  List<Chain> next(int collection, String field, @Nullable DocId after, int max) {
+    byte[] prefix = prefix(collection, field);
+    byte[] from = after == null ? prefix : successor(key(collection, field, after));
+    return local.list(Space.LATE_FIELD, prefix, from, max).stream().map(DeferredFields::chain).toList();
+  }
+
+  /** Returns the chains of one document, with two look-ups for each field that has any chains. */
+  List<Chain> of(int collection, DocId docId) {
     List<Chain> chains = new ArrayList<>();
-    for (LocalState.Entry entry : local.list(Space.LATE_FIELD, prefix(collection, field), max)) {
-      DocId docId = DocumentKey.docId(entry.key());
-      chains.add(new Chain(docId, new HeadSet(HeadList.decode(entry.value())).cids()));
+    byte[] prefix = DocumentKey.prefix(collection);
+    List<LocalState.Entry> first = local.list(Space.LATE_FIELD, prefix, 1);
+    while (!first.isEmpty()) {
+      byte[] key = first.get(0).key().clone();
+      int fieldEnd = key.length - DocumentKey.UUID_BYTES;
+      System.arraycopy(uuid(docId), 0, key, fieldEnd, DocumentKey.UUID_BYTES);
+      byte[] heads = local.get(Space.LATE_FIELD, key);
+      if (heads != null) {
+        chains.add(chain(new LocalState.Entry(key, heads)));
+      }
+      Arrays.fill(key, fieldEnd, key.length, (byte) 0xff);
+      first = local.list(Space.LATE_FIELD, prefix, successor(key), 1);
     }
     return chains;
+  }
+
+  /** Passes the chains of a collection to {@code visitor}, until it returns false. */
+  void scan(int collection, Predicate<Chain> visitor) {
+    byte[] prefix = DocumentKey.prefix(collection);
+    List<LocalState.Entry> page = local.list(Space.LATE_FIELD, prefix, PAGE);
+    while (page.stream().map(DeferredFields::chain).allMatch(visitor) && page.size() == PAGE) {
+      page = local.list(Space.LATE_FIELD, prefix, successor(page.get(PAGE - 1).key()), PAGE);
+    }
+  }
+
+  private static Chain chain(LocalState.Entry entry) {
+    return new Chain(DocumentKey.docId(entry.key()), new HeadSet(HeadList.decode(entry.value())).cids());
+  }
+
+  private static byte[] successor(byte[] key) {
+    return Arrays.copyOf(key, key.length + 1);
   }
 
   void forget(int collection, String field, DocId docId) {
@@ -56,14 +113,15 @@ record DeferredFields(LocalState local) {
 
   private static byte[] key(int collection, String field, DocId docId) {
     byte[] prefix = prefix(collection, field);
-    byte[] document = DocumentKey.of(collection, docId);
-    if (document == null) {
+    return ByteBuffer.allocate(prefix.length + DocumentKey.UUID_BYTES).put(prefix).put(uuid(docId)).array();
+  }
+
+  private static byte[] uuid(DocId docId) {
+    byte[] uuid = DocumentKey.uuid(docId);
+    if (uuid == null) {
       throw MergeSource.fault("malformed DocID");
     }
-    return ByteBuffer.allocate(prefix.length + DocumentKey.UUID_BYTES)
-        .put(prefix)
-        .put(document, document.length - DocumentKey.UUID_BYTES, DocumentKey.UUID_BYTES)
-        .array();
+    return uuid;
   }
 
   private static byte[] prefix(int collection, String field) {

@@ -1,5 +1,6 @@
 package io.defradb.db.merge;
 
+import java.util.Objects;
 import io.defradb.dag.Block;
 import io.defradb.dag.DagLink;
 import io.defradb.db.apply.DeltaCipher;
@@ -14,6 +15,7 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Verifies that a document received from a peer was created in the given collection, by recomputing
@@ -29,34 +31,19 @@ record DocIdVerifier(MergeContext context, CollectionVersion collection) {
    */
   boolean isOf(DocId docId, Block first) {
     Map<String, Value> values = new HashMap<>();
+    Map<String, FieldKind> kinds = new HashMap<>();
     for (DagLink link : first.links()) {
-      values.put(link.name(), value(link));
+      Block block = context.source().requireBlock(link.cid());
+      Bytes plain = Objects.requireNonNullElse(DeltaCipher.plain(context.overlay(), block, MergeSource.data(block.delta())), ValueCbor.NULL);
+      collection.field(link.name()).map(StoredFields::kind).filter(kind -> UnshownFields.fits(kind, plain))
+          .ifPresent(kind -> kinds.put(link.name(), kind));
+      FieldKind kind = kinds.getOrDefault(link.name(), FieldKind.JSON);
+      values.put(link.name(), ValueCbor.decode(kind, ReceivedValueValidator.orNull(kind, plain)));
     }
-    // Lists with nullable elements are encoded differently in a DocID.
-    return isOf(docId, values, FieldKind.JSON)
-        || isOf(docId, values, FieldKind.NILLABLE_STRING_ARRAY);
-  }
-
-  /**
-   * Derives the DocID and compares it.
-   *
-   * @param unknown the assumed kind of fields that are not defined on this node
-   */
-  private boolean isOf(DocId docId, Map<String, Value> values, FieldKind unknown) {
-    return DocIds.derive(values, name -> kind(name, unknown), collection.collectionId())
-        .equals(docId);
-  }
-
-  private Value value(DagLink link) {
-    Block block = context.source().requireBlock(link.cid());
-    Bytes plain = DeltaCipher.plain(context.overlay(), block, MergeSource.data(block.delta()));
-    FieldKind kind = kind(link.name(), FieldKind.JSON);
-    return plain == null
-        ? Value.NULL
-        : ValueCbor.decode(kind, ReceivedValueValidator.orNull(kind, plain));
-  }
-
-  private FieldKind kind(String name, FieldKind unknown) {
-    return collection.field(name).map(StoredFields::kind).orElse(unknown);
+    // The kind of a field that this node lacks, or has with another kind, is unknown. Lists with
+    // nullable elements are encoded differently in a DocID.
+    return Stream.of(FieldKind.JSON, FieldKind.NILLABLE_STRING_ARRAY)
+        .map(unknown -> DocIds.derive(values, name -> kinds.getOrDefault(name, unknown), collection.collectionId()))
+        .anyMatch(docId::equals);
   }
 }

@@ -1,5 +1,6 @@
 package io.defradb.db.merge;
 
+import io.defradb.db.apply.DeltaCipher;
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.SignatureCheck;
@@ -117,5 +118,14 @@ record MergeContext(
   @Nullable Cid commitOf(Cid fieldBlock) {
     Cid here = links.get(fieldBlock);
     return here != null ? here : source.entry(fieldBlock).map(LogEntry::cid).orElse(null);
+  }
+
+/** Returns the decrypted CBOR value of a field block whose key is stored. */
+  Bytes value(Block fieldBlock) {
+    Bytes plain = DeltaCipher.plain(overlay, fieldBlock, MergeSource.data(fieldBlock.delta()));
+    if (plain == null) {
+      throw new IllegalStateException("the keys were checked before");
+    }
+    return plain;
   }
 }

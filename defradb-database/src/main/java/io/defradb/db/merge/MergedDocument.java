@@ -1,5 +1,6 @@
 package io.defradb.db.merge;
 
+import java.lang.reflect.Field;
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.DagLink;
@@ -147,7 +148,11 @@ final class MergedDocument {
         collection, block, number < 0 ? HeadSet.EMPTY : applier.state().heads(number));
     context.store(cid, block, blocks);
     context.links().put(cid, composite);
-    Bytes plain = plain(block);
+    Bytes plain = context.value(block);
+    if (!fits(name, plain)) {
+      context.deferredFields().noteMisfit(shortId, name, docId, cid, block);
+      plain = plain(block);
+    }
     if (number >= 0 && !block.heads().isEmpty() && isUnset(number)) {
       replayed.add(number); // the blocks below arrived before the collection had the field
     }
@@ -167,7 +172,10 @@ final class MergedDocument {
     }
   }
 
-  /** Applies the blocks of a field that arrived before the field was known, from the heads down. */
+  /**
+   * Applies the blocks of a field that arrived before the schema could hold them, from the heads
+   * down. Only a value that the field still cannot hold stays deferred.
+   */
   void applyLate(String name, List<Cid> deferred) {
     int number = StoredFields.number(collection, name);
     List<Cid> heads = new ArrayList<>(applier.state().heads(number).cids());
@@ -177,6 +185,18 @@ final class MergedDocument {
     replay(number, chain);
     Cid tip = applier.state().heads().cids().get(0);
     applier.finishLate(tip, context.source().requireBlock(tip), name);
+    context.deferredFields().forget(shortId, name, docId);
+    for (FieldBlock part : chain) {
+      if (!fits(name, context.value(part.block()))) {
+        context.deferredFields().noteMisfit(shortId, name, docId, part.cid(), part.block());
+      }
+    }
+  }
+
+  /** Returns false if the collection has the field, and it cannot hold the value exactly. */
+  private boolean fits(String name, Bytes value) {
+    int place = collection.place(name);
+    return place < 0 || UnshownFields.fits(StoredFields.kind(collection.fields().get(place)), value);
   }
 
   private boolean isUnset(int number) {
@@ -196,7 +216,7 @@ final class MergedDocument {
     int fieldIndex = collection.place(name);
     boolean isCounter = delta instanceof Delta.Counter;
     if (fieldIndex >= 0 && collection.fields().get(fieldIndex).crdt().isCounter() != isCounter) {
-      throw MergeSource.fault("the delta's type does not match its field");
+      throw MergeSource.fault("the delta's type does not match its field").with("Field", name);
     }
   }
 
@@ -205,10 +225,7 @@ final class MergedDocument {
    * would make the collection unreadable.
    */
   private Bytes plain(Block block) {
-    Bytes plain = DeltaCipher.plain(target.overlay(), block, MergeSource.data(block.delta()));
-    if (plain == null) {
-      throw new IllegalStateException("the keys were checked before");
-    }
+    Bytes plain = context.value(block);
     return collection
         .field(MergeSource.fieldName(block.delta()))
         .map(field -> ReceivedValueValidator.orNull(StoredFields.kind(field), plain))

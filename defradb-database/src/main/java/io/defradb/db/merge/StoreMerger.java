@@ -1,5 +1,7 @@
 package io.defradb.db.merge;
 
+import java.util.function.Predicate;
+import io.defradb.db.UnshownField;
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
@@ -240,10 +242,9 @@ public final class StoreMerger implements BlockMerger {
   }
 
   @Override
-  public int applyLate(CollectionVersion collection, String fieldName, int documentsMax) {
+  public @Nullable DocId applyLate(CollectionVersion collection, String fieldName, @Nullable DocId after, int documentsMax) {
     int shortId = target.catalog().shortId(collection.collectionId());
-    List<DeferredFields.Chain> chains =
-        context.deferredFields().first(shortId, fieldName, documentsMax);
+    List<DeferredFields.Chain> chains = context.deferredFields().next(shortId, fieldName, after, documentsMax);
     for (DeferredFields.Chain chain : chains) {
       int commits = target.commits().size();
       try {
@@ -252,11 +253,10 @@ public final class StoreMerger implements BlockMerger {
         if (failure.code().category().isRetryable()) {
           throw failure;
         }
-        target.commits().removeFrom(commits); // the field stays unset
+        target.commits().removeFrom(commits); // the field stays unset, and is reported
       }
-      context.deferredFields().forget(shortId, fieldName, chain.docId());
     }
-    return chains.size();
+    return chains.size() < documentsMax ? null : chains.get(documentsMax - 1).docId();
   }
 
   private void applyLate(
@@ -264,6 +264,27 @@ public final class StoreMerger implements BlockMerger {
     var document = new MergedDocument(context, target, collection, chain.docId());
     document.applyLate(fieldName, chain.heads());
     document.store(violation -> {});
+  }
+
+  @Override
+  public List<UnshownField> unshownFields(CollectionVersion collection, DocId docId) {
+    UnshownFields unshown = unshown(collection);
+    return context.deferredFields().of(unshown.shortId(), docId).stream().flatMap(chain -> unshown.of(chain).stream()).toList();
+  }
+
+  @Override
+  public void scanUnshownFields(CollectionVersion collection, Predicate<UnshownField> visitor) {
+    UnshownFields unshown = unshown(collection);
+    context.deferredFields().scan(unshown.shortId(), chain -> unshown.of(chain).map(visitor::test).orElse(true));
+  }
+
+  private UnshownFields unshown(CollectionVersion collection) {
+    return new UnshownFields(context, collection, target.catalog().shortId(collection.collectionId()));
+  }
+
+  @Override
+  public Bytes value(Cid fieldBlock) {
+    return context.value(source.requireBlock(fieldBlock));
   }
 
   private void applyCollection(Step step) {

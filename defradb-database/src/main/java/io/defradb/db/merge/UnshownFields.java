@@ -1,0 +1,88 @@
+package io.defradb.db.merge;
+
+import java.math.BigDecimal;
+import io.defradb.dag.Block;
+import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
+import io.defradb.schema.CollectionField;
+import io.defradb.schema.CollectionVersion;
+import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.crdt.Delta;
+import io.defradb.db.keys.DocumentKey;
+import io.defradb.db.keys.DocumentRecord;
+import io.defradb.document.FieldKind;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.Optional;
+import io.defradb.document.ReceivedValueValidator;
+import io.defradb.db.keys.StoredFields;
+import io.defradb.db.UnshownField;
+import io.defradb.document.Value;
+import io.defradb.document.ValueCbor;
+
+/**
+ * Decides which of the {@link DeferredFields} still make a document differ from that of their
+ * author. A value that was overwritten or deleted since does not.
+ */
+record UnshownFields(MergeContext context, CollectionVersion collection, int shortId) {
+  /** Returns whether a field of this kind shows a received value unchanged. */
+  static boolean fits(FieldKind kind, Bytes cbor) {
+    if (!ReceivedValueValidator.orNull(kind, cbor).equals(cbor)) {
+      return false;
+    }
+    FieldKind element = kind.element();
+    FieldKind scalar = element == null ? kind : element;
+    boolean canDiffer = element != null || scalar == FieldKind.FLOAT32 || scalar == FieldKind.FLOAT64;
+    return !canDiffer || isExact(kind, ValueCbor.decode(cbor.unsafeArray()));
+  }
+
+  private static boolean isExact(FieldKind kind, Value value) {
+    FieldKind element = kind.element();
+    if (element != null && value instanceof Value.Items items) {
+      return items.values().stream().allMatch(item -> item.isNull() ? kind.hasNillableElements() : isExact(element, item));
+    }
+    if (value instanceof Value.Int integer && kind != FieldKind.INT) {
+      double shown = kind == FieldKind.FLOAT32 ? (double) (float) integer.value() : (double) integer.value();
+      return new BigDecimal(shown).compareTo(BigDecimal.valueOf(integer.value())) == 0;
+    }
+    return !(value instanceof Value.Float64 number && kind == FieldKind.FLOAT32)
+        || Double.compare((float) number.value(), number.value()) == 0;
+  }
+
+  /** Returns the field of a chain if it is not shown. */
+  Optional<UnshownField> of(DeferredFields.Chain chain) {
+    byte[] key = Objects.requireNonNull(DocumentKey.of(shortId, chain.docId()));
+    byte[] stored = context.overlay().getUntracked(ColumnFamilies.STATE, key);
+    DocumentRecord record = stored == null ? null : DocumentRecord.decode(stored);
+    if (record == null || record.isDeleted()) {
+      return Optional.empty();
+    }
+    for (Cid cid : chain.heads()) {
+      Block block = context.source().requireBlock(cid);
+      String name = MergeSource.fieldName(block.delta());
+      UnshownField.Reason reason = reason(record, name, block);
+      if (reason != null) {
+        return Optional.of(new UnshownField(chain.docId(), name, reason, cid));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private UnshownField.@Nullable Reason reason(DocumentRecord record, String name, Block block) {
+    boolean isCounter = block.delta() instanceof Delta.Counter;
+    Bytes value = context.value(block);
+    CollectionField field = collection.field(name).orElse(null);
+    if (field != null && field.crdt().isCounter() != isCounter) {
+      return UnshownField.Reason.MERGE_TYPE;
+    }
+    DocumentRecord.Field current = record.fields().get(StoredFields.number(collection, name));
+    if (!isCounter && current != null && current.priority() > block.delta().priority()) {
+      return null;
+    }
+    if (field != null && !fits(StoredFields.kind(field), value)) {
+      return UnshownField.Reason.KIND;
+    }
+    boolean isShown = !isCounter && value.equals(current == null ? ValueCbor.NULL : current.value());
+    return isShown ? null : UnshownField.Reason.MISSING;
+  }
+}
