@@ -110,7 +110,8 @@ public interface BlockMerger {
    * @param after the document after which to continue; {@code null}: from the beginning
    * @return the last document that was examined; {@code null} if none are left
    */
-  @Nullable DocId applyLate(CollectionVersion collection, String fieldName, @Nullable DocId after, int documentsMax);
+  @Nullable DocId applyLate(
+      CollectionVersion collection, String fieldName, @Nullable DocId after, int documentsMax);
 
   /** Returns the fields of a document whose received values this node does not show. */
   List<UnshownField> unshownFields(CollectionVersion collection, DocId docId);

@@ -1,5 +1,8 @@
 package io.defradb.node;
 
+import java.util.HashMap;
+import io.defradb.replication.Problem;
+import io.defradb.replication.problem.UnshownDocuments;
 import io.defradb.acp.Principal;
 import io.defradb.crypto.PrivateKey;
 import io.defradb.db.Database;
@@ -173,10 +176,14 @@ final class PeerServices implements AutoCloseable {
             keys == null ? KeySource.NONE : keys,
             identities::prove,
             workers);
-    RpcServer.register(host, PushLogSender.handlers(receiver, identities.handler()));
+    var visibleHeads = new AccessCheckedHeads(database, identities::of, workers);
+    var unshown = new UnshownDocuments(database, merges, visibleHeads, client, workers);
+    var handlers = new HashMap<>(PushLogSender.handlers(receiver, identities.handler()));
+    handlers.put(UnshownDocuments.METHOD, unshown::respond);
+    RpcServer.register(host, handlers);
     var sender = new PushLogSender(client);
     var heads = new PeerHeads(topics, host.loop());
-    var target = new Target(host, sender, subDags, requestTracker, heads, identities);
+    var target = new Target(host, sender, subDags, requestTracker, heads, identities, unshown);
     var filters = new JsonFilters(new GraphqlParser());
     this.replicators =
         new Replicators(
@@ -207,7 +214,7 @@ final class PeerServices implements AutoCloseable {
     this.documentSync =
         new DocumentSync(
             database,
-            new AccessCheckedHeads(database, identities::of, workers),
+            visibleHeads,
             topics,
             host.id(),
             host.loop(),
@@ -243,7 +250,7 @@ final class PeerServices implements AutoCloseable {
             (peer, collection, documents) ->
                 documentSync.fetch(peer, collection, documents, Principal.ANONYMOUS),
             workers);
-    var reports = new HeadReports(headSets, headExchange);
+    var reports = new HeadReports(headSets, headExchange, unshown);
     this.replication =
         new PeerReplication(
             network, database, followed, documentSync, replicators, reports, workers, random);
@@ -373,6 +380,11 @@ final class PeerServices implements AutoCloseable {
     return receiver.refusedCommits();
   }
 
+  /** See {@link PushLogReceiver#countProblems}. */
+  long countProblems(Problem.Cause cause) {
+    return receiver.countProblems(cause);
+  }
+
   GossipStats gossipStats() {
     return gossipStats;
   }
@@ -420,7 +432,8 @@ final class PeerServices implements AutoCloseable {
       SubDags subDags,
       BlockRequestTracker requestTracker,
       PeerHeads heads,
-      PeerIdentities identities)
+      PeerIdentities identities,
+      UnshownDocuments unshown)
       implements PushTarget {
     @Override
     public CompletionStage<?> connect(PeerId peer) {
@@ -433,8 +446,15 @@ final class PeerServices implements AutoCloseable {
     }
 
     @Override
-    public CompletionStage<Void> push(PeerId peer, PushLog log, Duration limit) {
+    public CompletionStage<List<Problem>> push(PeerId peer, PushLog log, Duration limit) {
       return sender.send(peer, log, limit);
+    }
+
+    @Override
+    public CompletionStage<List<Problem>> unshown(PeerId peer, String collectionId) {
+      return host.isConnected(peer) && hasHeadExchange(host, peer)
+          ? unshown.request(peer, collectionId, true)
+          : CompletableFuture.completedFuture(List.of());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.defradb.replication;
 
+import java.util.List;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -12,12 +13,14 @@ import org.jspecify.annotations.Nullable;
  * @param acknowledgedSeq log position up to which the peer has acknowledged every replicated
  *     commit, except those of the pending documents
  * @param lastSeq position of the newest log entry
- * @param owedDocuments pending documents, whose push failed and will be retried
+ * @param owedDocuments documents whose push failed and will be retried, and those that the peer has
+ *     stored and does not show
  * @param refusedDocuments documents with changes that the peer rejects, because their signers lack
  *     the permission there; pushed again when they change or the replicator is configured again
  * @param lastSuccess time of the last acknowledgement, {@code null} = none since the node started
- * @param lastFailure reason why the last push failed or a collection is not pushed now, {@code
+ * @param lastFailure reason why a collection is not pushed now, or else the first problem; {@code
  *     null} = neither
+ * @param problems a bounded selection of the current problems, with warnings last
  */
 public record PeerStatus(
     String peerId,
@@ -27,9 +30,17 @@ public record PeerStatus(
     int owedDocuments,
     int refusedDocuments,
     @Nullable Instant lastSuccess,
-    @Nullable String lastFailure) {
-  /** Returns the number of log entries that were not processed yet. */
+    @Nullable String lastFailure,
+    List<Problem> problems) {
+  public PeerStatus {
+    problems = List.copyOf(problems);
+  }
+
+  /**
+   * Returns the number of log entries that were not processed yet, plus the owed and refused
+   * documents. It is 0 only if the peer lacks nothing.
+   */
   public long lag() {
-    return Math.max(0, lastSeq - acknowledgedSeq);
+    return Math.max(0, lastSeq - acknowledgedSeq) + owedDocuments + refusedDocuments;
   }
 }

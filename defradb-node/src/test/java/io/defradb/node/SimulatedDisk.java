@@ -1,5 +1,8 @@
 package io.defradb.node;
 
+import java.util.ArrayList;
+import io.defradb.storage.KeyValueStore.Durability;
+import java.util.List;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.storage.KeyValueStore;
@@ -10,11 +13,27 @@ import java.util.function.BooleanSupplier;
 
 /** A disk that keeps a node's data when its process ends, and that can be full. */
 final class SimulatedDisk {
-  private final KeyValueStore stored = new MemoryStore();
+  private final List<WriteBatch> written = new ArrayList<>();
+  private KeyValueStore stored = new MemoryStore();
   private boolean isFull;
 
   void setFull(boolean isFull) {
     this.isFull = isFull;
+  }
+
+  /** A backup of the disk, as the writes that have led to its content. */
+  record Copy(List<WriteBatch> writes) {}
+
+  Copy copy() {
+    return new Copy(List.copyOf(written));
+  }
+
+  /** Replaces the content with a backup. The node must not run. */
+  void restore(Copy copy) {
+    stored = new MemoryStore();
+    copy.writes().forEach(batch -> stored.write(batch, KeyValueStore.Durability.OS));
+    written.clear();
+    written.addAll(copy.writes());
   }
 
   /** Opens the store for one process, which cannot change it after its end. */
@@ -33,6 +52,7 @@ final class SimulatedDisk {
           throw new DefraException(ErrorCode.STORAGE_FULL, "the disk is full");
         }
         stored.write(batch, durability);
+        written.add(batch);
       }
 
       private void requireAlive() {

@@ -1,5 +1,6 @@
 package io.defradb.node;
 
+import io.defradb.replication.Problem.Cause;
 import io.defradb.crdt.Delta;
 import io.defradb.crypto.KeyType;
 import io.defradb.crypto.PrivateKey;
@@ -63,6 +64,7 @@ final class SimulatedNode {
   private final InstantSource clock;
   private NodeConfig.Topics topics = NodeConfig.Topics.DEFAULT;
   private boolean hasHeadExchange = true;
+  private boolean hasKeyExchange = true;
   private @Nullable ByteArrayOutputStream sent;
   private @Nullable RunningServices running;
 
@@ -159,7 +161,7 @@ final class SimulatedNode {
             process.workers(),
             topics,
             RETRIES,
-            new PeerPolicy(identity, proof != Proof.NONE, true),
+            new PeerPolicy(identity, proof != Proof.NONE, hasKeyExchange),
             key,
             replica.database(),
             replica.events(),
@@ -272,6 +274,15 @@ final class SimulatedNode {
   /** Serves no head exchange from the next start on, like version 0.1.0. */
   void removeHeadExchange() {
     hasHeadExchange = false;
+  }
+
+  /** Sets whether the node requests and serves keys from the next start on. */
+  void setKeyExchange(boolean isOn) {
+    hasKeyExchange = isOn;
+  }
+
+  long countProblems(Cause cause) {
+    return running().services.countProblems(cause);
   }
 
   /** Copies every byte that the node sends, from the next start on. */

@@ -45,7 +45,9 @@ public final class DeferredChanges {
       for (CollectionVersion collection : collections) {
         for (CollectionField field : collection.fields()) {
           DocId last = null;
- do { last = applySome(collection.name(), field.name(), last); } while (last != null);
+          do {
+            last = applySome(collection.name(), field.name(), last);
+          } while (last != null);
         }
       }
       doneFor = generation;
@@ -59,8 +61,13 @@ public final class DeferredChanges {
   /** Returns the document after which to continue, {@code null} = none are left. */
   private @Nullable DocId applySome(String collection, String field, @Nullable DocId after) {
     try (Transaction transaction = database.begin(Origin.LOCAL)) {
-      DocId last = transaction.catalog().activeByName(collection)
-              .map(version -> transaction.merger().applyLate(version, field, after, DOCUMENTS_AT_ONCE))
+      DocId last =
+          transaction
+              .catalog()
+              .activeByName(collection)
+              .map(
+                  version ->
+                      transaction.merger().applyLate(version, field, after, DOCUMENTS_AT_ONCE))
               .orElse(null);
       transaction.commit();
       return last;

@@ -20,7 +20,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Records field changes received from peers that the local schema cannot hold, because it lacks the field or has it with another kind. They are reported, and applied once the schema fits. It stores the heads of those fields' chains.
+ * Records field changes received from peers that the local schema cannot hold, because it lacks the
+ * field or has it with another kind. They are reported, and applied once the schema fits. It stores
+ * the heads of those fields' chains.
  *
  * <pre>
  * collection short ID u32be | SHA-256 of the field's name | UUID of the DocID
@@ -28,7 +30,7 @@ import java.util.List;
  * </pre>
  */
 record DeferredFields(LocalState local) {
- private static final int PAGE = 1_000;
+  private static final int PAGE = 1_000;
 
   /** The heads of the field's chain in one document. */
   record Chain(DocId docId, List<Cid> heads) {}
@@ -68,7 +70,9 @@ record DeferredFields(LocalState local) {
   List<Chain> next(int collection, String field, @Nullable DocId after, int max) {
     byte[] prefix = prefix(collection, field);
     byte[] from = after == null ? prefix : successor(key(collection, field, after));
-    return local.list(Space.LATE_FIELD, prefix, from, max).stream().map(DeferredFields::chain).toList();
+    return local.list(Space.LATE_FIELD, prefix, from, max).stream()
+        .map(DeferredFields::chain)
+        .toList();
   }
 
   /** Returns the chains of one document, with two look-ups for each field that has any chains. */
@@ -100,7 +104,8 @@ record DeferredFields(LocalState local) {
   }
 
   private static Chain chain(LocalState.Entry entry) {
-    return new Chain(DocumentKey.docId(entry.key()), new HeadSet(HeadList.decode(entry.value())).cids());
+    return new Chain(
+        DocumentKey.docId(entry.key()), new HeadSet(HeadList.decode(entry.value())).cids());
   }
 
   private static byte[] successor(byte[] key) {
@@ -113,7 +118,10 @@ record DeferredFields(LocalState local) {
 
   private static byte[] key(int collection, String field, DocId docId) {
     byte[] prefix = prefix(collection, field);
-    return ByteBuffer.allocate(prefix.length + DocumentKey.UUID_BYTES).put(prefix).put(uuid(docId)).array();
+    return ByteBuffer.allocate(prefix.length + DocumentKey.UUID_BYTES)
+        .put(prefix)
+        .put(uuid(docId))
+        .array();
   }
 
   private static byte[] uuid(DocId docId) {

@@ -34,8 +34,14 @@ record DocIdVerifier(MergeContext context, CollectionVersion collection) {
     Map<String, FieldKind> kinds = new HashMap<>();
     for (DagLink link : first.links()) {
       Block block = context.source().requireBlock(link.cid());
-      Bytes plain = Objects.requireNonNullElse(DeltaCipher.plain(context.overlay(), block, MergeSource.data(block.delta())), ValueCbor.NULL);
-      collection.field(link.name()).map(StoredFields::kind).filter(kind -> UnshownFields.fits(kind, plain))
+      Bytes plain =
+          Objects.requireNonNullElse(
+              DeltaCipher.plain(context.overlay(), block, MergeSource.data(block.delta())),
+              ValueCbor.NULL);
+      collection
+          .field(link.name())
+          .map(StoredFields::kind)
+          .filter(kind -> UnshownFields.fits(kind, plain))
           .ifPresent(kind -> kinds.put(link.name(), kind));
       FieldKind kind = kinds.getOrDefault(link.name(), FieldKind.JSON);
       values.put(link.name(), ValueCbor.decode(kind, ReceivedValueValidator.orNull(kind, plain)));
@@ -43,7 +49,10 @@ record DocIdVerifier(MergeContext context, CollectionVersion collection) {
     // The kind of a field that this node lacks, or has with another kind, is unknown. Lists with
     // nullable elements are encoded differently in a DocID.
     return Stream.of(FieldKind.JSON, FieldKind.NILLABLE_STRING_ARRAY)
-        .map(unknown -> DocIds.derive(values, name -> kinds.getOrDefault(name, unknown), collection.collectionId()))
+        .map(
+            unknown ->
+                DocIds.derive(
+                    values, name -> kinds.getOrDefault(name, unknown), collection.collectionId()))
         .anyMatch(docId::equals);
   }
 }

@@ -120,7 +120,7 @@ record MergeContext(
     return here != null ? here : source.entry(fieldBlock).map(LogEntry::cid).orElse(null);
   }
 
-/** Returns the decrypted CBOR value of a field block whose key is stored. */
+  /** Returns the decrypted CBOR value of a field block whose key is stored. */
   Bytes value(Block fieldBlock) {
     Bytes plain = DeltaCipher.plain(overlay, fieldBlock, MergeSource.data(fieldBlock.delta()));
     if (plain == null) {

@@ -1,13 +1,11 @@
 package io.defradb.db.merge;
 
-import java.lang.reflect.Field;
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.DagLink;
 import io.defradb.db.CommitAccess;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.Commit;
-import io.defradb.db.apply.DeltaCipher;
 import io.defradb.db.apply.DocumentApplier;
 import io.defradb.db.apply.DocumentState;
 import io.defradb.db.apply.HeadSet;
@@ -44,7 +42,7 @@ final class MergedDocument {
       };
 
   private final MergeContext context;
-  private final ApplyContext target;
+
   private final CollectionVersion collection;
   private final int shortId;
   private final DocId docId;
@@ -57,7 +55,7 @@ final class MergedDocument {
   MergedDocument(
       MergeContext context, ApplyContext target, CollectionVersion collection, DocId docId) {
     this.context = context;
-    this.target = target;
+
     this.collection = collection;
     this.shortId = target.catalog().shortId(collection.collectionId());
     this.docId = docId;
@@ -196,7 +194,8 @@ final class MergedDocument {
   /** Returns false if the collection has the field, and it cannot hold the value exactly. */
   private boolean fits(String name, Bytes value) {
     int place = collection.place(name);
-    return place < 0 || UnshownFields.fits(StoredFields.kind(collection.fields().get(place)), value);
+    return place < 0
+        || UnshownFields.fits(StoredFields.kind(collection.fields().get(place)), value);
   }
 
   private boolean isUnset(int number) {

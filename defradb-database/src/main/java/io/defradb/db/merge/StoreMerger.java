@@ -242,9 +242,11 @@ public final class StoreMerger implements BlockMerger {
   }
 
   @Override
-  public @Nullable DocId applyLate(CollectionVersion collection, String fieldName, @Nullable DocId after, int documentsMax) {
+  public @Nullable DocId applyLate(
+      CollectionVersion collection, String fieldName, @Nullable DocId after, int documentsMax) {
     int shortId = target.catalog().shortId(collection.collectionId());
-    List<DeferredFields.Chain> chains = context.deferredFields().next(shortId, fieldName, after, documentsMax);
+    List<DeferredFields.Chain> chains =
+        context.deferredFields().next(shortId, fieldName, after, documentsMax);
     for (DeferredFields.Chain chain : chains) {
       int commits = target.commits().size();
       try {
@@ -269,17 +271,22 @@ public final class StoreMerger implements BlockMerger {
   @Override
   public List<UnshownField> unshownFields(CollectionVersion collection, DocId docId) {
     UnshownFields unshown = unshown(collection);
-    return context.deferredFields().of(unshown.shortId(), docId).stream().flatMap(chain -> unshown.of(chain).stream()).toList();
+    return context.deferredFields().of(unshown.shortId(), docId).stream()
+        .flatMap(chain -> unshown.of(chain).stream())
+        .toList();
   }
 
   @Override
   public void scanUnshownFields(CollectionVersion collection, Predicate<UnshownField> visitor) {
     UnshownFields unshown = unshown(collection);
-    context.deferredFields().scan(unshown.shortId(), chain -> unshown.of(chain).map(visitor::test).orElse(true));
+    context
+        .deferredFields()
+        .scan(unshown.shortId(), chain -> unshown.of(chain).map(visitor::test).orElse(true));
   }
 
   private UnshownFields unshown(CollectionVersion collection) {
-    return new UnshownFields(context, collection, target.catalog().shortId(collection.collectionId()));
+    return new UnshownFields(
+        context, collection, target.catalog().shortId(collection.collectionId()));
   }
 
   @Override

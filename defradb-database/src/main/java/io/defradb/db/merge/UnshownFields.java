@@ -32,17 +32,20 @@ record UnshownFields(MergeContext context, CollectionVersion collection, int sho
     }
     FieldKind element = kind.element();
     FieldKind scalar = element == null ? kind : element;
-    boolean canDiffer = element != null || scalar == FieldKind.FLOAT32 || scalar == FieldKind.FLOAT64;
+    boolean canDiffer =
+        element != null || scalar == FieldKind.FLOAT32 || scalar == FieldKind.FLOAT64;
     return !canDiffer || isExact(kind, ValueCbor.decode(cbor.unsafeArray()));
   }
 
   private static boolean isExact(FieldKind kind, Value value) {
     FieldKind element = kind.element();
     if (element != null && value instanceof Value.Items items) {
-      return items.values().stream().allMatch(item -> item.isNull() ? kind.hasNillableElements() : isExact(element, item));
+      return items.values().stream()
+          .allMatch(item -> item.isNull() ? kind.hasNillableElements() : isExact(element, item));
     }
     if (value instanceof Value.Int integer && kind != FieldKind.INT) {
-      double shown = kind == FieldKind.FLOAT32 ? (double) (float) integer.value() : (double) integer.value();
+      double shown =
+          kind == FieldKind.FLOAT32 ? (double) (float) integer.value() : (double) integer.value();
       return new BigDecimal(shown).compareTo(BigDecimal.valueOf(integer.value())) == 0;
     }
     return !(value instanceof Value.Float64 number && kind == FieldKind.FLOAT32)
@@ -82,7 +85,8 @@ record UnshownFields(MergeContext context, CollectionVersion collection, int sho
     if (field != null && !fits(StoredFields.kind(field), value)) {
       return UnshownField.Reason.KIND;
     }
-    boolean isShown = !isCounter && value.equals(current == null ? ValueCbor.NULL : current.value());
+    boolean isShown =
+        !isCounter && value.equals(current == null ? ValueCbor.NULL : current.value());
     return isShown ? null : UnshownField.Reason.MISSING;
   }
 }

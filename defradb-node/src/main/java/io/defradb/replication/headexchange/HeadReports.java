@@ -1,5 +1,10 @@
 package io.defradb.replication.headexchange;
 
+import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Sha256;
+import java.nio.charset.StandardCharsets;
+import io.defradb.db.Transaction;
+import io.defradb.replication.problem.UnshownDocuments;
 import io.defradb.db.Catalog;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
@@ -26,8 +31,10 @@ import java.util.function.BiFunction;
 public final class HeadReports {
   private final HeadSets sets;
   private final HeadExchange exchange;
+  private final UnshownDocuments unshown;
 
-  public HeadReports(HeadSets sets, HeadExchange exchange) {
+  public HeadReports(HeadSets sets, HeadExchange exchange, UnshownDocuments unshown) {
+    this.unshown = unshown;
     this.sets = sets;
     this.exchange = exchange;
   }
@@ -40,16 +47,42 @@ public final class HeadReports {
 
   private CompletionStage<Boolean> addDigest(
       CollectionVersion collection, List<CollectionDigest> digests) {
-    return sets.read(any -> HeadSelection.all(collection), heads -> digest(collection, heads))
+    return sets.query(transaction -> hashUnshown(transaction, collection))
+        .thenCompose(
+            hash ->
+                sets.read(
+                    any -> HeadSelection.all(collection), heads -> digest(collection, heads, hash)))
         .thenApply(digests::add);
   }
 
-  private static CollectionDigest digest(CollectionVersion collection, HeadSet heads) {
+  /**
+   * Returns a hash of the fields that this node does not show, empty if there are none. It makes
+   * the digest differ from that of a node that shows the values of the same commits.
+   */
+  private static String hashUnshown(Transaction transaction, CollectionVersion collection) {
+    var hash = new StringBuilder();
+    transaction
+        .merger()
+        .scanUnshownFields(
+            collection,
+            field -> {
+              String text = hash + " " + field.docId().text() + " " + field.field();
+              hash.replace(
+                  0,
+                  hash.length(),
+                  Bytes.wrap(Sha256.hash(text.getBytes(StandardCharsets.UTF_8))).toHex());
+              return true;
+            });
+    return hash.toString();
+  }
+
+  private static CollectionDigest digest(
+      CollectionVersion collection, HeadSet heads, String unshownHash) {
     return new CollectionDigest(
         collection.name(),
         collection.collectionId(),
         heads.countDocuments(),
-        heads.sum(DocIdRange.ALL).digest(collection.collectionId()).toHex());
+        heads.sum(DocIdRange.ALL).digest(collection.collectionId() + unshownHash).toHex());
   }
 
   /**
@@ -76,16 +109,23 @@ public final class HeadReports {
       List<DocumentDifference> found,
       int max,
       boolean isRequired) {
-    long left = max - found.stream().filter(next -> next.error().isEmpty()).count();
+    long left =
+        max
+            - found.stream()
+                .filter(next -> !next.docId().isEmpty() || next.error().isEmpty())
+                .count();
     if (left <= 0) {
       return CompletableFuture.completedFuture(true);
     }
     return exchange
         .compare(peer, collection.collectionId(), (int) left)
+        .thenApply(
+            differences -> differences.stream().map(next -> report(collection, next)).toList())
+        .thenCompose(differences -> withUnshown(peer, collection, differences, (int) left))
         .handle(
             (differences, failure) -> {
               if (failure == null) {
-                return differences.stream().map(next -> report(collection, next)).toList();
+                return differences;
               }
               if (isRequired || !HeadExchange.isUnknownCollection(failure)) {
                 throw new CompletionException(HeadExchange.cause(failure));
@@ -95,6 +135,19 @@ public final class HeadReports {
                       collection.name(), "the peer does not have the collection"));
             })
         .thenApply(found::addAll);
+  }
+
+  /** Adds the documents with a value that one of the nodes has stored and does not show. */
+  private CompletionStage<List<DocumentDifference>> withUnshown(
+      PeerId peer, CollectionVersion collection, List<DocumentDifference> differences, int max) {
+    return unshown
+        .request(peer, collection.collectionId(), false)
+        .thenCompose(
+            there ->
+                sets.query(
+                    transaction ->
+                        new ShownDifferences(transaction, collection)
+                            .add(differences, there, max)));
   }
 
   /** Adds the results for each collection, one after the other, and returns all results. */

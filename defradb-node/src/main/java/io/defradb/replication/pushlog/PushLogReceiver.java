@@ -1,5 +1,7 @@
 package io.defradb.replication.pushlog;
 
+import io.defradb.replication.problem.CommitProblems;
+import io.defradb.replication.Problem;
 import io.defradb.acp.Principal;
 import io.defradb.dag.BlockCodec;
 import io.defradb.db.CommitReader;
@@ -67,11 +69,12 @@ public final class PushLogReceiver {
   private final MergeQueue merges;
   private final PeerMerges peerMerges;
   private final RefusedCommits refusedCommits = new RefusedCommits(System::nanoTime);
+  private final ReceivedProblems problems;
   private final BlockExchange exchange;
   private final DagFetch.Services services;
   private final EncryptedCommits encrypted;
   private final Executor workers;
-  private final Map<ReceiveKey, CompletableFuture<Void>> open = new HashMap<>();
+  private final Map<ReceiveKey, CompletableFuture<List<Problem>>> open = new HashMap<>();
   private final FairShareLimiter<PeerId> limiter = new FairShareLimiter<>(OPEN_MAX, FAIR_OPEN);
   private final LongAdder refused = new LongAdder();
   private final AtomicBoolean isRetrying = new AtomicBoolean();
@@ -119,6 +122,7 @@ public final class PushLogReceiver {
     this.database = database;
     this.merges = merges;
     this.roundRobin = new RetryRoundRobin(merges);
+    this.problems = new ReceivedProblems(database);
     this.exchange = exchange;
     this.peerMerges = new PeerMerges(merges, proof, refusedCommits);
     this.encrypted = new EncryptedCommits(merges, peerMerges, roundRobin, keys, workers);
@@ -128,12 +132,13 @@ public final class PushLogReceiver {
   }
 
   /**
-   * Receives a pushed commit. Fails with BUSY if too many are being processed,
-   * COLLECTION_NOT_FOUND, BLOCK_NOT_FOUND if something below it is unavailable, and PEER_FAULT,
-   * INVALID_CBOR or SIGNATURE_INVALID if it is permanently invalid. Fails with FORBIDDEN if its
-   * signer, or that of a commit below it, may not change the document.
+   * Receives a pushed commit, and returns why this node does not show it as it was sent. Fails with
+   * BUSY if too many are being processed, COLLECTION_NOT_FOUND, BLOCK_NOT_FOUND if something below
+   * it is unavailable, and PEER_FAULT, INVALID_CBOR or SIGNATURE_INVALID if it is permanently
+   * invalid. Fails with FORBIDDEN if its signer, or that of a commit below it, may not change the
+   * document.
    */
-  public CompletionStage<Void> receive(PushLog log, PeerId from) {
+  public CompletionStage<List<Problem>> receive(PushLog log, PeerId from) {
     return receive(log, from, from);
   }
 
@@ -153,6 +158,7 @@ public final class PushLogReceiver {
               ErrorCode.PEER_FAULT, "the message was not signed by the creator that it names"));
     }
     return receive(log, from, author)
+        .thenAccept(logged -> {})
         .whenComplete(
             (done, failure) -> {
               if (failure != null && isBusy(failure)) {
@@ -162,7 +168,7 @@ public final class PushLogReceiver {
             });
   }
 
-  private CompletionStage<Void> receive(PushLog log, PeerId from, PeerId owner) {
+  private CompletionStage<List<Problem>> receive(PushLog log, PeerId from, PeerId owner) {
     if (!BlockCodec.isCommit(log.block().unsafeArray())) {
       return CompletableFuture.failedFuture(
           new DefraException(ErrorCode.PEER_FAULT, "failed to unmarshal block"));
@@ -198,7 +204,7 @@ public final class PushLogReceiver {
   private CompletionStage<Void> fetch(ReportedCommit reportedCommit, PeerId from, List<Cid> below) {
     if (below.isEmpty()
         || services.subDags().isSupportedBy(from)) { // the peer sends everything at once
-      return receiveOnce(reportedCommit, from, List.of());
+      return receiveOnce(reportedCommit, from, List.of()).thenAccept(logged -> {});
     }
     Set<Cid> expected = new LinkedHashSet<>(List.of(reportedCommit.cid()));
     expected.addAll(below);
@@ -206,7 +212,8 @@ public final class PushLogReceiver {
     return new ExpectedBlocks(session, expected)
         .fetch()
         .whenComplete((blocks, never) -> session.close())
-        .thenCompose(blocks -> receiveOnce(reportedCommit, from, blocks));
+        .thenCompose(blocks -> receiveOnce(reportedCommit, from, blocks))
+        .thenAccept(logged -> {});
   }
 
   /**
@@ -296,12 +303,12 @@ public final class PushLogReceiver {
   }
 
   /** Receives a commit. Concurrent calls for the same commit and peer share one result. */
-  private CompletableFuture<Void> receiveOnce(
+  private CompletableFuture<List<Problem>> receiveOnce(
       ReportedCommit reportedCommit, PeerId from, List<Bytes> bundled) {
     var receiveKey = new ReceiveKey(reportedCommit.cid(), from);
-    var result = new CompletableFuture<Void>();
+    var result = new CompletableFuture<List<Problem>>();
     synchronized (open) {
-      CompletableFuture<Void> known = open.get(receiveKey);
+      CompletableFuture<List<Problem>> known = open.get(receiveKey);
       if (known != null) {
         return known;
       }
@@ -319,6 +326,7 @@ public final class PushLogReceiver {
               begin(reportedCommit, from, bundled, result);
             } catch (RuntimeException | Error failure) {
               end(receiveKey, result, failure);
+              problems.failed(reportedCommit, null, failure);
             }
           });
     } catch (RejectedExecutionException full) {
@@ -332,16 +340,22 @@ public final class PushLogReceiver {
   }
 
   private void end(
-      ReceiveKey receiveKey, CompletableFuture<Void> result, @Nullable Throwable failure) {
+      ReceiveKey receiveKey, CompletableFuture<List<Problem>> result, Throwable failure) {
+    release(receiveKey, result);
+    result.completeExceptionally(failure);
+  }
+
+  private void succeed(
+      ReceiveKey receiveKey, CompletableFuture<List<Problem>> result, List<Problem> found) {
+    release(receiveKey, result);
+    result.complete(found);
+  }
+
+  private void release(ReceiveKey receiveKey, CompletableFuture<List<Problem>> result) {
     synchronized (open) {
       if (open.remove(receiveKey, result)) {
         limiter.release(receiveKey.from);
       }
-    }
-    if (failure == null) {
-      result.complete(null);
-    } else {
-      result.completeExceptionally(failure);
     }
   }
 
@@ -349,16 +363,19 @@ public final class PushLogReceiver {
       ReportedCommit reportedCommit,
       PeerId from,
       List<Bytes> bundled,
-      CompletableFuture<Void> result) {
+      CompletableFuture<List<Problem>> result) {
     Cid cid = reportedCommit.cid();
     var receiveKey = new ReceiveKey(cid, from);
     List<Cid> heads;
+    CollectionVersion collection;
     try (Transaction transaction = database.begin(true)) {
-      CollectionVersion collection =
-          MergeQueue.collection(transaction.catalog(), reportedCommit.collectionId());
+      collection = MergeQueue.collection(transaction.catalog(), reportedCommit.collectionId());
       boolean isPending = bundled.isEmpty(); // the merge removes a pending commit
       if (!isPending && transaction.merger().isApplied(cid)) {
-        end(receiveKey, result, null);
+        succeed(
+            receiveKey,
+            result,
+            new CommitProblems(transaction, collection).of(reportedCommit.docId(), cid));
         return;
       }
       heads = heads(transaction.commits(), collection, reportedCommit.docId());
@@ -378,22 +395,43 @@ public final class PushLogReceiver {
                 peerMerges
                     .submit(reportedCommit.merge(fetched))
                     .thenApply(outcome -> checkBlocks(outcome, fetched.keySet())))
+        .thenApply(outcome -> afterMerge(reportedCommit, outcome))
         .whenComplete(
-            (outcome, failure) -> {
+            (found, failure) -> {
               session.close();
               fetch.release();
               if (failure != null && !fetch.rest().isEmpty()) {
                 receiveAncestorsFirst(reportedCommit, fetch.rest(), from, bundled, result);
                 return;
               }
-              if (failure != null && isPermanent(cause(failure))) {
+              if (failure == null) {
+                succeed(receiveKey, result, found);
+                return;
+              }
+              if (isPermanent(cause(failure))) {
                 merges.refuse(cid, reportedCommit.collectionId());
               }
-              end(receiveKey, result, failure == null ? null : cause(failure));
-              if (outcome instanceof MergeOutcome.MissingKeys missing) {
-                encrypted.mergeWithKeys(reportedCommit.merge(Map.of()), missing.keys());
-              }
+              end(receiveKey, result, cause(failure));
+              problems.failed(reportedCommit, collection, cause(failure));
             });
+  }
+
+  /** Returns the problems of a merged commit, and requests the keys that it lacks. */
+  private List<Problem> afterMerge(ReportedCommit commit, MergeOutcome outcome) {
+    List<Problem> found = problems.find(commit, outcome);
+    if (outcome instanceof MergeOutcome.MissingKeys missing) {
+      encrypted
+          .mergeWithKeys(commit.merge(Map.of()), missing.keys())
+          .thenAccept(isApplied -> problems.log(commit, isApplied ? List.of() : found));
+    } else {
+      problems.log(commit, found);
+    }
+    return found;
+  }
+
+  /** Returns the number of received commits that had a problem with this cause. */
+  public long countProblems(Problem.Cause cause) {
+    return problems.count(cause);
   }
 
   /**
@@ -406,7 +444,7 @@ public final class PushLogReceiver {
       List<Cid> rest,
       PeerId from,
       List<Bytes> bundled,
-      CompletableFuture<Void> result) {
+      CompletableFuture<List<Problem>> result) {
     var receiveKey = new ReceiveKey(reportedCommit.cid(), from);
     try {
       Cid part =

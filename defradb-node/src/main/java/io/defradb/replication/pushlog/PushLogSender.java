@@ -1,5 +1,8 @@
 package io.defradb.replication.pushlog;
 
+import java.util.List;
+import io.defradb.replication.Problem;
+import io.defradb.replication.problem.ProblemCodec;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.ipld.CborReader;
@@ -23,6 +26,8 @@ public final class PushLogSender {
   private static final String PUSH_LOG = "PushLog";
   private static final String GET_IDENTITY = "GetIdentity";
   private static final String REFUSED = "Refused";
+  private static final String PROBLEMS = "Problems";
+  private static final int PROBLEMS_MAX = 16;
   private static final Bytes EMPTY_MAP = Bytes.hex("a0");
 
   private final RpcClient client;
@@ -32,25 +37,34 @@ public final class PushLogSender {
   }
 
   /**
-   * Pushes a commit. Completes when the peer has it with everything below it. Fails with the errors
-   * of a call, and with FORBIDDEN if the peer rejects the change.
+   * Pushes a commit. Completes when the peer has it with everything below it, with the problems
+   * that the peer reports. Fails with the errors of a call, and with FORBIDDEN if the peer rejects
+   * the change.
    */
-  public CompletionStage<Void> send(PeerId peer, PushLog log, Duration limit) {
-    return client.call(peer, PUSH_LOG, log.encode(), limit).thenAccept(PushLogSender::requireTaken);
+  public CompletionStage<List<Problem>> send(PeerId peer, PushLog log, Duration limit) {
+    return client.call(peer, PUSH_LOG, log.encode(), limit).thenApply(PushLogSender::problems);
   }
 
-  private static void requireTaken(Bytes reply) {
+  private static List<Problem> problems(Bytes reply) {
     if (reply.isEmpty()) {
-      return;
+      return List.of();
     }
     var fields = new CborFields(reply);
     while (fields.hasNext()) {
-      boolean isRefusal = fields.next().equalsIgnoreCase(REFUSED);
-      if (isRefusal && fields.value().peek() == CborReader.Type.TEXT) {
+      String name = fields.next();
+      if (name.equalsIgnoreCase(REFUSED) && fields.value().peek() == CborReader.Type.TEXT) {
         throw new DefraException(ErrorCode.FORBIDDEN, fields.value().text());
+      }
+      if (name.equalsIgnoreCase(PROBLEMS)) {
+        return first(ProblemCodec.read(fields.value()));
       }
       fields.skip();
     }
+    return List.of();
+  }
+
+  private static List<Problem> first(List<Problem> problems) {
+    return problems.stream().limit(PROBLEMS_MAX).toList();
   }
 
   /**
@@ -70,10 +84,15 @@ public final class PushLogSender {
    * Encodes the result of a push. A forbidden change is not reported as a failed call, because
    * other nodes would push it again indefinitely, and nothing that follows it.
    */
-  private static Bytes answer(@Nullable Throwable failure) {
+  private static Bytes answer(List<Problem> problems, @Nullable Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    if (cause == null) {
+    if (cause == null && problems.isEmpty()) {
       return EMPTY_MAP;
+    }
+    if (cause == null) {
+      var reply = new CborWriter(256).mapHeader(1).text(PROBLEMS);
+      ProblemCodec.write(reply, first(problems));
+      return Bytes.wrap(reply.toBytes());
     }
     if (cause instanceof DefraException known && known.code() == ErrorCode.FORBIDDEN) {
       var reply = new CborWriter(256).mapHeader(1).text(REFUSED).text(known.getMessage());
@@ -88,9 +107,7 @@ public final class PushLogSender {
         PUSH_LOG,
         (caller, request) -> {
           try {
-            return receiver
-                .receive(PushLog.decode(request), caller)
-                .handle((done, failure) -> answer(failure));
+            return receiver.receive(PushLog.decode(request), caller).handle(PushLogSender::answer);
           } catch (RuntimeException malformed) {
             return CompletableFuture.failedFuture(malformed);
           }

@@ -1,5 +1,10 @@
 package io.defradb.replication.replicator;
 
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Map;
+import io.defradb.replication.Problem;
+import io.defradb.replication.problem.PushFailures;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
@@ -48,13 +53,13 @@ final class BatchDelivery {
   private final Queue<DeliveryProgress> waiting = new ArrayDeque<>();
   private final Set<String> failed = new HashSet<>();
   private final Set<String> rejected = new HashSet<>();
+  private final Map<String, List<Problem>> problems = new HashMap<>();
   private final CompletableFuture<Result> result = new CompletableFuture<>();
   private int underWay;
   private int weight;
   private int stages;
   private boolean isUnreachable;
   private @Nullable Throwable failure;
-  private @Nullable Throwable rejection;
 
   /** One of the pushes that deliver an item. */
   private record Item(
@@ -100,14 +105,14 @@ final class BatchDelivery {
    * @param isUnreachable whether the peer was unreachable or busy, so that the rest was not tried
    * @param failure the first failure, {@code null} = none
    * @param rejected names of the items with changes that the peer rejects permanently
-   * @param rejection reason of the first rejection
+   * @param problems the failures and the peer's reports, by the name of their item
    */
   record Result(
       Set<String> failed,
       boolean isUnreachable,
       @Nullable Throwable failure,
       Set<String> rejected,
-      @Nullable Throwable rejection) {}
+      Map<String, List<Problem>> problems) {}
 
   /**
    * Creates a delivery of some items.
@@ -147,7 +152,11 @@ final class BatchDelivery {
           rejected.removeAll(failed);
           result.complete(
               new Result(
-                  Set.copyOf(failed), isUnreachable, failure, Set.copyOf(rejected), rejection));
+                  Set.copyOf(failed),
+                  isUnreachable,
+                  failure,
+                  Set.copyOf(rejected),
+                  Map.copyOf(problems)));
           return;
         }
         if (weight >= AT_ONCE || stages >= STAGES_AT_ONCE || waiting.isEmpty()) {
@@ -166,7 +175,7 @@ final class BatchDelivery {
       return target.stage(peer, item.log(), item.last(), item.limit());
     }
     return item.isPush()
-        ? target.push(peer, item.log(), item.limit())
+        ? target.push(peer, item.log(), item.limit()).thenAccept(found -> note(item, found))
         : target.merge(peer, item.log(), item.limit());
   }
 
@@ -186,6 +195,14 @@ final class BatchDelivery {
     return stage == null ? deliveryProgress.logs.remove() : stage;
   }
 
+  private synchronized void note(Item item, List<Problem> found) {
+    if (!found.isEmpty()) {
+      problems
+          .computeIfAbsent(item.deliveryProgress().name, name -> new ArrayList<>())
+          .addAll(found);
+    }
+  }
+
   private void ended(Item item, @Nullable Throwable thrown) {
     synchronized (this) {
       underWay--;
@@ -200,8 +217,9 @@ final class BatchDelivery {
       }
       if (thrown != null && item.isPush()) {
         Throwable cause = cause(thrown);
+        note(item, List.of(PushFailures.ofCommit(cause)));
         if (cause instanceof DefraException known && known.code() == ErrorCode.FORBIDDEN) {
-          rejection = rejection == null ? cause : rejection;
+
           rejected.add(deliveryProgress.name); // the peer may accept its other heads
         } else {
           failure = failure == null ? cause : failure;

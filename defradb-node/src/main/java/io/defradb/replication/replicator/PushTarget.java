@@ -1,5 +1,6 @@
 package io.defradb.replication.replicator;
 
+import io.defradb.replication.Problem;
 import io.defradb.acp.Principal;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
@@ -18,10 +19,19 @@ import java.util.concurrent.CompletionStage;
  */
 public interface PushTarget {
   /**
-   * Pushes a commit. Completes when the peer has stored it with everything below it. Fails with the
-   * error of the call, and with PEER_TIMEOUT after the limit.
+   * Pushes a commit. Completes when the peer has stored it with everything below it, with the
+   * problems that the peer reports. Fails with the error of the call, and with PEER_TIMEOUT after
+   * the limit.
    */
-  CompletionStage<Void> push(PeerId peer, PushLog log, Duration limit);
+  CompletionStage<List<Problem>> push(PeerId peer, PushLog log, Duration limit);
+
+  /**
+   * Returns the first problems that a connected peer has with this node's commits of a collection.
+   * Fails with the error of the call.
+   */
+  default CompletionStage<List<Problem>> unshown(PeerId peer, String collectionId) {
+    return CompletableFuture.completedFuture(List.of());
+  }
 
   /**
    * Pushes a commit to make the peer fetch what is below it. Completes when the peer has requested

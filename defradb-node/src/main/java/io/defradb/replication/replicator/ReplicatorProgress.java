@@ -1,5 +1,8 @@
 package io.defradb.replication.replicator;
 
+import java.util.ArrayList;
+import io.defradb.replication.Problem;
+import io.defradb.replication.problem.PushFailures;
 import io.defradb.error.DefraException;
 import io.defradb.libp2p.peer.PeerId;
 import java.time.Instant;
@@ -19,27 +22,30 @@ import org.slf4j.LoggerFactory;
 final class ReplicatorProgress implements RetryQueue {
   private static final Logger LOG = LoggerFactory.getLogger("net");
 
-  /** The error text of peers that do not have a pushed collection's ID. */
-  private static final String NO_COLLECTION = "collection not found";
-
-  private static final String SAME_TYPE =
-      "The peer needs the type as it was first added on this node, followed by the same changes";
-
   private final PeerId peer;
   private final ReplicatorStore store;
   private final InstantSource clock;
+  private final ReplicatorProblems problems;
+  private final Runnable onUnshown;
 
   /** The stored rejections. */
   private final Set<String> rejected = new HashSet<>();
 
   private @Nullable Instant lastSuccess;
   private @Nullable String lastFailure;
-  private @Nullable String lastRejection;
 
-  /** Whether a missing collection was logged since the peer last had all documents. */
-  private boolean hasLoggedNoCollection;
+  /** The reason why nothing can be pushed, {@code null} = the last attempt reached the peer. */
+  private @Nullable Problem connectionProblem;
 
-  ReplicatorProgress(PeerId peer, ReplicatorStore store, InstantSource clock) {
+  /** Creates the record. {@code onUnshown} runs after the peer has not shown a pushed document. */
+  ReplicatorProgress(
+      PeerId peer,
+      ReplicatorStore store,
+      InstantSource clock,
+      ReplicatorProblems problems,
+      Runnable onUnshown) {
+    this.problems = problems;
+    this.onUnshown = onUnshown;
     this.peer = peer;
     this.store = store;
     this.clock = clock;
@@ -51,7 +57,29 @@ final class ReplicatorProgress implements RetryQueue {
   }
 
   synchronized @Nullable String lastFailure() {
-    return lastFailure != null || rejected.isEmpty() ? lastFailure : lastRejection;
+    return lastFailure;
+  }
+
+  /** Returns the current problems, beginning with that of the connection. */
+  List<Problem> problems() {
+    List<Problem> all = new ArrayList<>(problems.list());
+    synchronized (this) {
+      if (connectionProblem != null) {
+        all.add(0, connectionProblem);
+      }
+    }
+    return all;
+  }
+
+  @Override
+  public void reported(List<PushItem> items, BatchDelivery.Result result) {
+    removeAccepted(items, result);
+    if (!result.rejected().isEmpty()) {
+      addRejected(result.rejected());
+    }
+    if (problems.report(items, result)) {
+      onUnshown.run();
+    }
   }
 
   synchronized int countRejected() {
@@ -104,19 +132,20 @@ final class ReplicatorProgress implements RetryQueue {
         failed,
         acknowledged,
         pushBatch.leaving());
-    removeAccepted(items, failed);
     synchronized (this) {
       if (!items.isEmpty() && failed.size() < items.size()) {
         lastSuccess = now;
       }
+      if (isAll || !items.isEmpty()) {
+        connectionProblem = null;
+      }
       if (isAll) {
         lastFailure = null;
-        hasLoggedNoCollection = false;
       }
     }
   }
 
-  private void removeAccepted(List<PushItem> items, Collection<String> failed) {
+  private void removeAccepted(List<PushItem> items, BatchDelivery.Result result) {
     Set<String> accepted = new HashSet<>();
     synchronized (this) {
       if (rejected.isEmpty()) {
@@ -124,7 +153,7 @@ final class ReplicatorProgress implements RetryQueue {
       }
       items.stream()
           .map(PushItem::name)
-          .filter(name -> !failed.contains(name))
+          .filter(name -> !result.failed().contains(name) && !result.rejected().contains(name))
           .filter(rejected::remove)
           .forEach(accepted::add);
     }
@@ -137,12 +166,10 @@ final class ReplicatorProgress implements RetryQueue {
    * Records rejected documents. They are pushed again when they change or the replicator is
    * configured again.
    */
-  @Override
-  public void rejected(Set<String> names, @Nullable Throwable rejection) {
+  private void addRejected(Set<String> names) {
     store.noteRejected(peer, names, Set.of());
     synchronized (this) {
       rejected.addAll(names);
-      lastRejection = rejection == null ? null : rejection.getMessage();
     }
   }
 
@@ -151,29 +178,28 @@ final class ReplicatorProgress implements RetryQueue {
     setLastFailure(failure);
   }
 
-  /**
-   * Records the reason of a failed push. A missing collection is also logged, once, because retries
-   * do not help until the operator acts.
-   */
+  /** Records the reason of a failed push. */
   synchronized void setLastFailure(@Nullable Throwable failure) {
     String text = failure == null ? null : failure.getMessage();
-    if (text == null || !text.contains(NO_COLLECTION)) {
-      lastFailure = text == null ? "unknown" : text;
-      return;
-    }
-    if (!hasLoggedNoCollection) {
-      hasLoggedNoCollection = true;
+    lastFailure = text == null ? "unknown" : text;
+  }
+
+  /** Records the problem of the connection, and logs it unless its cause is the same as before. */
+  private synchronized void setConnectionProblem(Problem problem) {
+    if (connectionProblem == null || connectionProblem.cause() != problem.cause()) {
       LOG.atWarn()
           .addKeyValue("Peer", peer)
-          .addKeyValue("Error", text)
-          .log("Pushing to a peer without the collection failed. " + SAME_TYPE);
+          .addKeyValue("Cause", problem.cause().label())
+          .addKeyValue("Error", problem.text())
+          .log(ReplicatorProblems.MESSAGE);
     }
-    lastFailure = text + ". " + SAME_TYPE;
+    connectionProblem = problem;
   }
 
   @Override
   public void unreachable(@Nullable Throwable failure) {
     setLastFailure(failure);
+    setConnectionProblem(PushFailures.ofConnection(failure));
     Instant now = clock.instant();
     try {
       if (store.find(peer).map(ReplicatorState::isActive).orElse(false)) {

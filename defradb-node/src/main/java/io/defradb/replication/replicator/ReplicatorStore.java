@@ -154,7 +154,12 @@ final class ReplicatorStore {
 
   private static void remove(LocalState local, PeerId peer) {
     local.delete(Space.REPLICATOR, stateKey(peer));
-    for (byte[] prefix : List.of(pendingPrefix(peer), rejectedPrefix(peer))) {
+    for (byte[] prefix :
+        List.of(
+            pendingPrefix(peer),
+            rejectedPrefix(peer),
+            ProblemStore.unshownPrefix(peer),
+            ProblemStore.listedPrefix(peer))) {
       local
           .list(Space.REPLICATOR, prefix)
           .forEach(entry -> local.delete(Space.REPLICATOR, entry.key()));

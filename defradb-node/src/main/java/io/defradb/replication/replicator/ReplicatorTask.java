@@ -1,5 +1,6 @@
 package io.defradb.replication.replicator;
 
+import io.defradb.replication.Problem;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
@@ -48,6 +49,8 @@ final class ReplicatorTask {
   private final Setting setting;
   private final ReplicatorProgress progress;
   private final RetryTask retryTask;
+  private final ReplicatorProblems problems;
+  private final RecheckTask recheckTask;
   private boolean isStepRunning;
   private boolean isWoken;
   private boolean isStopped;
@@ -87,12 +90,20 @@ final class ReplicatorTask {
     }
   }
 
-  ReplicatorTask(PeerId peer, ReplicatorStore store, BatchReader reader, Setting setting) {
+  ReplicatorTask(
+      PeerId peer,
+      ReplicatorStore store,
+      ProblemStore problemStore,
+      BatchReader reader,
+      Setting setting) {
     this.peer = peer;
     this.store = store;
     this.reader = reader;
     this.setting = setting;
-    this.progress = new ReplicatorProgress(peer, store, setting.clock());
+    this.problems = new ReplicatorProblems(problemStore, setting.loop()::nanoTime);
+    this.recheckTask = new RecheckTask(peer, store, problems, reader, setting);
+    this.progress =
+        new ReplicatorProgress(peer, store, setting.clock(), problems, recheckTask::wake);
     this.retryTask = new RetryTask(peer, progress, reader, setting, RETRY_PACE);
   }
 
@@ -104,8 +115,18 @@ final class ReplicatorTask {
     return progress.lastFailure();
   }
 
-  /** See {@link ReplicatorProgress#pushRejectedAgain}. */
-  void pushRejectedAgain() {
+  List<Problem> problems() {
+    return progress.problems();
+  }
+
+  /** Returns the number of documents that the peer has stored and does not show. */
+  int countUnshown() {
+    return problems.countUnshown();
+  }
+
+  /** Pushes the rejected documents once more, and empties the list of problems. */
+  void reconfigured() {
+    problems.clear();
     progress.pushRejectedAgain();
   }
 
@@ -116,6 +137,7 @@ final class ReplicatorTask {
   /** Resumes from the stored state, without waiting for any delay. */
   void start() {
     retryTask.connected();
+    recheckTask.connected();
     wake();
   }
 
@@ -150,6 +172,7 @@ final class ReplicatorTask {
       failedAttempts = 0;
     }
     retryTask.connected();
+    recheckTask.connected();
     wake();
   }
 
@@ -158,6 +181,7 @@ final class ReplicatorTask {
     isStopped = true;
     cancelTimer();
     retryTask.stop();
+    recheckTask.stop();
   }
 
   /** Returns the delay after a failure, at most the configured interval for pending documents. */
@@ -240,6 +264,7 @@ final class ReplicatorTask {
       failed(new DefraException(ErrorCode.BUSY, "too many pending documents", "Max", PENDING_MAX));
       return;
     }
+    progress.reported(pushBatch.others(), result);
     boolean isAll = result.failed().isEmpty();
     boolean isUpToDate = isAll && (isActive() || store.pending(peer, "", 1).isEmpty());
     if (!isAll) {
@@ -251,9 +276,7 @@ final class ReplicatorTask {
     } else {
       retryTask.addFailed(pending, storeResult);
     }
-    if (!result.rejected().isEmpty()) {
-      progress.rejected(result.rejected(), result.rejection());
-    }
+
     synchronized (this) {
       failedAttempts = 0;
     }

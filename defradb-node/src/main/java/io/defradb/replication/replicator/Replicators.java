@@ -1,5 +1,6 @@
 package io.defradb.replication.replicator;
 
+import io.defradb.replication.Problem;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocIds;
@@ -84,7 +85,11 @@ public final class Replicators implements AutoCloseable {
     replace(peer, state);
     if (!isClosed) {
       tasks
-          .computeIfAbsent(peer, any -> new ReplicatorTask(peer, store, reader(peer), setting))
+          .computeIfAbsent(
+              peer,
+              any ->
+                  new ReplicatorTask(
+                      peer, store, new ProblemStore(database, peer), reader(peer), setting))
           .start();
     }
   }
@@ -148,7 +153,7 @@ public final class Replicators implements AutoCloseable {
     if (state != null) {
       ReplicatorTask task = tasks.get(target.id());
       if (task != null) {
-        task.pushRejectedAgain();
+        task.reconfigured();
       }
       run(target.id(), state);
     }
@@ -294,9 +299,12 @@ public final class Replicators implements AutoCloseable {
 
   /** Applies a changed replicator. {@code left} is {@code null} if it was removed. */
   private void use(PeerId peer, @Nullable ReplicatorState left) {
-    ReplicatorTask task = left == null ? tasks.remove(peer) : null;
-    if (task != null) {
+    ReplicatorTask task = left == null ? tasks.remove(peer) : tasks.get(peer);
+    if (task != null && left == null) {
       task.stop();
+    } else if (task != null) {
+      task.reconfigured();
+      task.start();
     }
     replace(peer, left);
   }
@@ -443,17 +451,22 @@ public final class Replicators implements AutoCloseable {
         .forEach(
             (peer, state) -> {
               ReplicatorTask task = tasks.get(peer);
-              String pause = pause(state);
+              List<Problem> problems = task == null ? List.of() : task.problems();
+              String failure = pause(state);
+              if (failure == null && task != null) {
+                failure = problems.isEmpty() ? task.lastFailure() : problems.get(0).text();
+              }
               status.add(
                   new PeerStatus(
                       peer.toString(),
                       connected.contains(peer),
                       state.backfill().isEmpty() ? state.cursor() : 0,
                       lastSeq,
-                      store.countPending(peer),
+                      store.countPending(peer) + (task == null ? 0 : task.countUnshown()),
                       task == null ? 0 : task.countRejected(),
                       task == null ? null : task.lastSuccess(),
-                      pause != null || task == null ? pause : task.lastFailure()));
+                      failure,
+                      problems));
             });
     return status;
   }

@@ -33,11 +33,11 @@ interface RetryQueue {
    */
   void acknowledged(List<PushItem> items, Set<String> acknowledged, boolean isAll);
 
+  /** Records the problems and rejections of pushed items, before they are acknowledged. */
+  default void reported(List<PushItem> items, BatchDelivery.Result result) {}
+
   /** Records failed pushes. They are retried unless they are no longer pending. */
   void failed(Set<String> names, @Nullable Throwable failure);
-
-  /** Records names whose changes the peer rejects permanently; they are no longer pending. */
-  void rejected(Set<String> names, @Nullable Throwable rejection);
 
   /** Records that the peer could not be reached. */
   void unreachable(@Nullable Throwable failure);

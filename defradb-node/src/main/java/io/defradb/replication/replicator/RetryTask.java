@@ -198,6 +198,7 @@ final class RetryTask {
       awaitNext(round.begun());
       return;
     }
+    retryQueue.reported(items, result);
     Set<String> acknowledged = new HashSet<>(round.names());
     acknowledged.removeAll(result.failed());
     boolean isPassOver;
@@ -211,9 +212,7 @@ final class RetryTask {
           isPassOver && acknowledged.containsAll(retryQueue.pending("", acknowledged.size() + 1));
       retryQueue.acknowledged(items, acknowledged, isAll);
     }
-    if (!result.rejected().isEmpty()) {
-      retryQueue.rejected(result.rejected(), result.rejection());
-    }
+
     if (!result.failed().isEmpty()) {
       retryQueue.failed(result.failed(), result.failure());
       isRefusedInPass = true;

@@ -227,9 +227,6 @@ public final class SubscriberPusher implements AutoCloseable {
     }
 
     @Override
-    public void rejected(Set<String> rejected, @Nullable Throwable rejection) {}
-
-    @Override
     public void unreachable(@Nullable Throwable failure) {
       forgetIfDisconnected(peer);
     }

@@ -1,11 +1,14 @@
 package io.defradb.replication.rpc;
 
+import java.util.concurrent.CompletionException;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 
 /** Thrown when a peer responds to a gRPC call with an error status. */
 public final class RpcException extends DefraException {
   private static final long serialVersionUID = 1L;
+
+  private static final int UNIMPLEMENTED = 12;
 
   private final int status;
 
@@ -17,5 +20,11 @@ public final class RpcException extends DefraException {
   /** Returns the gRPC status: 2 = the handler failed, 12 = unknown method. */
   public int status() {
     return status;
+  }
+
+  /** Returns whether a stage failed because the peer does not serve the method. */
+  public static boolean isUnknownMethod(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return cause instanceof RpcException rejected && rejected.status == UNIMPLEMENTED;
   }
 }

@@ -403,7 +403,7 @@ class PushLogReceiverTest {
     assertThat(b.replica().tips()).isEmpty();
   }
 
-  private Throwable failure(CompletionStage<Void> stage) {
+  private Throwable failure(CompletionStage<?> stage) {
     try {
       hosts.await(stage);
     } catch (CompletionException e) {

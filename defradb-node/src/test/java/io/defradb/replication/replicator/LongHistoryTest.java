@@ -2,6 +2,7 @@ package io.defradb.replication.replicator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.defradb.replication.Problem;
 import io.defradb.dag.BlockCodec;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.document.DocId;
@@ -47,10 +48,10 @@ class LongHistoryTest {
     private Map<DocId, List<Cid>> heads = Map.of();
 
     @Override
-    public CompletionStage<Void> push(PeerId peer, PushLog log, Duration limit) {
+    public CompletionStage<List<Problem>> push(PeerId peer, PushLog log, Duration limit) {
       var push = new Push(log, limit, new CompletableFuture<>());
       pushed.add(push);
-      return push.answer();
+      return push.answer().thenApply(done -> List.of());
     }
 
     @Override
@@ -247,7 +248,7 @@ class LongHistoryTest {
     assertThat(SilentTarget.heights(target.pushed)).containsExactly(1L);
     target.pushed.get(0).answer().complete(null);
     run();
-    assertThat(status().lag()).isZero();
+    assertThat(status().acknowledgedSeq()).isEqualTo(status().lastSeq());
     assertThat(replicators.list().get(0).isActive()).isTrue();
   }
 

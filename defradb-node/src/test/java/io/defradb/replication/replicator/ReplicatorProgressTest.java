@@ -2,6 +2,13 @@ package io.defradb.replication.replicator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.CompletableFuture;
+import io.defradb.document.DocId;
+import java.time.Duration;
+import io.defradb.db.DocumentWriter.EncryptionChoice;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import io.defradb.replication.Problem;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -12,7 +19,6 @@ import io.defradb.replication.testing.MemoryNode;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,7 +32,13 @@ class ReplicatorProgressTest {
       new MemoryNode(new MemoryHosts(7), "a", "type User { name: String }");
   private final ReplicatorProgress progress =
       new ReplicatorProgress(
-          PEER, new ReplicatorStore(node.replica().database()), InstantSource.system());
+          PEER,
+          new ReplicatorStore(node.replica().database()),
+          InstantSource.system(),
+          new ReplicatorProblems(
+              new ProblemStore(node.replica().database(), PEER), System::nanoTime),
+          () -> {});
+  private final DocId docId = node.replica().create("User", "{}", EncryptionChoice.NONE);
   private final Logger log = (Logger) LoggerFactory.getLogger("net");
   private final Level formerLevel = log.getLevel();
   private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
@@ -46,27 +58,48 @@ class ReplicatorProgressTest {
 
   @Test
   void givenAMissingCollection_whenOtherFailuresComeBetween_thenItIsLoggedOnce() {
-    progress.setLastFailure(NO_COLLECTION);
-    progress.setLastFailure(new IOException("stream reset"));
-    progress.setLastFailure(NO_COLLECTION);
+    push(NO_COLLECTION);
+    push(new IOException("stream reset"));
+    push(NO_COLLECTION);
 
     assertThat(warnings()).isEqualTo(1);
-    assertThat(progress.lastFailure()).startsWith("collection not found. The peer needs the type");
+    assertThat(progress.problems())
+        .singleElement()
+        .extracting(Problem::text)
+        .asString()
+        .startsWith("collection not found. The receiving node needs the type")
+        .contains("Collection: User");
   }
 
   @Test
   void givenAPeerThatCaughtUp_whenItLacksACollectionAgain_thenThatIsLoggedAgain() {
-    progress.setLastFailure(NO_COLLECTION);
-    progress.acknowledged(List.of(), Set.of(), true);
-    progress.setLastFailure(NO_COLLECTION);
+    push(NO_COLLECTION);
+    push(null);
+    push(NO_COLLECTION);
 
     assertThat(warnings()).isEqualTo(2);
+  }
+
+  private void push(@Nullable Throwable failure) {
+    var target =
+        new ScriptedTarget(
+            log ->
+                failure == null
+                    ? ScriptedTarget.acknowledged()
+                    : CompletableFuture.failedFuture(failure));
+    List<PushItem> items =
+        new BatchReader(node.replica().database(), node.host().id(), PEER, target)
+            .pending(List.of(docId.text()), Map.of());
+    progress.reported(
+        items,
+        new BatchDelivery(target, PEER, items, Duration.ofSeconds(1), () -> false).start().join());
   }
 
   private long warnings() {
     synchronized (lines) { // the appender's lock
       return lines.list.stream()
           .filter(line -> String.valueOf(line.getKeyValuePairs()).contains(PEER.toString()))
+          .filter(line -> String.valueOf(line.getKeyValuePairs()).contains("missing_collection"))
           .count();
     }
   }

@@ -96,7 +96,7 @@ class ReplicatorTaskTest {
     refused.add(user("third"));
     hosts.network().schedule().runUntil(() -> false, Duration.ofSeconds(5));
     assertThat(status().lastFailure()).startsWith("too many pending documents");
-    assertThat(status().lag()).isEqualTo(1);
+    assertThat(status().lag()).isEqualTo(1 + ReplicatorTask.PENDING_MAX);
     assertThat(status().owedDocuments()).isEqualTo(ReplicatorTask.PENDING_MAX);
   }
 

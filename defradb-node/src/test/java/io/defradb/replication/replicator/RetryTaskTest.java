@@ -46,9 +46,6 @@ class RetryTaskTest {
     public void failed(Set<String> refused, @Nullable Throwable failure) {}
 
     @Override
-    public void rejected(Set<String> rejected, @Nullable Throwable rejection) {}
-
-    @Override
     public void unreachable(@Nullable Throwable failure) {}
   }
 

@@ -1,5 +1,6 @@
 package io.defradb.replication.replicator;
 
+import io.defradb.replication.Problem;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -27,8 +28,8 @@ record ScriptedTarget(Function<PushLog, CompletionStage<Void>> answers) implemen
   }
 
   @Override
-  public CompletionStage<Void> push(PeerId peer, PushLog log, Duration limit) {
-    return answers.apply(log);
+  public CompletionStage<List<Problem>> push(PeerId peer, PushLog log, Duration limit) {
+    return answers.apply(log).thenApply(done -> List.of());
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.defradb.replication.replicator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.defradb.replication.Problem;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
@@ -38,7 +39,7 @@ class SlowPeerTest {
     private String slow = "";
 
     @Override
-    public CompletionStage<Void> push(PeerId peer, PushLog log, Duration limit) {
+    public CompletionStage<List<Problem>> push(PeerId peer, PushLog log, Duration limit) {
       DocId docId = log.docId();
       boolean isSlow = docId != null && docId.text().equals(slow);
       var answer = new CompletableFuture<Void>();
@@ -62,7 +63,7 @@ class SlowPeerTest {
                   answer.complete(null);
                 });
       }
-      return answer;
+      return answer.thenApply(done -> List.of());
     }
 
     @Override
@@ -73,7 +74,7 @@ class SlowPeerTest {
 
     @Override
     public CompletionStage<Void> merge(PeerId peer, PushLog log, Duration limit) {
-      return push(peer, log, limit);
+      return push(peer, log, limit).thenAccept(problems -> {});
     }
 
     @Override
@@ -119,7 +120,7 @@ class SlowPeerTest {
       user("quick" + i);
       run(Duration.ofSeconds(1));
       assertThat(target.acknowledged).hasSize(i + 1);
-      assertThat(status().lag()).isZero();
+      assertThat(status().acknowledgedSeq()).isEqualTo(status().lastSeq());
     }
     run(NEEDED);
     assertThat(target.acknowledged).hasSize(6);

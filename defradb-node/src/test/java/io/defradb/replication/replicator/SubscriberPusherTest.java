@@ -2,6 +2,7 @@ package io.defradb.replication.replicator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.defradb.replication.Problem;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
@@ -77,10 +78,10 @@ class SubscriberPusherTest {
     }
 
     @Override
-    public CompletionStage<Void> push(PeerId peer, PushLog log, Duration limit) {
+    public CompletionStage<List<Problem>> push(PeerId peer, PushLog log, Duration limit) {
       pushed.add(log);
       long visits = log.height() * log.height() / 2;
-      return after(FETCH.plusNanos(visits * VISIT_NANOS), log);
+      return after(FETCH.plusNanos(visits * VISIT_NANOS), log).thenApply(done -> List.of());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.defradb.replication.testing;
 
+import io.defradb.replication.Problem;
 import io.defradb.crdt.Delta;
 import io.defradb.dag.BlockCodec;
 import io.defradb.db.merge.MergeQueue;
@@ -117,19 +118,19 @@ public final class MemoryNode {
 
   private final class Target implements PushTarget {
     @Override
-    public CompletionStage<Void> push(PeerId peer, PushLog log, Duration limit) {
+    public CompletionStage<List<Problem>> push(PeerId peer, PushLog log, Duration limit) {
       return sender.send(peer, log, limit);
     }
 
     @Override
     public CompletionStage<Void> stage(
         PeerId peer, PushLog log, Collection<Cid> last, Duration limit) {
-      return sender.send(peer, log, limit);
+      return sender.send(peer, log, limit).thenAccept(problems -> {});
     }
 
     @Override
     public CompletionStage<Void> merge(PeerId peer, PushLog log, Duration limit) {
-      return sender.send(peer, log, limit);
+      return sender.send(peer, log, limit).thenAccept(problems -> {});
     }
 
     @Override
@@ -185,10 +186,12 @@ public final class MemoryNode {
   public CompletionStage<Void> push(Cid tip, MemoryNode to, String collectionId) {
     Delta delta = BlockCodec.decode(replica.raw(tip).toArray()).delta();
     DocId docId = delta instanceof Delta.Composite composite ? composite.docId() : null;
-    return sender.send(
-        to.host.id(),
-        new PushLog(docId, tip, collectionId, host.id(), replica.raw(tip)),
-        Duration.ofSeconds(10));
+    return sender
+        .send(
+            to.host.id(),
+            new PushLog(docId, tip, collectionId, host.id(), replica.raw(tip)),
+            Duration.ofSeconds(10))
+        .thenAccept(problems -> {});
   }
 
   /** Pushes everything to a peer that has the same collection. */

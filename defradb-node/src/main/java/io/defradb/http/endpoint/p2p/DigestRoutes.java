@@ -52,7 +52,7 @@ final class DigestRoutes {
           + ",\"There\":"
           + P2pEndpoints.NAMES
           + ",\"Error\":{\"type\":\"string\",\"description\":\"Only for a collection that the peer"
-          + " lacks\"}}}}";
+          + " lacks, or a value that a node does not show\"}}}}";
 
   private DigestRoutes() {}
 

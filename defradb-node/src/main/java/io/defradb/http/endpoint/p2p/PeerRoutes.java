@@ -1,5 +1,6 @@
 package io.defradb.http.endpoint.p2p;
 
+import io.defradb.replication.Problem;
 import io.defradb.document.JsonWriter;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
@@ -23,7 +24,10 @@ final class PeerRoutes {
       "LastSeq":{"type":"integer"},"Lag":{"type":"integer"},"OwedDocuments":{"type":"integer"},
       "RefusedDocuments":{"type":"integer"},
       "LastSuccess":{"type":"string","nullable":true},
-      "LastFailure":{"type":"string","nullable":true}}}}\
+      "LastFailure":{"type":"string","nullable":true},
+      "Problems":{"type":"array","items":{"type":"object","properties":{"Cause":{"type":"string"},
+      "Collection":{"type":"string"},"DocID":{"type":"string"},"Field":{"type":"string"},
+      "Detail":{"type":"string"}}}}}}}\
       """;
 
   private static final String REACH =
@@ -109,6 +113,14 @@ final class PeerRoutes {
       Instant success = status.lastSuccess();
       text(json.name("LastSuccess"), success == null ? null : success.toString());
       text(json.name("LastFailure"), status.lastFailure());
+      json.name("Problems").beginArray();
+      for (Problem problem : status.problems()) {
+        json.beginObject().name("Cause").string(problem.cause().label());
+        json.name("Collection").string(problem.collection());
+        json.name("DocID").string(problem.docId()).name("Field").string(problem.field());
+        json.name("Detail").string(problem.detail()).endObject();
+      }
+      json.endArray();
       json.endObject();
     }
     return Response.json(json.endArray());

@@ -1,0 +1,83 @@
+package io.defradb.replication;
+
+import java.util.Locale;
+import java.util.StringJoiner;
+
+/**
+ * A reason why a node does not show what another node has sent to it, or a warning about it.
+ *
+ * @param collection name of the collection; empty for a problem of the connection
+ * @param docId empty for the collection's own commits and for a problem of the connection
+ * @param field empty if the problem does not concern one field
+ * @param commit CID of the commit or field block that causes the problem; may be empty
+ * @param detail the cause and its remedy as a sentence. It never contains values of a document
+ */
+public record Problem(
+    Cause cause, String collection, String docId, String field, String commit, String detail) {
+  /** The kind of a problem. Its label is stored and sent to peers. */
+  public enum Cause {
+    UNREACHABLE(Effect.UNDELIVERED),
+    PUSH_FAILED(Effect.UNDELIVERED),
+    MISSING_COLLECTION(Effect.UNDELIVERED),
+    MISSING_BLOCKS(Effect.UNDELIVERED),
+    NOT_AUTHORIZED(Effect.UNDELIVERED),
+    MISSING_KEY(Effect.UNSHOWN),
+    MISSING_FIELD(Effect.UNSHOWN),
+    FIELD_KIND(Effect.UNSHOWN),
+    MERGE_TYPE(Effect.UNSHOWN),
+    LOST_WRITE(Effect.WARNING),
+    DELETED_DOCUMENT(Effect.WARNING),
+    EQUAL_DOCUMENT(Effect.WARNING),
+    UNIQUE_INDEX(Effect.WARNING);
+
+    private final Effect effect;
+
+    Cause(Effect effect) {
+      this.effect = effect;
+    }
+
+    public Effect effect() {
+      return effect;
+    }
+
+    /** Returns the name in the status, the log and metrics, such as {@code missing_key}. */
+    public String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** The consequence of a problem for the receiving node. */
+  public enum Effect {
+    /** It does not have the commit. */
+    UNDELIVERED,
+    /** It does not show the commit's values until its keys or its schema change. */
+    UNSHOWN,
+    /** It has merged the commit by the rules, with a result that the author may not expect. */
+    WARNING
+  }
+
+  /** Creates a problem of the connection, which concerns all documents. */
+  public static Problem ofConnection(Cause cause, String detail) {
+    return new Problem(cause, "", "", "", "", detail);
+  }
+
+  /** Returns the problem with the names that the sending node has for its place. */
+  public Problem at(String collectionName, String document) {
+    return new Problem(cause, collectionName, document, field, commit, detail);
+  }
+
+  /** Returns the detail followed by the place, in the form of an error message. */
+  public String text() {
+    var place = new StringJoiner(", ", ". ", "").setEmptyValue("");
+    if (!collection.isEmpty()) {
+      place.add("Collection: " + collection);
+    }
+    if (!docId.isEmpty()) {
+      place.add("DocID: " + docId);
+    }
+    if (!field.isEmpty()) {
+      place.add("Field: " + field);
+    }
+    return detail + place;
+  }
+}

@@ -1,0 +1,190 @@
+package io.defradb.replication.problem;
+
+import java.util.ArrayList;
+import io.defradb.dag.Block;
+import io.defradb.replication.Problem.Cause;
+import io.defradb.multiformats.Cid;
+import io.defradb.schema.CollectionVersion;
+import io.defradb.db.CommitReader;
+import io.defradb.db.log.Conflict;
+import io.defradb.dag.DagLink;
+import io.defradb.error.DefraException;
+import io.defradb.crdt.Delta;
+import io.defradb.document.DocId;
+import java.util.List;
+import io.defradb.db.log.LogEntry;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import io.defradb.replication.Problem;
+import io.defradb.db.Transaction;
+import io.defradb.db.UnshownField;
+
+/**
+ * Finds out why this node does not show the values of a commit that it has stored. The problems
+ * name the nodes by their roles, because both report them.
+ */
+public record CommitProblems(Transaction transaction, CollectionVersion collection) {
+  static final String OTHER_MERGE_TYPE =
+      "the field is a counter on one node and not on the other. Give it the same @crdt type on both";
+
+  /** Number of commits below a pushed one among which the creation of its document is searched. */
+  private static final int CREATION_DEPTH = 16;
+
+  /**
+   * Returns the problems of a commit that is applied, or completely stored and waiting for a key.
+   * They include the unshown fields of its document, whichever commit has written them.
+   *
+   * @param docId {@code null} for a commit of the collection's own chain
+   */
+  public List<Problem> of(@Nullable DocId docId, Cid cid) {
+    if (!transaction.merger().isApplied(cid)) {
+      return List.of(missingKey(docId, cid));
+    }
+    if (docId == null) {
+      return List.of();
+    }
+    List<Problem> problems = new ArrayList<>();
+    transaction.merger().unshownFields(collection, docId).forEach(field -> problems.add(of(field)));
+    List<Cid> heads =
+        transaction.commits().tip(collection, docId).map(CommitReader.Tip::heads).orElse(List.of());
+    if (!heads.equals(List.of(cid))) {
+      addWarnings(docId, cid, heads, problems);
+    }
+    return problems;
+  }
+
+  /** Describes a commit that waits for a key, with its field if only fields are encrypted. */
+  public Problem missingKey(@Nullable DocId docId, Cid cid) {
+    String field =
+        pending(cid).filter(commit -> docId != null && commit.encryption() == null).stream()
+            .flatMap(commit -> commit.links().stream())
+            .filter(
+                link ->
+                    pending(link.cid())
+                        .map(Block::encryption)
+                        .filter(key -> transaction.merger().key(key) == null)
+                        .isPresent())
+            .map(DagLink::name)
+            .findFirst()
+            .orElse("");
+    return problem(
+        Cause.MISSING_KEY,
+        docId,
+        field,
+        cid,
+        "the receiving node lacks the encryption key, and does not show the change. Start both nodes with --kms pubsub");
+  }
+
+  private Optional<Block> pending(Cid cid) {
+    return Optional.ofNullable(transaction.commits().raw(cid))
+        .map(raw -> transaction.merger().decode(cid, raw));
+  }
+
+  /** Describes a field that this node does not show. */
+  public Problem of(UnshownField unshown) {
+    DocId docId = unshown.docId();
+    String field = unshown.field();
+    return switch (unshown.reason()) {
+      case MISSING ->
+          problem(
+              Cause.MISSING_FIELD,
+              docId,
+              field,
+              unshown.block(),
+              "the receiving node lacks the field. Add it there");
+      case MERGE_TYPE -> problem(Cause.MERGE_TYPE, docId, field, unshown.block(), OTHER_MERGE_TYPE);
+      case KIND ->
+          problem(
+              Cause.FIELD_KIND,
+              docId,
+              field,
+              unshown.block(),
+              "the receiving node has the field with the kind "
+                  + collection.field(field).orElseThrow().kind().text()
+                  + ", which cannot hold the value. Give it the same kind on both nodes");
+    };
+  }
+
+  /** Describes the violation of a unique index, without the values. */
+  public Problem of(DefraException violation) {
+    List<String> fields = new ArrayList<>(violation.context().keySet());
+    fields.remove("DocID");
+    return new Problem(
+        Cause.UNIQUE_INDEX,
+        collection.name(),
+        String.valueOf(violation.context().get("DocID")),
+        String.join(",", fields),
+        "",
+        "the document violates a unique index of the receiving node, which shows it all the same. Change or delete one of the documents with this value");
+  }
+
+  /** Adds the results of merging the commit with others that its author may not have seen. */
+  private void addWarnings(DocId docId, Cid cid, List<Cid> heads, List<Problem> problems) {
+    Optional<Cid> deletion = heads.stream().filter(this::isDeletion).findFirst();
+    if (deletion.isPresent()) {
+      if (!isDeletion(cid)) {
+        problems.add(
+            problem(
+                Cause.DELETED_DOCUMENT,
+                docId,
+                "",
+                deletion.get(),
+                "the receiving node has deleted this document, or one that was created with equal values, and does not show the change. Create a document with other values"));
+      }
+      return;
+    }
+    if (!heads.contains(cid)) {
+      return; // a later commit was made with knowledge of this one
+    }
+    for (Conflict conflict :
+        transaction.commits().entry(cid).map(LogEntry::conflicts).orElse(List.of())) {
+      if (!conflict.isWon()) {
+        problems.add(
+            problem(
+                Cause.LOST_WRITE,
+                docId,
+                conflict.field(),
+                conflict.other(),
+                "the write did not win: the receiving node shows the value of a concurrent commit. Fetch the document with `p2p document sync` and write again"));
+      }
+    }
+    if (isCreatedAgain(cid)) {
+      Cid other = heads.get(heads.get(0).equals(cid) ? 1 : 0);
+      problems.add(
+          problem(
+              Cause.EQUAL_DOCUMENT,
+              docId,
+              "",
+              other,
+              "a document with equal values was created on another node: they are one document, and their counters are added. Give documents a field that tells them apart"));
+    }
+  }
+
+  private boolean isDeletion(Cid cid) {
+    return transaction
+        .commits()
+        .block(cid)
+        .filter(block -> block.delta() instanceof Delta.Composite commit && commit.isDelete())
+        .isPresent();
+  }
+
+  /** Returns whether a short history begins with a commit that found its document in place. */
+  private boolean isCreatedAgain(Cid cid) {
+    LogEntry entry = transaction.commits().entry(cid).orElse(null);
+    while (entry != null && entry.height() <= CREATION_DEPTH && entry.heads().size() == 1) {
+      entry = transaction.commits().entry(entry.heads().get(0)).orElse(null);
+    }
+    return entry != null && entry.heads().isEmpty() && entry.op() == LogEntry.Op.UPDATE;
+  }
+
+  private Problem problem(
+      Cause cause, @Nullable DocId docId, String field, Cid commit, String detail) {
+    return new Problem(
+        cause,
+        collection.name(),
+        docId == null ? "" : docId.text(),
+        field,
+        commit.toString(),
+        detail);
+  }
+}
