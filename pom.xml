@@ -44,6 +44,11 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- Seconds for the tests of one module: a thread that hangs in native code heeds no test's own limit. -->
     <surefire.timeout>2700</surefire.timeout>
+    <!-- JUnit tags of the tests that run, and of those that do not. The profile slow swaps them. -->
+    <tests.included></tests.included>
+    <tests.excluded>slow</tests.excluded>
+    <!-- Test JVMs are short-lived and share two cores: optimized code would not pay off. -->
+    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
 
     <!-- Run time -->
     <asm.version>9.11.1</asm.version>
@@ -709,6 +714,8 @@
         <configuration>
           <!-- Most tests keep one core busy, or wait for servers of their own: two classes run at once. -->
           <forkCount>2</forkCount>
+          <groups>${tests.included}</groups>
+          <excludedGroups>${tests.excluded}</excludedGroups>
           <systemPropertyVariables>
             <vectors>${vectors}</vectors>
             <!-- Seconds: a client forgets a quiet connection before a server closes it as it sends. -->
@@ -795,10 +802,33 @@
       </build>
     </profile>
     <profile>
+      <!-- The tests that mvn verify leaves out: kills, packages, brokers, other libp2p stacks, long replays. -->
+      <id>slow</id>
+      <properties>
+        <tests.included>slow</tests.included>
+        <tests.excluded></tests.excluded>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A test that is named by -Dtest runs whatever its tags are. It may be a long run, which needs the second compiler. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <tests.included></tests.included>
+        <tests.excluded></tests.excluded>
+        <argLine></argLine>
+      </properties>
+    </profile>
+    <profile>
       <!-- mvn -Pfuzz -pl defradb-node -am test -Dfuzz.seconds=3600: inputs by Jazzer, see LongFuzz. -->
       <id>fuzz</id>
       <properties>
         <surefire.timeout>0</surefire.timeout>
+        <argLine></argLine>
         <test>LongFuzz</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>

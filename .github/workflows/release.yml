@@ -1,5 +1,6 @@
-# Publishes a release when a tag such as v0.2.0 is pushed: packages for each platform, made on that
-# platform, container images, the connectors, and the libraries as a Maven repository.
+# Publishes a release when a tag such as v0.2.0 is pushed and the tests pass: packages for each
+# platform, made on that platform, container images, the connectors, and the libraries as a Maven
+# repository.
 #
 # The images are archives of the release. They are also published if the repository has the variable
 # IMAGES, a registry and path without a slash at the end, and the secrets IMAGES_USER and IMAGES_PASSWORD.
@@ -12,7 +13,11 @@ permissions:
   contents: write
 
 jobs:
+  test:
+    uses: ./.github/workflows/test.yml
+
   packages:
+    needs: test
     strategy:
       fail-fast: false
       matrix:
@@ -66,6 +71,7 @@ jobs:
           path: distribution/target/packages/*
 
   libraries:
+    needs: test
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v5

@@ -30,9 +30,11 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Connections with js-libp2p over TCP, Noise and yamux. */
+@Tag("slow")
 class JsInteropTest {
   private static final String ECHO = "/echo/1.0.0";
   private static final String TOPIC = "songs";

@@ -15,11 +15,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Connections with js-libp2p over WebSocket. */
+@Tag("slow")
 class JsWebSocketTest {
   private static final String ECHO = "/echo/1.0.0";
   private static final int MUCH = 1 << 20;

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * of its own, so that no other machine receives their datagrams. Skipped where a namespace cannot
  * be made.
  */
+@Tag("slow")
 class MdnsInteropTest {
   private static final String LAN =
       "ip link set lo up && ip link add lan type veth peer name far && ip link set far up"

@@ -9,11 +9,13 @@ import io.defradb.libp2p.testing.JsPeer;
 import io.defradb.libp2p.testing.PeerProcess;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** AutoNAT v1 with go-libp2p and js-libp2p, in network namespaces of this machine. */
+@Tag("slow")
 class ReachabilityInteropTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final String LISTEN = "/ip4/0.0.0.0/tcp/4001";

@@ -35,6 +35,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Connections with the reference's program, given as {@code -Dreference=<path>}. Skipped without
  * it.
  */
+@Tag("slow")
 class ReferenceInteropTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final Pattern HOST = Pattern.compile("PeerId=(\\w+) Address=\\[(\\S+)]");

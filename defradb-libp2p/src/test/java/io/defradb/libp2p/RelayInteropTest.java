@@ -13,11 +13,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Circuit relay v2 with go-libp2p and js-libp2p, each as the relay and as its user. */
+@Tag("slow")
 class RelayInteropTest {
   private static final String ECHO = "/echo/1.0.0";
   private static final String LISTEN = "/ip4/127.0.0.1/tcp/0";

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Connections with go-libp2p over QUIC and WebSocket, and with js-libp2p over QUIC, dialled by
  * either side.
  */
+@Tag("slow")
 class TransportInteropTest {
   private static final String ECHO = "/echo/1.0.0";
   private static final String QUIC = "/ip4/127.0.0.1/udp/0/quic-v1";

@@ -2,6 +2,7 @@ package io.defradb.fuzz;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * inputs from a printed seed, so that a faster machine finds nothing else. {@code
  * -Dfuzz.seconds=600 -Dfuzz.seed=7} runs longer.
  */
+@Tag("slow")
 class FuzzTest {
   private static final boolean IS_LONG = System.getProperty("fuzz.seconds") != null;
   private static final Duration TIME =

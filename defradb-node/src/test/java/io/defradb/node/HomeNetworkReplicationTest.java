@@ -12,10 +12,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes behind routers that translate addresses, in network namespaces of this machine. */
+@Tag("slow")
 class HomeNetworkReplicationTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 

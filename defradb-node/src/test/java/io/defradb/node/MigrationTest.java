@@ -18,12 +18,14 @@ import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code defradb migrate} between two nodes of this project. */
 @Timeout(120)
+@Tag("slow")
 class MigrationTest {
   private static final int DOCUMENTS = 200;
   private static final String POLICY =

@@ -3,6 +3,7 @@ package io.defradb.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs complete nodes with all simulated failures. {@code -Dnodes.seeds=10000} runs more seeds,
  * from {@code -Dnodes.from=1}; {@code -Dnodes.seed=17} runs a single one.
  */
+@Tag("slow")
 class NodesSimulationTest {
   private static final int STEPS = 60;
 

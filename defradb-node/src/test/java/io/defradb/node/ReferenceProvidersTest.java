@@ -20,12 +20,14 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Stores providers at the reference, given as {@code -Dreference=<path>}. */
 @Timeout(200)
+@Tag("slow")
 class ReferenceProvidersTest {
   @TempDir Path root;
 

@@ -21,10 +21,12 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends many requests at once to a node with little memory, in its own process. */
+@Tag("slow")
 class SmallHeapTest {
   private static final int CLIENTS = 12;
   private static final int PAGES = 30;

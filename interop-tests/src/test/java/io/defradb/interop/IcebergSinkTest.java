@@ -26,6 +26,7 @@ import org.apache.iceberg.data.Record;
 import org.apache.iceberg.exceptions.NoSuchTableException;
 import org.apache.iceberg.hadoop.HadoopCatalog;
 import org.apache.iceberg.io.CloseableIterable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * collection. The Iceberg example runs as a process, and its table must equal the collection
  * directly.
  */
+@Tag("slow")
 class IcebergSinkTest {
   private static final Duration PATIENCE = Duration.ofMinutes(4);
   private static final TableIdentifier CHANGES = TableIdentifier.of("lake", "user_changes");

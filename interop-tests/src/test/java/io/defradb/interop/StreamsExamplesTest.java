@@ -41,6 +41,7 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.TopologyTestDriver;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the Kafka Streams examples with records of a real node and source task, and passes their
  * output to the real sink.
  */
+@Tag("slow")
 class StreamsExamplesTest {
   private static final Map<String, String> COMMITS = Map.of("output.format", "commit");
 

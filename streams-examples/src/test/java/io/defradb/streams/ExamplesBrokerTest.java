@@ -26,10 +26,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /** Runs the examples like a user: from the command line, as processes, with a real broker. */
+@Tag("slow")
 class ExamplesBrokerTest {
   private static final Author ANN = new Author(1);
   private static final Author BOB = new Author(2);

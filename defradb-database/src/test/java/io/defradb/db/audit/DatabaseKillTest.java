@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kills a process that writes, and checks its store. {@code -Dkill.rounds=200} runs more rounds,
  * {@code -Dkill.seed=1} another sequence.
  */
+@Tag("slow")
 class DatabaseKillTest {
   private static final int ROUNDS = Integer.getInteger("kill.rounds", 7);
   private static final long SEED = Long.getLong("kill.seed", 20261);

@@ -11,12 +11,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A peer behind a router with miniupnpd, in network namespaces of this machine. */
+@Tag("slow")
 class PortMappingTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final String TCP = "listen=/ip4/0.0.0.0/tcp/4001";

@@ -17,12 +17,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares two collections by encoded messages, as two nodes do. */
+@Tag("slow")
 class RangeComparisonTest {
   private static final String COLLECTION =
       "bafyreiamb2wtpmjlhpyyoqcv7g7xwyfjtxdyjrwkjylqkzlvmbrtqfjt6q";

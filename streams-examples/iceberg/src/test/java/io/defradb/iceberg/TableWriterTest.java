@@ -19,10 +19,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A topic whose records expire: it then begins after the last offset of any kind. */
+@Tag("slow")
 class TableWriterTest {
   private static final String TOPIC = "defradb.User";
   private static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);

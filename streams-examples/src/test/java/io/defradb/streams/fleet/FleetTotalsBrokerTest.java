@@ -19,8 +19,10 @@ import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class FleetTotalsBrokerTest {
   private static final int VEHICLES = 40;
   private static final int ROUNDS = 60;

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.core.ConditionTimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
  * sink, node, source, topic. {@code -Dkill.runs=20} sets the number of kills. The events of each
  * run and a summary are written to {@code target/kills.md}.
  */
+@Tag("slow")
 class KillSystemTest {
   private static final int RUNS = Integer.getInteger("kill.runs", 3);
   private static final long SEED = Long.getLong("kill.seed", 7);

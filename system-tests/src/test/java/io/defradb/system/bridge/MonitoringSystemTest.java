@@ -31,6 +31,7 @@ import javax.management.ObjectName;
 import javax.management.remote.JMXConnector;
 import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.LoaderOptions;
@@ -42,6 +43,7 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
  * nodes, its connectors and its worker's agent. Every metric in alerts and dashboard must be
  * exported by one of them.
  */
+@Tag("slow")
 class MonitoringSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final Pattern NAME = Pattern.compile("[a-zA-Z_:][a-zA-Z0-9_:]*");

@@ -11,9 +11,11 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the sample files for standalone workers, changing only the node's address. */
+@Tag("slow")
 class SamplesSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 

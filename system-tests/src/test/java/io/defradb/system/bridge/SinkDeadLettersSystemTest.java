@@ -12,9 +12,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Records that fail for any reason arrive in the dead letter queue, in the distributed worker. */
+@Tag("slow")
 class SinkDeadLettersSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final int OVERSIZED = 17 * 1024 * 1024;

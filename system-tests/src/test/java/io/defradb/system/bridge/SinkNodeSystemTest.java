@@ -22,9 +22,11 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The sink while its node is unavailable, replaced or secured, in the distributed worker. */
+@Tag("slow")
 class SinkNodeSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final String SCHEMA =

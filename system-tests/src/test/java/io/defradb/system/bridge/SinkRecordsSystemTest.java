@@ -22,9 +22,11 @@ import org.apache.kafka.connect.data.Time;
 import org.apache.kafka.connect.data.Timestamp;
 import org.apache.kafka.connect.json.JsonConverter;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Records with Connect schemas of every structure and logical type, in the distributed worker. */
+@Tag("slow")
 class SinkRecordsSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final Instant MOMENT = Instant.parse("2026-01-02T03:04:05.678Z");

@@ -12,9 +12,11 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A sink that continues while its node is restored from a backup. */
+@Tag("slow")
 class SinkRestoreSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final int KEYS = 20;

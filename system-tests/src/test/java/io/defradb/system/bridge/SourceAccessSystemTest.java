@@ -33,10 +33,12 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Connections of the source to its node, in a real worker. */
+@Tag("slow")
 class SourceAccessSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final String KEY =

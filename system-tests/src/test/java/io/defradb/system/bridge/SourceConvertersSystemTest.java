@@ -33,6 +33,7 @@ import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.data.Timestamp;
 import org.apache.kafka.connect.storage.Converter;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Events with converters that store schemas, in a real worker. The sink reads the source's events
  * into a second collection, which must equal the first one, also after a patch of the collection.
  */
+@Tag("slow")
 class SourceConvertersSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final String FIELDS =

@@ -11,9 +11,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Effects of the source's settings, each in a real worker. */
+@Tag("slow")
 class SourceSettingsSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 

@@ -18,10 +18,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import javax.management.ObjectName;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Signals of operators to a running source, and its notifications, in a real worker. */
+@Tag("slow")
 class SourceSignalsSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final int DOCUMENTS = 300;

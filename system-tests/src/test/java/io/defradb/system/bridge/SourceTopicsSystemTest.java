@@ -10,9 +10,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The topics that the source writes, and their content, in a real worker. */
+@Tag("slow")
 class SourceTopicsSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 

@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.kafka.KafkaContainer;
 import org.testcontainers.utility.DockerImageName;
 
 /** Uses the broker's container image. Skipped without a Docker engine. */
+@Tag("slow")
 class TestcontainersBrokerTest {
   @Test
   void givenTheBrokersImage_whenStarted_thenItAnswers() throws Exception {

@@ -15,9 +15,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The transforms of the source, in a real worker. */
+@Tag("slow")
 class TransformsSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 

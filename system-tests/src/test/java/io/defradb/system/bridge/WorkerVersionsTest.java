@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * the class path of its release. Plugins are found only by their service files. Records pass
  * through both connectors.
  */
+@Tag("slow")
 class WorkerVersionsTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final int RECORDS = 50;

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * each package; raise it when more pass. {@code differences.txt} names the exchanges that may fail;
  * docs/differences.md gives the reasons.
  */
+@Tag("slow")
 class ReplayTest {
   private static final Path HOME =
       Path.of(System.getProperty("defradb.home", "..")).toAbsolutePath().normalize();

@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs a node in a root folder that is no mount point, like one made by debootstrap. */
+@Tag("slow")
 class ChrootTest {
   /**
    * Runs a command in a new root that shows the machine's folders, except one. The mounts exist

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the command without a locale, as in cron, a container or an ssh session. */
+@Tag("slow")
 class LocaleTest {
   private static final String NO_LOCALE = "unset LANG LC_ALL LC_CTYPE\n";
 

@@ -10,6 +10,7 @@ import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the commands of Getting Started that need two nodes, and those of the peer-to-peer guide,
  * changing only the ports.
  */
+@Tag("slow")
 class PeersGuideTest {
   private static final Duration WAIT = Duration.ofMinutes(3);
   private static final String USER =

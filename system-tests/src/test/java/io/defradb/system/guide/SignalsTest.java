@@ -6,10 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends the signals of terminals and supervisors to a node that the launcher has started. */
+@Tag("slow")
 class SignalsTest {
   private static final String CLOSING = "Received interrupt; shutting down...";
 

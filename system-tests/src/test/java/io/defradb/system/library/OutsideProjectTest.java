@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Installs the libraries of this checkout, and uses them in a project that knows nothing of this
  * build but their coordinates.
  */
+@Tag("slow")
 class OutsideProjectTest {
   private static final List<String> LIBRARIES =
       List.of(

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.testcontainers.DockerClientFactory;
@@ -29,6 +30,7 @@ import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.images.ImagePullPolicy;
 
 /** Starts the images that {@code make images} made, if there are any and an engine to run them. */
+@Tag("slow")
 class ContainerImageTest {
   private static final Path HOME =
       Path.of(System.getProperty("defradb.home", "..")).toAbsolutePath().normalize();

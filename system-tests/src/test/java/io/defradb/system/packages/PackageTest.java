@@ -17,12 +17,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Makes a package and runs it like a user who has no Java: only two small commands are on the path.
  */
+@Tag("slow")
 class PackageTest {
   private static final Path CHECKOUT =
       Path.of(System.getProperty("defradb.home", "..")).toAbsolutePath().normalize();

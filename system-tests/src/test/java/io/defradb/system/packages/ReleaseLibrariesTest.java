@@ -12,10 +12,12 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Collects the connectors and the Maven repository of a release from the modules of this build. */
+@Tag("slow")
 class ReleaseLibrariesTest {
   private static final Path CHECKOUT = Path.of(System.getProperty("defradb.home", ".."));
   private static final Path SCRIPT = CHECKOUT.resolve("distribution/src/release/libraries");

@@ -111,7 +111,8 @@ class ComposeFileTest {
       Map<String, Object> service = map(each);
       if (service.containsKey("build")) {
         built.add(service.get("image").toString());
-        images.add(dockerfile(service).replaceFirst("(?sm).*?^FROM (?:docker\\.io/)?(\\S+).*", "$1"));
+        images.add(
+            dockerfile(service).replaceFirst("(?sm).*?^FROM (?:docker\\.io/)?(\\S+).*", "$1"));
       } else {
         images.add(service.get("image").toString());
       }

@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dsimulation.first=17} the first one. A failure names its seed. The results are written to {@code
  * target/simulation.md}.
  */
+@Tag("slow")
 class SimulationTest {
   private static final int SEEDS = Integer.getInteger("simulation.seeds", 40);
   private static final int FIRST = Integer.getInteger("simulation.first", 1);

@@ -13,6 +13,7 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * 1, on the loopback interface. An address at 127.0.0.2 is another IP than that of the connection,
  * so it costs data.
  */
+@Tag("slow")
 class AddressCheckInteropTest {
   private static final String QUIC = "/ip4/127.0.0.1/udp/0/quic-v1";
 

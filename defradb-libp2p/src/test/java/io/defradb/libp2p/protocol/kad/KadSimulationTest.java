@@ -23,11 +23,13 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Simulates nodes in one process, with one seeded schedule. */
+@Tag("slow")
 class KadSimulationTest {
   private static final KadSettings EVERYWHERE = KadSettings.lan().withUsable(address -> true);
 
