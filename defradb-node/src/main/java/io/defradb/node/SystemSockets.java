@@ -2,7 +2,6 @@ package io.defradb.node;
 
 import io.defradb.http.tls.TlsContext;
 import io.defradb.libp2p.TcpHost;
-import io.defradb.libp2p.address.AddressReach;
 import io.defradb.libp2p.portmap.PortMapping;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +19,7 @@ record SystemSockets(TcpHost tcp, NodeConfig.Net config, @Nullable TlsContext ce
     if (config.reach().hasPortMapping()) {
       tcp.mapPorts();
     }
-    if (config.hasDiscovery()
-        && tcp.host().addresses().stream().anyMatch(own -> own.reach() != AddressReach.LOOPBACK)) {
+    if (config.hasDiscovery() && tcp.host().listensBeyondLoopback()) {
       tcp.discover();
     }
   }

@@ -1,5 +1,6 @@
 package io.defradb.libp2p.host;
 
+import java.time.Duration;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
@@ -32,6 +33,9 @@ public interface Connection {
    * its data. New streams to the peer use another connection if there is one.
    */
   boolean isLimited();
+
+  /** Returns the time since the last few kilobytes crossed the link, in either direction. */
+  Duration sinceProgress();
 
   /** Returns the protocols that the peer reported through identify; empty until then. */
   Set<String> protocols();

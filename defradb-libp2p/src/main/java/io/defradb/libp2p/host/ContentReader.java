@@ -26,7 +26,8 @@ final class ContentReader implements StreamReader {
     loop.run(
         () -> {
           EventLoop.Timer timer =
-              loop.schedule(
+              ProgressTimeout.start(
+                  stream.connection(),
                   limit,
                   () -> reader.refuse(ErrorCode.PEER_TIMEOUT, "the peer did not finish in time"));
           var unused = reader.result.whenComplete((bytes, failure) -> timer.cancel());

@@ -1,5 +1,7 @@
 package io.defradb.libp2p.host;
 
+import io.defradb.error.DefraException;
+import java.util.Optional;
 import io.defradb.libp2p.address.AddressReach;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.peer.PeerId;
@@ -20,7 +22,7 @@ final class DialBackoff {
   private static final Duration LOCAL_BASE_DELAY = Duration.ofMillis(100);
   private static final Duration LOCAL_DELAY_MAX = Duration.ofSeconds(5);
 
-  private record Failed(int count, long untilNanos) {}
+  private record Failed(int count, long untilNanos, DefraException cause) {}
 
   private final Map<Multiaddr, Failed> failed = new LinkedHashMap<>();
 
@@ -42,10 +44,15 @@ final class DialBackoff {
     return failed.containsKey(address);
   }
 
-  void failed(Multiaddr address, long nowNanos) {
+  /** Returns why the last dial to the address failed, empty if it did not. */
+  Optional<DefraException> failure(Multiaddr address) {
+    return Optional.ofNullable(failed.get(address)).map(Failed::cause);
+  }
+
+  void failed(Multiaddr address, long nowNanos, DefraException cause) {
     Failed last = failed.remove(address);
     int count = last == null ? 1 : Math.min(last.count + 1, 1000);
-    failed.put(address, new Failed(count, nowNanos + delay(address, count).toNanos()));
+    failed.put(address, new Failed(count, nowNanos + delay(address, count).toNanos(), cause));
     if (failed.size() > ADDRESSES_MAX) {
       var oldest = failed.keySet().iterator();
       oldest.next();

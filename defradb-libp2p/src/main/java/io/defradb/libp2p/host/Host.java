@@ -1,5 +1,7 @@
 package io.defradb.libp2p.host;
 
+import java.time.Duration;
+import java.util.Optional;
 import io.defradb.libp2p.address.AddressReach;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.peer.PeerAddresses;
@@ -85,6 +87,22 @@ public interface Host extends AutoCloseable {
         .map(open -> open.remoteAddress().reach())
         .min(Comparator.naturalOrder())
         .orElse(AddressReach.PUBLIC);
+  }
+
+  /** Returns the connections to a peer. */
+  default List<Connection> connections(PeerId peer) {
+    return connections().stream().filter(open -> open.remotePeer().equals(peer)).toList();
+  }
+
+  /** Returns the least {@link Connection#sinceProgress} of a peer, empty if it is not connected. */
+  default Optional<Duration> sinceProgress(PeerId peer) {
+    return connections(peer).stream().map(Connection::sinceProgress).min(Comparator.naturalOrder());
+  }
+
+  /** Returns whether a peer is connected, but only through relays that limit their connections. */
+  default boolean isLimited(PeerId peer) {
+    List<Connection> open = connections(peer);
+    return !open.isEmpty() && open.stream().allMatch(Connection::isLimited);
   }
 
   /** Closes every connection to the peer. */

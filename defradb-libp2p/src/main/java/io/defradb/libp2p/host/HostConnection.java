@@ -1,5 +1,7 @@
 package io.defradb.libp2p.host;
 
+import java.time.Duration;
+import io.defradb.libp2p.transport.TransferMeter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.address.Multiaddr;
@@ -30,6 +32,7 @@ final class HostConnection implements Connection, Muxer.Listener {
 
   private final PeerId peer;
   private final Link link;
+  private final TransferMeter meter;
   private final boolean isOutbound;
   private final HandlerTable handlers;
   private final HostSettings settings;
@@ -49,6 +52,7 @@ final class HostConnection implements Connection, Muxer.Listener {
       Consumer<HostConnection> onClose) {
     this.peer = secured.peer();
     this.link = secured.link();
+    this.meter = link.meter();
     this.isOutbound = isOutbound;
     this.handlers = handlers;
     this.settings = settings;
@@ -89,6 +93,11 @@ final class HostConnection implements Connection, Muxer.Listener {
   @Override
   public boolean isLimited() {
     return link.isLimited();
+  }
+
+  @Override
+  public Duration sinceProgress() {
+    return meter.sinceProgress();
   }
 
   @Override
@@ -144,7 +153,7 @@ final class HostConnection implements Connection, Muxer.Listener {
       return;
     }
     EventLoop.Timer timer =
-        loop().schedule(settings.negotiationLimit(), () -> late(stream, opened));
+        ProgressTimeout.start(this, settings.negotiationLimit(), () -> late(stream, opened));
     stream
         .negotiate()
         .whenComplete(
@@ -171,7 +180,7 @@ final class HostConnection implements Connection, Muxer.Listener {
   public void opened(MuxedStream muxed) {
     var stream = new HostStream(this, muxed, new Response(handlers::has));
     EventLoop.Timer timer =
-        loop().schedule(settings.inboundNegotiationLimit(), () -> late(stream, null));
+        ProgressTimeout.start(this, settings.inboundNegotiationLimit(), () -> late(stream, null));
     stream
         .negotiate()
         .whenComplete(

@@ -30,10 +30,7 @@ final class ListenAddresses {
     Map<String, Multiaddr> resolved = new LinkedHashMap<>();
     for (Multiaddr address : bound) {
       Multiaddr.Part first = address.parts().get(0);
-      boolean isWildcard =
-          (first.protocol() == AddressProtocol.IP4 || first.protocol() == AddressProtocol.IP6)
-              && first.value().equals(Bytes.wrap(new byte[first.value().length()]));
-      if (isWildcard) {
+      if (isWildcard(address)) {
         for (InetAddress own : ownAddresses()) {
           if (own instanceof Inet6Address == (first.protocol() == AddressProtocol.IP6)) {
             Multiaddr reachable = address.withIp(own.getAddress());
@@ -45,6 +42,12 @@ final class ListenAddresses {
       }
     }
     return List.copyOf(resolved.values());
+  }
+
+  static boolean isWildcard(Multiaddr address) {
+    Multiaddr.Part first = address.parts().get(0);
+    return (first.protocol() == AddressProtocol.IP4 || first.protocol() == AddressProtocol.IP6)
+        && first.value().equals(Bytes.wrap(new byte[first.value().length()]));
   }
 
   /** Returns the addresses of this machine without link-local ones, loopback first. */

@@ -33,6 +33,9 @@ public abstract class MessageReader implements StreamReader {
   /** Handles one complete message, which may be empty. Any exception resets the stream. */
   protected abstract void message(Bytes message);
 
+  /** Called after each piece of data and the messages that it has completed. */
+  protected void dataHandled() {}
+
   /** Returns the message with its length prefix. */
   public static Bytes frame(Bytes message) {
     byte[] framed = new byte[Varint.length(message.length()) + message.length()];
@@ -66,6 +69,7 @@ public abstract class MessageReader implements StreamReader {
         deliverWhole();
       }
     }
+    dataHandled();
   }
 
   private void begin(long length) {

@@ -125,6 +125,11 @@ public final class NetworkHost implements Host {
     return own.listening();
   }
 
+  /** Returns whether other machines can dial this host, now or when it gets a network. */
+  public boolean listensBeyondLoopback() {
+    return own.isBeyondLoopback();
+  }
+
   /** Returns the addresses of one origin that were last passed to {@link #announce}. */
   public List<Multiaddr> announced(AddressOrigin origin) {
     return own.of(origin);
@@ -225,6 +230,11 @@ public final class NetworkHost implements Host {
   @Override
   public Collection<Connection> connections() {
     return List.copyOf(table.all());
+  }
+
+  @Override
+  public List<Connection> connections(PeerId peer) {
+    return List.copyOf(table.of(peer));
   }
 
   @Override
@@ -425,6 +435,7 @@ public final class NetworkHost implements Host {
 
   /**
    * Searches for a peer through the peer routing. Addresses that just failed are not dialled again.
+   * If the search finds nothing, the failure of the dial is reported.
    */
   private CompletionStage<Connection> elsewhere(
       PeerId peer, DefraException failure, PeerRouting finder) {
@@ -435,7 +446,8 @@ public final class NetworkHost implements Host {
     CompletionStage<Connection> search =
         searches.search(
             peer,
-            finder,
+            wanted ->
+                finder.find(wanted).exceptionally(notFound -> new PeerAddresses(wanted, List.of())),
             found -> {
               if (tried.containsAll(found.addresses())) {
                 return CompletableFuture.failedStage(failure);

@@ -100,6 +100,7 @@ final class OutboundConnections {
             backoff,
             (address, limit) -> dialAddress(peer, address, limit),
             address -> resolve(peer, address));
+    peers.addresses(peer).stream().filter(known -> !addresses.contains(known)).forEach(dial::skip);
     CompletableFuture<Connection> result = dial.start();
     if (!result.isDone()) {
       dials.put(peer, dial);

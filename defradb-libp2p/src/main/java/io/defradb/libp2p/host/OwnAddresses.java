@@ -1,5 +1,6 @@
 package io.defradb.libp2p.host;
 
+import io.defradb.libp2p.address.AddressReach;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.transport.Transport;
 import java.util.EnumMap;
@@ -26,6 +27,15 @@ final class OwnAddresses {
   /** Returns the addresses on which the host listens, with wildcards replaced. */
   List<Multiaddr> listening() {
     return ListenAddresses.resolve(bound.stream().map(Transport.Listener::address).toList());
+  }
+
+  /** Returns whether the host listens on a wildcard or on any address other than loopback. */
+  boolean isBeyondLoopback() {
+    return bound.stream()
+        .map(Transport.Listener::address)
+        .anyMatch(
+            address ->
+                ListenAddresses.isWildcard(address) || address.reach() != AddressReach.LOOPBACK);
   }
 
   /** Returns all addresses: those on which the host listens, then the others by their origin. */

@@ -1,5 +1,11 @@
 package io.defradb.libp2p.host;
 
+import java.util.stream.Collectors;
+import io.defradb.libp2p.transport.LinkException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.address.AddressProtocol;
@@ -30,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 final class PeerDial {
   private static final int ADDRESSES_MAX = 128;
 
+  /** Number of failed addresses that an error names. */
+  private static final int REPORTED_MAX = 4;
+
   /** Delay of relayed addresses, so that a direct connection usually comes first. */
   private static final Duration RELAY_DELAY = Duration.ofMillis(500);
 
@@ -48,10 +57,10 @@ final class PeerDial {
   private final Function<Multiaddr, CompletionStage<List<Multiaddr>>> names;
   private final Set<Multiaddr> tried = new HashSet<>();
   private final CompletableFuture<Connection> result = new CompletableFuture<>();
+  private final Map<Multiaddr, DefraException> failures = new LinkedHashMap<>();
   private Queue<Multiaddr> waiting;
   private int running;
   private EventLoop.@Nullable Timer stagger;
-  private @Nullable DefraException lastFailure;
 
   /**
    * Creates a dial without starting it.
@@ -97,12 +106,15 @@ final class PeerDial {
     return address.has(AddressProtocol.QUIC_V1);
   }
 
+  /** Notes an address that is not dialled because it failed recently, for the error message. */
+  void skip(Multiaddr address) {
+    backoff
+        .failure(DialBackoff.target(peer, address))
+        .ifPresent(cause -> failures.put(address, cause));
+  }
+
   CompletableFuture<Connection> start() {
-    if (waiting.isEmpty()) {
-      end(unreachable("no addresses"));
-    } else {
-      next();
-    }
+    next();
     return result;
   }
 
@@ -131,7 +143,7 @@ final class PeerDial {
       dial(address);
       stagger = loop.schedule(pause(address, waiting.peek()), this::next);
     } else if (running == 0) {
-      end(lastFailure == null ? unreachable("no good addresses") : lastFailure);
+      end(unreachable());
     }
   }
 
@@ -171,8 +183,7 @@ final class PeerDial {
     if (found != null) {
       add(found);
     } else {
-      backoff.failed(name, loop.nanoTime());
-      lastFailure = unreachable(failure == null ? null : Failures.unwrap(failure).getMessage());
+      failed(name, failure);
     }
     next();
   }
@@ -190,11 +201,14 @@ final class PeerDial {
       }
       return;
     }
-    backoff.failed(DialBackoff.target(peer, address), loop.nanoTime());
-    if (failure != null) {
-      lastFailure = unreachable(Failures.unwrap(failure).getMessage());
-    }
+    failed(address, failure);
     next();
+  }
+
+  private void failed(Multiaddr address, @Nullable Throwable failure) {
+    DefraException cause = Failures.unwrap(Objects.requireNonNull(failure));
+    backoff.failed(DialBackoff.target(peer, address), loop.nanoTime(), cause);
+    failures.put(address, cause);
   }
 
   /** Returns whether the connection is direct, while the first one leads through a relay. */
@@ -216,13 +230,23 @@ final class PeerDial {
     }
   }
 
-  private DefraException unreachable(@Nullable String why) {
-    return new DefraException(
-        ErrorCode.PEER_UNREACHABLE,
-        "failed to dial",
-        "PeerID",
-        peer,
-        "Reason",
-        String.valueOf(why));
+  /** Returns the error of the dial. A failure that an operator can remove is its cause. */
+  private DefraException unreachable() {
+    Map<String, Object> context = new LinkedHashMap<>(Map.of("PeerID", peer));
+    for (Map.Entry<Multiaddr, DefraException> failure : failures.entrySet()) {
+      Optional<LinkException> cause = LinkException.find(failure.getValue());
+      if (cause.isPresent()) {
+        context.put("Address", failure.getKey());
+        return new DefraException(
+            ErrorCode.PEER_UNREACHABLE, "failed to dial", context, cause.get());
+      }
+    }
+    String reasons =
+        failures.entrySet().stream()
+            .limit(REPORTED_MAX)
+            .map(failure -> failure.getValue().getMessage() + " (" + failure.getKey() + ")")
+            .collect(Collectors.joining("; "));
+    context.put("Reason", failures.isEmpty() ? "no addresses of the peer are known" : reasons);
+    return new DefraException(ErrorCode.PEER_UNREACHABLE, "failed to dial", context, null);
   }
 }

@@ -48,7 +48,7 @@ public interface Stream extends Executor {
    * PEER_TIMEOUT} after resetting the stream, or as {@link StreamReader#failed} reports.
    *
    * @param bytesMax maximum number of bytes
-   * @param limit timeout for all of them together
+   * @param limit timeout for all of them together, extended like a {@link ProgressTimeout}
    */
   default CompletableFuture<Bytes> readToEnd(int bytesMax, Duration limit) {
     return ContentReader.read(this, bytesMax, limit);

@@ -14,7 +14,11 @@ import io.netty.handler.codec.quic.QuicServerCodecBuilder;
 import io.netty.handler.codec.quic.QuicSslContext;
 import io.netty.handler.codec.quic.QuicSslContextBuilder;
 import io.netty.handler.ssl.ClientAuth;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.security.SecureRandom;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -48,11 +52,7 @@ final class QuicCodecs {
   /** Loads the native library. Throws {@code UNSUPPORTED} if this platform lacks it. */
   QuicCodecs(TlsCredentials credentials, SecureRandom random) {
     if (!Quic.isAvailable()) {
-      throw new DefraException(
-          ErrorCode.UNSUPPORTED,
-          "QUIC is not available on this platform",
-          "Reason",
-          String.valueOf(Quic.unavailabilityCause().getMessage()));
+      throw unavailable(Quic.unavailabilityCause());
     }
     this.random = random;
     client =
@@ -67,6 +67,22 @@ final class QuicCodecs {
             .clientAuth(ClientAuth.REQUIRE)
             .applicationProtocols(PROTOCOL)
             .build();
+  }
+
+  /** Returns the error for a native library that cannot be loaded. */
+  static DefraException unavailable(Throwable cause) {
+    var trace = new StringWriter(); // includes the causes and the suppressed attempts to load it
+    cause.printStackTrace(new PrintWriter(trace));
+    Matcher glibc = Pattern.compile("GLIBC_([0-9.]+)' not found").matcher(trace.toString());
+    return new DefraException(
+        ErrorCode.UNSUPPORTED,
+        "QUIC is not available on this platform",
+        "Reason",
+        glibc.find()
+            ? "its native library needs glibc " + glibc.group(1) + " or newer"
+            : String.valueOf(cause.getMessage()),
+        "Remedy",
+        "use TCP addresses instead of those with /quic-v1");
   }
 
   private static <B extends QuicCodecBuilder<B>> B limited(B builder) {

@@ -1,5 +1,6 @@
 package io.defradb.libp2p.quic;
 
+import io.defradb.libp2p.transport.TransferMeter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.address.Multiaddr;
@@ -37,8 +38,10 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements Link {
   private final QuicChannel channel;
   private final PeerId self;
   private final @Nullable PeerId expected;
+  private final TlsCredentials credentials;
   private final HostResourceLimits limits;
   private final EventLoop loop;
+  private final TransferMeter meter;
   private final Multiaddr local;
   private final CompletableFuture<SecuredConnection> handshake = new CompletableFuture<>();
   private volatile Multiaddr remote;
@@ -53,12 +56,19 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements Link {
    * @param self the host's own ID
    * @param expected the peer that must be at the other end, {@code null} = any
    */
-  QuicLink(QuicChannel channel, PeerId self, @Nullable PeerId expected, HostResourceLimits limits) {
+  QuicLink(
+      QuicChannel channel,
+      PeerId self,
+      @Nullable PeerId expected,
+      TlsCredentials credentials,
+      HostResourceLimits limits) {
     this.channel = channel;
     this.self = self;
     this.expected = expected;
+    this.credentials = credentials;
     this.limits = limits;
     this.loop = TcpLoops.adapt(channel.eventLoop());
+    this.meter = new TransferMeter(loop);
     this.local = address((InetSocketAddress) channel.localSocketAddress());
     this.remote = address((InetSocketAddress) channel.remoteSocketAddress());
   }
@@ -75,6 +85,11 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements Link {
   @Override
   public EventLoop loop() {
     return loop;
+  }
+
+  @Override
+  public TransferMeter meter() {
+    return meter;
   }
 
   @Override
@@ -171,9 +186,16 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements Link {
             ErrorCode.PEER_CLOSED, "the connection was closed by the peer", "Code", event.error());
   }
 
-  private static DefraException failed(Throwable cause) {
-    return new DefraException(
-        ErrorCode.PEER_FAULT, "QUIC failed", "Reason", String.valueOf(cause.getMessage()));
+  private DefraException failed(Throwable cause) {
+    return credentials
+        .rejection(channel.sslEngine())
+        .orElseGet(
+            () ->
+                new DefraException(
+                    ErrorCode.PEER_FAULT,
+                    "QUIC failed",
+                    "Reason",
+                    String.valueOf(cause.getMessage())));
   }
 
   @Override

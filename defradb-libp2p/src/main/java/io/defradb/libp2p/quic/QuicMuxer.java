@@ -28,6 +28,9 @@ final class QuicMuxer implements Muxer {
   /** Time between two checks whether the connection is idle, or has much unread data. */
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 
+  /** Time between two measurements of the connection's progress. */
+  private static final Duration METER_INTERVAL = Duration.ofSeconds(2);
+
   /** Bytes of all streams that are unread, or retained by a reader until a message is complete. */
   private static final int UNREAD_BYTES_MAX = 16 << 20;
 
@@ -46,6 +49,7 @@ final class QuicMuxer implements Muxer {
   private final KeepAlive keepAlive = new KeepAlive(this);
   private final UnreadEstimate unread;
   private long passedOnBytes;
+  private long meteredBytes;
   private int inboundCount;
   private int resetCount;
   private boolean isStarted;
@@ -69,6 +73,18 @@ final class QuicMuxer implements Muxer {
     } else {
       channel.config().setAutoRead(true);
       timer = link.loop().schedule(CHECK_INTERVAL, this::check);
+      measure();
+    }
+  }
+
+  /** Updates the meter. Congestion control sends no more than the peer acknowledges. */
+  private void measure() {
+    QuicConnectionStats stats = end == null ? channel.collectStats().getNow() : null;
+    if (stats != null) {
+      long bytes = stats.recvBytes() + stats.sentBytes();
+      link.meter().transferred(bytes - meteredBytes);
+      meteredBytes = bytes;
+      link.loop().schedule(METER_INTERVAL, this::measure);
     }
   }
 

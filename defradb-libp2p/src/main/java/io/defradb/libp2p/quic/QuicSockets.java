@@ -59,6 +59,7 @@ final class QuicSockets {
   private final PeerId self;
   private final HostResourceLimits limits;
   private final SecureRandom random;
+  private final TlsCredentials credentials;
   private final QuicCodecs codecs;
   private final List<QuicListener> listening = new CopyOnWriteArrayList<>();
 
@@ -73,6 +74,7 @@ final class QuicSockets {
     this.self = self;
     this.limits = limits;
     this.random = random;
+    this.credentials = credentials;
     this.codecs = new QuicCodecs(credentials, random);
   }
 
@@ -172,7 +174,7 @@ final class QuicSockets {
         new ChannelInitializer<QuicChannel>() {
           @Override
           protected void initChannel(QuicChannel channel) {
-            var link = new QuicLink(channel, self, expected, limits);
+            var link = new QuicLink(channel, self, expected, credentials, limits);
             channel.pipeline().addLast(link);
             opened.accept(channel);
             link.handshake()
@@ -258,7 +260,7 @@ final class QuicSockets {
     Function<QuicChannel, CompletionStage<?>> accept =
         channel -> {
           connections.add(channel);
-          var link = new QuicLink(channel, self, null, limits);
+          var link = new QuicLink(channel, self, null, credentials, limits);
           channel.pipeline().addLast(link);
           acceptor.accept(link, link.handshake());
           return link.handshake();

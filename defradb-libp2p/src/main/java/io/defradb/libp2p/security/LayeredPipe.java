@@ -1,5 +1,6 @@
 package io.defradb.libp2p.security;
 
+import io.defradb.libp2p.transport.TransferMeter;
 import io.defradb.error.DefraException;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.transport.EventLoop;
@@ -37,6 +38,11 @@ public abstract class LayeredPipe implements Pipe, PipeReader {
   @Override
   public final boolean isLimited() {
     return below.isLimited();
+  }
+
+  @Override
+  public final TransferMeter meter() {
+    return below.meter();
   }
 
   @Override

@@ -25,6 +25,11 @@ public interface Link {
     return false;
   }
 
+  /** Returns the meter of the connection's traffic. By default it reports no progress. */
+  default TransferMeter meter() {
+    return new TransferMeter(loop());
+  }
+
   /** Sends the written data, then closes the connection. Idempotent. */
   void close();
 }

@@ -17,6 +17,12 @@ public interface MulticastGroup extends AutoCloseable {
   /** Sets the receiver. Datagrams that arrive without one are dropped. */
   void receive(Receiver receiver);
 
+  /**
+   * Sets a callback for changes of the local networks or of this machine's addresses in them. It
+   * runs on any event loop, when the group has been joined there.
+   */
+  default void onNetworksChanged(Runnable listener) {}
+
   /** Sends a datagram in every local network. It may be lost, also silently. */
   void send(Bytes datagram);
 

@@ -192,11 +192,36 @@ class NetworkHostTest {
     assertThatThrownBy(() -> hosts.await(one.connect(nobody)))
         .hasMessageContaining("connection refused");
     var known = new PeerAddresses(nobody.id(), List.of());
-    assertThatThrownBy(() -> hosts.await(one.connect(known))).hasMessageContaining("no addresses");
-    hosts.network().schedule().runFor(Duration.ofSeconds(7));
     assertThatThrownBy(() -> hosts.await(one.connect(known)))
-        .as("tried again")
         .hasMessageContaining("connection refused");
+    hosts.host("nobody");
+    assertThatThrownBy(() -> hosts.await(one.connect(known)))
+        .as("not dialled, but the cause is still named")
+        .hasMessageContaining("connection refused");
+    hosts.network().schedule().runFor(Duration.ofSeconds(7));
+    assertThat(hosts.await(one.connect(known)).remotePeer()).isEqualTo(nobody.id());
+  }
+
+  @Test
+  void givenFailedDials_whenThePeerRoutingFindsNothing_thenTheirErrorIsReported() {
+    one.route(
+        peer ->
+            CompletableFuture.failedStage(
+                new DefraException(ErrorCode.PEER_UNREACHABLE, "routing: not found")));
+    hosts.host("three");
+    one.peers().keep(new PeerAddresses(two.id(), List.of(MemoryNetwork.address("gone"))));
+    assertThatThrownBy(() -> hosts.await(one.open(two.id(), List.of(ECHO))))
+        .hasMessageContaining("connection refused (/memory/gone)");
+
+    one.peers()
+        .keep(
+            new PeerAddresses(
+                two.id(), List.of(MemoryNetwork.address("three"), MemoryNetwork.address("gone"))));
+    for (int attempt = 0; attempt < 2; attempt++) { // the second one meets the backoff
+      assertThatThrownBy(() -> hosts.await(one.open(two.id(), List.of(ECHO))))
+          .hasMessageContaining("another peer is at the address")
+          .hasMessageContaining("/memory/three");
+    }
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.defradb.libp2p.quic;
 
+import io.defradb.libp2p.TcpHost;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -169,8 +170,8 @@ class QuicTransportTest {
     server.bind(List.of(Multiaddr.parse(LOOPBACK)));
     PrivateKey key = MemoryHosts.key("future");
     var random = new SecureRandom();
-    InstantSource tomorrow = InstantSource.offset(InstantSource.system(), Duration.ofDays(1));
-    TlsCredentials future = new TlsSecurity(key, random, tomorrow).credentials();
+    InstantSource farAhead = InstantSource.offset(InstantSource.system(), Duration.ofDays(40_000));
+    TlsCredentials future = new TlsSecurity(key, random, farAhead).credentials();
     TlsCredentials today = new TlsSecurity(key, random, InstantSource.system()).credentials();
     try (var loops = new TcpLoops(1, Thread::new)) {
       var sockets =
@@ -195,6 +196,38 @@ class QuicTransportTest {
           .startsWith("the peer refused the TLS handshake");
     }
     assertThat(server.connections()).isEmpty();
+  }
+
+  private Connection dialWithClockOffset(Duration offset) {
+    server.bind(List.of(Multiaddr.parse(LOOPBACK)));
+    InstantSource clock = InstantSource.offset(InstantSource.system(), offset);
+    try (var other =
+        new TcpHost(MemoryHosts.key("other"), new SecureRandom(), clock, 1, name -> Thread::new)) {
+      Connection connection = TcpHosts.await(other.host().connect(TcpHosts.addresses(server)));
+      await().atMost(PATIENCE).until(() -> server.isConnected(other.host().id()));
+      return connection;
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {-20_000, 1, 20_000})
+  void givenAClockThatIsWrongByDays_whenItDials_thenItConnects(int days) {
+    assertThat(dialWithClockOffset(Duration.ofDays(days)).remotePeer()).isEqualTo(server.id());
+  }
+
+  @Test
+  void givenACertificateThatIsNotValidNow_whenDialled_thenTheErrorNamesTheClocks() {
+    assertThatThrownBy(() -> dialWithClockOffset(Duration.ofDays(40_000)))
+        .hasMessageContaining("check the clocks");
+  }
+
+  @Test
+  void givenAnOldGlibc_whenTheLibraryFailsToLoad_thenTheErrorNamesVersionAndRemedy() {
+    var failure = new UnsatisfiedLinkError("failed to load the required native library");
+    failure.addSuppressed(
+        new UnsatisfiedLinkError("/lib64/libc.so.6: version `GLIBC_2.32' not found"));
+    assertThat(QuicCodecs.unavailable(failure))
+        .hasMessageContainingAll("needs glibc 2.32", "use TCP");
   }
 
   private record End(CompletableFuture<DefraException> cause) implements Muxer.Listener {

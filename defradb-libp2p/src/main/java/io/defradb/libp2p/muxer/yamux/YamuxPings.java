@@ -1,5 +1,8 @@
 package io.defradb.libp2p.muxer.yamux;
 
+import java.util.Collections;
+import java.util.List;
+import io.defradb.libp2p.transport.TransferMeter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.muxer.yamux.YamuxFrame.FrameType;
@@ -10,11 +13,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends periodic keep-alive pings on a yamux session, to detect a dead connection and to measure
  * the round-trip time. On a slow link the response may be queued behind other data, so any received
- * data counts as a sign of life.
+ * data counts as a sign of life, also a part of an encrypted record. While this side sends, the
+ * responses to {@link YamuxReceipts} arrive.
  */
 final class YamuxPings {
   private final YamuxSession session;
   private final EventLoop loop;
+  private final TransferMeter meter;
   private final Duration interval;
   private final Duration timeout;
   private EventLoop.@Nullable Timer timer;
@@ -24,9 +29,10 @@ final class YamuxPings {
   private boolean isResponsePending;
   private long roundTripNanos;
 
-  YamuxPings(YamuxSession session, EventLoop loop, YamuxSettings settings) {
+  YamuxPings(YamuxSession session, EventLoop loop, TransferMeter meter, YamuxSettings settings) {
     this.session = session;
     this.loop = loop;
+    this.meter = meter;
     this.interval = settings.pingInterval();
     this.timeout = settings.pingLimit();
   }
@@ -45,7 +51,8 @@ final class YamuxPings {
   }
 
   private void checkTimeout() {
-    Duration silence = Duration.ofNanos(loop.nanoTime() - lastDataNanos);
+    Duration sinceFrame = Duration.ofNanos(loop.nanoTime() - lastDataNanos);
+    Duration silence = Collections.min(List.of(sinceFrame, meter.sinceReceived()));
     if (silence.compareTo(timeout) < 0) {
       timer = loop.schedule(timeout.minus(silence), this::checkTimeout);
     } else {

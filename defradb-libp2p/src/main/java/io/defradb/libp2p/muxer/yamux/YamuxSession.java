@@ -1,5 +1,6 @@
 package io.defradb.libp2p.muxer.yamux;
 
+import io.defradb.libp2p.transport.TransferMeter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.muxer.BufferedBytes;
@@ -48,7 +49,9 @@ final class YamuxSession implements Muxer, PipeReader {
   private final Map<Integer, YamuxStream> streams = new LinkedHashMap<>();
   private final Queue<YamuxStream> sending = new ArrayDeque<>();
   private final Queue<byte[]> controls = new ArrayDeque<>();
+
   private final YamuxPings pings;
+  private final YamuxReceipts receipts;
 
   private int nextId;
   private int inboundCount;
@@ -76,7 +79,9 @@ final class YamuxSession implements Muxer, PipeReader {
     this.listener = listener;
     this.isDialer = isDialer;
     this.nextId = isDialer ? 1 : 2;
-    this.pings = new YamuxPings(this, loop, settings);
+    TransferMeter meter = pipe.meter();
+    this.pings = new YamuxPings(this, loop, meter, settings);
+    this.receipts = new YamuxReceipts(loop, meter);
   }
 
   @Override
@@ -151,6 +156,7 @@ final class YamuxSession implements Muxer, PipeReader {
     } finally {
       isReading = false;
     }
+
     if (isClosed) {
       in.position(in.limit());
     } else {
@@ -184,6 +190,7 @@ final class YamuxSession implements Muxer, PipeReader {
           control(new YamuxFrame(FrameType.PING, YamuxFrame.ACK, 0, frame.length()));
         } else if (frame.has(YamuxFrame.ACK)) {
           pings.answered(frame.length());
+          receipts.answered(frame.length());
         }
       }
       case GO_AWAY -> isRemoteLeaving = true;
@@ -289,6 +296,22 @@ final class YamuxSession implements Muxer, PipeReader {
 
   void write(byte[] array, int from, int length) {
     pipe.write(array, from, length);
+  }
+
+  /** Returns the maximum payload of the next data frame. */
+  int frameBytes() {
+    return receipts.frameBytes();
+  }
+
+  /** Requests a receipt after a data frame, if one is due. */
+  void sentData(int payloadBytes) {
+    YamuxFrame ping = receipts.sent(payloadBytes);
+    if (ping != null) {
+      write(ping.toBytes(), 0, YamuxFrame.HEAD_BYTES);
+      if (!receipts.isFast()) {
+        pipe.flush(); // ends the encrypted record, which the peer can only read whole
+      }
+    }
   }
 
   /** Ends the session because of an error of the peer. */

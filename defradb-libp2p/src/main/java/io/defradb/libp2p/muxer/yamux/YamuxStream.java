@@ -158,7 +158,7 @@ final class YamuxStream implements MuxedStream {
 
   /** Sends as much queued data as fits into one frame, and returns the writes that are complete. */
   private List<CompletableFuture<Void>> sendData() {
-    int room = (int) Math.min(sendWindow, YamuxSession.PAYLOAD_BYTES_MAX);
+    int room = (int) Math.min(sendWindow, session.frameBytes());
     int payload = Math.min(room, queuedBytes);
     if (payload > 0) {
       head(FrameType.DATA, 0, payload);
@@ -179,6 +179,7 @@ final class YamuxStream implements MuxedStream {
     queuedBytes -= payload;
     session.buffered().removeUnsent(payload);
     sendWindow -= payload;
+    session.sentData(payload);
     return taken;
   }
 

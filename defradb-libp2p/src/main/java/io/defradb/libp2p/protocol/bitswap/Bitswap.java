@@ -1,5 +1,6 @@
 package io.defradb.libp2p.protocol.bitswap;
 
+import java.util.Optional;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.Connection;
@@ -48,7 +49,7 @@ public final class Bitswap implements BlockExchange, AutoCloseable {
   public Bitswap(Host host, BlockSource source, BitswapSettings settings) {
     this.host = host;
     this.loop = host.loop();
-    this.wantList = new WantList(settings, this::send, loop::nanoTime, stats);
+    this.wantList = new WantList(settings, this::send, new Traffic(), loop::nanoTime, stats);
     this.server = new BlockServer(source, settings, loop, this::respond, stats);
     host.listen(new Connections());
     host.handle(BitswapVersion.ids(), this::accept);
@@ -191,6 +192,19 @@ public final class Bitswap implements BlockExchange, AutoCloseable {
     }
   }
 
+  private final class Traffic implements PeerTraffic {
+    @Override
+    public boolean isReceiving(PeerId peer) {
+      BitswapLink link = links.get(peer);
+      return link != null && link.isReceiving();
+    }
+
+    @Override
+    public Optional<Duration> sinceProgress(PeerId peer) {
+      return host.sinceProgress(peer);
+    }
+  }
+
   /** Handles the events of all bitswap streams. */
   private final class Owner implements BitswapLink.Owner, BitswapReader.Receiver {
     @Override
@@ -233,6 +247,17 @@ public final class Bitswap implements BlockExchange, AutoCloseable {
           () -> {
             handle(stream.remotePeer(), message);
             done.run();
+          });
+    }
+
+    @Override
+    public void receiving(Stream stream, boolean isInsideMessage) {
+      loop.execute(
+          () -> {
+            BitswapLink link = links.get(stream.remotePeer());
+            if (link != null) {
+              link.setInsideMessage(isInsideMessage);
+            }
           });
     }
 

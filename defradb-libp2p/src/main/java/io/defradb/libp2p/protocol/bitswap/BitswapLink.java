@@ -32,6 +32,7 @@ final class BitswapLink {
   private final MessageSender wantSender;
   private final MessageSender responseSender;
   private boolean isFullListDue = true;
+  private boolean isInsideMessage;
   private @Nullable CompletableFuture<Void> responsesSent;
 
   /** Handles the events of a link. */
@@ -65,6 +66,15 @@ final class BitswapLink {
   /** Returns the live set of connections. */
   Set<Connection> connections() {
     return connections;
+  }
+
+  void setInsideMessage(boolean isInsideMessage) {
+    this.isInsideMessage = isInsideMessage;
+  }
+
+  /** Returns whether a message from the peer has arrived in part. */
+  boolean isReceiving() {
+    return isInsideMessage;
   }
 
   /** Queues a want, replacing an unsent one for the same block. */

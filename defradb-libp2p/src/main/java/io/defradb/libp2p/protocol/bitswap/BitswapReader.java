@@ -17,11 +17,15 @@ final class BitswapReader extends MessageReader {
   private final Stream stream;
   private final Receiver receiver;
   private final PendingMessageLimiter pendingMessageLimiter;
+  private boolean wasInsideMessage;
 
   /** Receives the messages and the end of a stream, on the connection's event loop. */
   interface Receiver {
     /** Handles a message. It must run {@code done}, on any thread, afterwards. */
     void received(Stream stream, BitswapMessage message, Runnable done);
+
+    /** Called when a message has arrived in part, and when none is incomplete any more. */
+    void receiving(Stream stream, boolean isInsideMessage);
 
     void ended(Stream stream, DefraException reason);
   }
@@ -40,13 +44,27 @@ final class BitswapReader extends MessageReader {
   }
 
   @Override
+  protected void dataHandled() {
+    report(isInsideMessage());
+  }
+
+  private void report(boolean isInsideMessage) {
+    if (isInsideMessage != wasInsideMessage) {
+      wasInsideMessage = isInsideMessage;
+      receiver.receiving(stream, isInsideMessage);
+    }
+  }
+
+  @Override
   public void end() {
+    report(false);
     stream.closeWrite();
     receiver.ended(stream, new DefraException(ErrorCode.PEER_CLOSED, "the peer ended the stream"));
   }
 
   @Override
   public void failed(DefraException failure) {
+    report(false);
     receiver.ended(stream, failure);
   }
 }

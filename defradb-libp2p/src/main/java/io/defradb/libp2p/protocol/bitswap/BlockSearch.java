@@ -19,7 +19,7 @@ final class BlockSearch {
   private long broadcastAt;
   private boolean isBroadcast;
 
-  /** A fetch and the time at which it times out. */
+  /** A fetch and the time at which it times out, unless a peer is sending data. */
   record Waiter(Fetch fetch, long deadline) {}
 
   enum State {

@@ -15,7 +15,8 @@ public interface BlockSession extends AutoCloseable {
    * once unless {@link BitswapSettings#activeMax} others are running. The stage completes on the
    * host's event loop, so its dependent actions must not block.
    *
-   * @param limit timeout, counted from when the request starts
+   * @param limit timeout, counted from when the request starts. It is extended while data moves on
+   *     the connection of a peer that should send the block
    * @return fails with {@code PEER_TIMEOUT} after the limit, {@code UNAVAILABLE} if the session is
    *     closed, {@code BUSY} if too many fetches are queued
    */

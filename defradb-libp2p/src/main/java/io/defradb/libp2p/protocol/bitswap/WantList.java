@@ -1,5 +1,6 @@
 package io.defradb.libp2p.protocol.bitswap;
 
+import io.defradb.libp2p.host.ProgressTimeout;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
@@ -23,11 +24,13 @@ import org.jspecify.annotations.Nullable;
  * respond in time, the next one is asked, and finally all peers are asked whether they have it; one
  * that does is asked for the block. A peer without the block stores the want and sends the block
  * when it arrives there, so no peer is asked again before {@link
- * BitswapSettings#broadcastInterval}.
+ * BitswapSettings#broadcastInterval}. A peer that does not respond is asked whether it has the
+ * block, and for the block again only after its response.
  */
 final class WantList {
   private final BitswapSettings settings;
   private final WantOutput output;
+  private final PeerTraffic traffic;
   private final LongSupplier clock;
   private final long retryNanos;
   private final BitswapStats stats;
@@ -37,10 +40,16 @@ final class WantList {
   private int nextPriority = Integer.MAX_VALUE;
 
   /** Creates a want list. {@code clock} returns monotonic nanoseconds. */
-  WantList(BitswapSettings settings, WantOutput output, LongSupplier clock, BitswapStats stats) {
+  WantList(
+      BitswapSettings settings,
+      WantOutput output,
+      PeerTraffic traffic,
+      LongSupplier clock,
+      BitswapStats stats) {
     this.stats = stats;
     this.settings = settings;
     this.output = output;
+    this.traffic = traffic;
     this.clock = clock;
     this.retryNanos = settings.retryDelay().toNanos();
     this.queue = new FetchQueue(settings);
@@ -151,7 +160,9 @@ final class WantList {
     BlockSearch.PeerRequest request = blockSearch == null ? null : blockSearch.requests().get(from);
     if (blockSearch != null && request != null) {
       boolean isBlockPromised =
-          request.state() == BlockSearch.State.WANT_BLOCK_SENT && presence.hasBlock();
+          request.state() == BlockSearch.State.WANT_BLOCK_SENT
+              && presence.hasBlock()
+              && !request.isRetried();
       if (!isBlockPromised) {
         request.setState(
             presence.hasBlock() ? BlockSearch.State.HAVE : BlockSearch.State.DONT_HAVE);
@@ -215,7 +226,7 @@ final class WantList {
     List<Fetch> expired = new ArrayList<>();
     blockSearch
         .waiters()
-        .removeIf(waiter -> now - waiter.deadline() >= 0 && expired.add(waiter.fetch()));
+        .removeIf(waiter -> isLate(blockSearch, waiter, now) && expired.add(waiter.fetch()));
     endIfUnwanted(blockSearch);
     for (Fetch fetch : expired) {
       stats.late.increment();
@@ -225,6 +236,19 @@ final class WantList {
               new DefraException(
                   ErrorCode.PEER_TIMEOUT, "no peer sent the block in time", "Cid", fetch.cid()));
     }
+  }
+
+  /** Returns whether a fetch has timed out, in the manner of a {@link ProgressTimeout}. */
+  private boolean isLate(BlockSearch blockSearch, BlockSearch.Waiter waiter, long now) {
+    long overdueNanos = now - waiter.deadline();
+    if (overdueNanos < 0) {
+      return false;
+    }
+    return overdueNanos >= ProgressTimeout.EXTENSION_MAX.toNanos()
+        || blockSearch.requests().entrySet().stream()
+            .filter(request -> request.getValue().state() == BlockSearch.State.WANT_BLOCK_SENT)
+            .flatMap(request -> traffic.sinceProgress(request.getKey()).stream())
+            .noneMatch(idle -> idle.compareTo(waiter.fetch().limit()) < 0);
   }
 
   private void endIfUnwanted(BlockSearch blockSearch) {
@@ -244,7 +268,10 @@ final class WantList {
       if (request.isOverdue(now, retryNanos)) {
         hasOverdue = true;
         request.markRetried(now);
-        output.send(entry.getKey(), want(blockSearch, true));
+        if (!traffic.isReceiving(entry.getKey())) {
+          // The block may be on its way, and a second want for it would make the peer repeat it.
+          output.send(entry.getKey(), want(blockSearch, false));
+        }
         if (!blockSearch.isBroadcast()) {
           blockSearch.broadcast(now - settings.broadcastInterval().toNanos());
         }

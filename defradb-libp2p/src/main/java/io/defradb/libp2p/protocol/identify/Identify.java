@@ -1,5 +1,6 @@
 package io.defradb.libp2p.protocol.identify;
 
+import io.defradb.libp2p.host.ProgressTimeout;
 import io.defradb.crypto.Signer;
 import io.defradb.error.DefraException;
 import io.defradb.libp2p.address.AddressProtocol;
@@ -146,7 +147,7 @@ public final class Identify {
   private void push(Stream stream) {
     stream.read(new IdentifyReader(stream, ignored -> {}));
     send(stream);
-    stream.connection().loop().schedule(TIMEOUT, stream::reset);
+    ProgressTimeout.start(stream.connection(), TIMEOUT, stream::reset);
   }
 
   // Receiving.
@@ -175,7 +176,7 @@ public final class Identify {
   }
 
   private static void read(Stream stream, Consumer<IdentifyMessage> receiver) {
-    EventLoop.Timer timer = stream.connection().loop().schedule(TIMEOUT, stream::reset);
+    EventLoop.Timer timer = ProgressTimeout.start(stream.connection(), TIMEOUT, stream::reset);
     stream.read(
         new IdentifyReader(
             stream,

@@ -21,8 +21,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Announces a libp2p host in the local networks by multicast DNS (mDNS) and connects it to the
- * peers discovered there. It asks for peers at the start and then less and less often; a new peer
- * announces itself without being asked. The state is used on the host's event loop only.
+ * peers discovered there. It asks for peers at the start and after each change of the networks, and
+ * then less and less often; a new peer announces itself without being asked. The state is used on
+ * the host's event loop only.
  */
 public final class MdnsDiscovery implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("net");
@@ -80,13 +81,20 @@ public final class MdnsDiscovery implements AutoCloseable {
   public static MdnsDiscovery start(Host host, MulticastGroup group, RandomGenerator random) {
     var discovery = new MdnsDiscovery(host, group, random);
     group.receive(discovery::received);
-    host.loop()
-        .execute(
-            () -> {
-              discovery.announceSoon();
-              discovery.query();
-            });
+    group.onNetworksChanged(() -> host.loop().execute(discovery::begin));
+    host.loop().execute(discovery::begin);
     return discovery;
+  }
+
+  /** Announces the host and searches for peers, also for those that were dialled in vain. */
+  private void begin() {
+    if (query != null) {
+      query.cancel();
+    }
+    pause = FIRST_PAUSE;
+    recent.allowAgain();
+    announceSoon();
+    query();
   }
 
   private static String name(RandomGenerator random) {

@@ -41,4 +41,10 @@ final class RecentPeers {
         && dialledNanos.size() < PEERS_MAX
         && dialledNanos.putIfAbsent(peer, nowNanos) == null;
   }
+
+  /** Lets all peers be dialled again, because this machine's networks have changed. */
+  void allowAgain() {
+    connected.addAll(dialledNanos.keySet()); // the next call removes those without a connection
+    dialledNanos.clear();
+  }
 }

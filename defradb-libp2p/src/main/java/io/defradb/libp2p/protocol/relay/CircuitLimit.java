@@ -1,5 +1,9 @@
 package io.defradb.libp2p.protocol.relay;
 
+import java.util.ArrayList;
+import io.defradb.error.ErrorCode;
+import io.defradb.libp2p.transport.LinkException;
+import java.util.List;
 import io.defradb.libp2p.protobuf.ProtobufReader;
 import io.defradb.libp2p.protobuf.ProtobufWriter;
 import java.time.Duration;
@@ -17,6 +21,29 @@ public record CircuitLimit(Duration duration, long bytes) {
   /** Returns whether there is any limit. */
   boolean isLimited() {
     return !duration.isZero() || bytes != 0;
+  }
+
+  /**
+   * Returns how many more bytes one direction can carry. The last byte stays unused, because
+   * go-libp2p closes the direction as soon as it is used.
+   */
+  long bytesLeft(long usedBytes) {
+    return bytes <= 0 ? Long.MAX_VALUE : Math.max(0, bytes - 1 - usedBytes);
+  }
+
+  /** Returns the failure of a connection that has reached this limit. */
+  LinkException reached() {
+    List<String> limits = new ArrayList<>();
+    if (bytes > 0) {
+      limits.add(bytes % 1024 == 0 ? bytes / 1024 + " KiB" : bytes + " bytes");
+    }
+    if (!duration.isZero()) {
+      limits.add(duration.toSeconds() + " s");
+    }
+    return new LinkException(
+        LinkException.Reason.RELAY_LIMIT,
+        ErrorCode.PEER_CLOSED,
+        "the relay's limit of " + String.join(" or ", limits) + " per connection was reached");
   }
 
   ProtobufWriter write() {

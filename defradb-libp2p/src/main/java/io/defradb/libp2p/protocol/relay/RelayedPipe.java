@@ -1,5 +1,6 @@
 package io.defradb.libp2p.protocol.relay;
 
+import io.defradb.libp2p.transport.TransferMeter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.address.Multiaddr;
@@ -20,7 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Adapts a stream through a libp2p circuit relay to a raw connection to the remote peer, which can
- * be secured and multiplexed like a TCP connection.
+ * be secured and multiplexed like a TCP connection. It sends no more than the relay forwards: the
+ * relay would drop the rest, and the responses that are on their way.
  */
 final class RelayedPipe implements Pipe, StreamReader {
   private static final Logger LOG = LoggerFactory.getLogger("net");
@@ -29,12 +31,25 @@ final class RelayedPipe implements Pipe, StreamReader {
   /** Limits how long the last bytes are sent. */
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
+  /** Time without a response after which a connection at the relay's data limit is closed. */
+  private static final Duration DRAIN_PAUSE = Duration.ofSeconds(1);
+
+  /** Maximum time for which such a connection still receives. */
+  private static final Duration DRAIN_MAX = Duration.ofMinutes(2);
+
+  /** The relay starts to count the duration slightly before this host. */
+  private static final Duration DURATION_SLACK = Duration.ofSeconds(5);
+
   private final Stream stream;
-  private final boolean isLimited;
+  private final CircuitLimit limit;
+  private final TransferMeter meter;
+  private final long openedNanos;
   private final Multiaddr remote;
   private final PipeInput input = new PipeInput();
   private final ByteArrayOutputStream written = new ByteArrayOutputStream();
   private int unsentBytes;
+  private long sentBytes;
+  private long receivedBytes;
   private boolean isClosed;
   private boolean hasEnded;
   private EventLoop.@Nullable Timer closeTimer;
@@ -42,7 +57,9 @@ final class RelayedPipe implements Pipe, StreamReader {
   /** Creates a pipe that writes to the stream. Pass the stream's data to it as its reader. */
   RelayedPipe(Stream stream, CircuitLimit limit) {
     this.stream = stream;
-    this.isLimited = limit.isLimited();
+    this.limit = limit;
+    this.meter = new TransferMeter(stream.connection().loop());
+    this.openedNanos = stream.connection().loop().nanoTime();
     Connection relay = stream.connection();
     this.remote = RelayedAddress.through(relay.remotePeer(), relay.remoteAddress());
   }
@@ -50,6 +67,11 @@ final class RelayedPipe implements Pipe, StreamReader {
   @Override
   public EventLoop loop() {
     return stream.connection().loop();
+  }
+
+  @Override
+  public TransferMeter meter() {
+    return meter;
   }
 
   @Override
@@ -65,7 +87,7 @@ final class RelayedPipe implements Pipe, StreamReader {
 
   @Override
   public boolean isLimited() {
-    return isLimited;
+    return limit.isLimited();
   }
 
   @Override
@@ -75,9 +97,41 @@ final class RelayedPipe implements Pipe, StreamReader {
 
   @Override
   public void write(byte[] array, int from, int length) {
-    if (!isClosed) {
-      written.write(array, from, length);
+    if (isClosed || limit.bytesLeft(sentBytes) == 0) {
+      return;
     }
+    int count = (int) Math.min(length, limit.bytesLeft(sentBytes));
+    written.write(array, from, count);
+    sentBytes += count;
+    if (limit.bytesLeft(sentBytes) == 0) {
+      drain(loop().nanoTime() + DRAIN_MAX.toNanos());
+    }
+  }
+
+  /** Closes the connection when the peer has responded to the data that was sent. */
+  private void drain(long endNanos) {
+    loop()
+        .schedule(
+            DRAIN_PAUSE,
+            () -> {
+              if (!isClosed
+                  && meter.sinceReceived().compareTo(DRAIN_PAUSE) < 0
+                  && endNanos - loop().nanoTime() > 0) {
+                drain(endNanos);
+              } else if (!isClosed) {
+                input.end(limit.reached());
+                close();
+              }
+            });
+  }
+
+  /** Returns the relay's limit as the reason for the end of the connection, if it was reached. */
+  private DefraException limitOr(DefraException other) {
+    Duration age = Duration.ofNanos(loop().nanoTime() - openedNanos).plus(DURATION_SLACK);
+    boolean isTimeOver = !limit.duration().isZero() && age.compareTo(limit.duration()) >= 0;
+    return isTimeOver || limit.bytesLeft(Math.max(sentBytes, receivedBytes)) == 0
+        ? limit.reached()
+        : other;
   }
 
   @Override
@@ -105,7 +159,7 @@ final class RelayedPipe implements Pipe, StreamReader {
 
   @Override
   public boolean isWritable() {
-    return unsentBytes + written.size() < UNSENT_BYTES_HIGH;
+    return unsentBytes + written.size() < UNSENT_BYTES_HIGH && limit.bytesLeft(sentBytes) > 0;
   }
 
   @Override
@@ -125,7 +179,7 @@ final class RelayedPipe implements Pipe, StreamReader {
     stream.reset();
     if (!isClosed) {
       isClosed = true;
-      input.end(cause);
+      input.end(limitOr(cause));
     }
   }
 
@@ -136,6 +190,8 @@ final class RelayedPipe implements Pipe, StreamReader {
     if (isClosed) {
       return;
     }
+    receivedBytes += bytes.length();
+    meter.received(bytes.length());
     try {
       input.offer(ByteBuffer.wrap(bytes.unsafeArray()));
     } catch (DefraException fault) {
@@ -158,7 +214,9 @@ final class RelayedPipe implements Pipe, StreamReader {
     if (!isClosed) {
       isClosed = true;
       stream.closeWrite();
-      input.end(new DefraException(ErrorCode.PEER_CLOSED, "the connection was closed by the peer"));
+      input.end(
+          limitOr(
+              new DefraException(ErrorCode.PEER_CLOSED, "the connection was closed by the peer")));
     }
   }
 

@@ -1,7 +1,7 @@
 package io.defradb.libp2p.security.noise;
 
+import io.defradb.libp2p.transport.LinkException;
 import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.security.Security;
 import io.defradb.libp2p.transport.Pipe;
@@ -86,8 +86,7 @@ final class NoiseHandshakeDriver implements PipeReader {
     NoisePayload remote = NoisePayload.decode(Bytes.wrap(payload));
     PeerId peer = remote.verifiedPeer(handshake.remoteStatic());
     if (expected != null && !expected.equals(peer)) {
-      throw new DefraException(
-          ErrorCode.PEER_FAULT, "peer id mismatch", "Expected", expected, "Actual", peer);
+      throw LinkException.otherPeer(expected, peer);
     }
     if (isDialer) {
       send(own.encode().unsafeArray());

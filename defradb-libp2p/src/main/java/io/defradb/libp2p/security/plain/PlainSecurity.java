@@ -1,7 +1,7 @@
 package io.defradb.libp2p.security.plain;
 
+import io.defradb.libp2p.transport.LinkException;
 import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.security.Security;
 import io.defradb.libp2p.transport.Pipe;
@@ -42,8 +42,7 @@ public record PlainSecurity(PeerId self) implements Security {
             in.get(remote);
             var peer = new PeerId(Bytes.wrap(remote));
             if (expected != null && !expected.equals(peer)) {
-              done.completeExceptionally(
-                  new DefraException(ErrorCode.PEER_FAULT, "peer id mismatch"));
+              done.completeExceptionally(LinkException.otherPeer(expected, peer));
             } else {
               done.complete(new Secured(pipe, peer, null));
             }

@@ -1,5 +1,8 @@
 package io.defradb.libp2p.security.tls;
 
+import java.util.Collections;
+import io.defradb.libp2p.transport.LinkException;
+import java.util.List;
 import io.defradb.crypto.Signer;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -60,8 +63,13 @@ record PeerCertificate(PrivateKey key, X509Certificate certificate) {
       new ASN1ObjectIdentifier("1.3.6.1.4.1.53594.1.1");
   private static final byte[] SIGNED_PREFIX =
       "libp2p-tls-handshake:".getBytes(StandardCharsets.US_ASCII);
-  private static final Duration VALID_BEFORE = Duration.ofHours(1);
-  private static final Duration VALID_AFTER = Duration.ofDays(36_500);
+
+  /**
+   * Validity before and after the creation, so that peers with wrong clocks can connect. The key
+   * exists only in this process's memory, so the dates protect nothing.
+   */
+  private static final Duration VALIDITY = Duration.ofDays(36_500);
+
   private static final int SERIAL_BITS = 63;
 
   /** Critical extensions that do not forbid the use of the certificate here. */
@@ -114,8 +122,9 @@ record PeerCertificate(PrivateKey key, X509Certificate certificate) {
     generator.setSignature(algorithm());
     generator.setIssuer(name);
     generator.setSubject(name);
-    generator.setStartDate(new Time(Date.from(now.minus(VALID_BEFORE))));
-    generator.setEndDate(new Time(Date.from(now.plus(VALID_AFTER))));
+    Instant begin = Collections.max(List.of(Instant.EPOCH, now.minus(VALIDITY)));
+    generator.setStartDate(new Time(Date.from(begin)));
+    generator.setEndDate(new Time(Date.from(now.plus(VALIDITY))));
     generator.setSubjectPublicKeyInfo(SubjectPublicKeyInfo.getInstance(publicKey));
     generator.setExtensions(
         new Extensions(
@@ -162,8 +171,11 @@ record PeerCertificate(PrivateKey key, X509Certificate certificate) {
   static void requireValid(X509Certificate certificate, Instant now) {
     CertificateContent content = CertificateContent.of(certificate);
     if (now.isBefore(content.begin()) || now.isAfter(content.end())) {
-      throw new DefraException(
-          ErrorCode.PEER_FAULT, "the certificate is expired or not valid yet: check the clocks");
+      throw new LinkException(
+          LinkException.Reason.CLOCK,
+          ErrorCode.PEER_FAULT,
+          "the certificate is expired or not valid yet: check the clocks of both nodes. Now: %s, ValidFrom: %s, ValidUntil: %s"
+              .formatted(now, content.begin(), content.end()));
     }
     for (ASN1ObjectIdentifier critical : content.extensions().getCriticalExtensionOIDs()) {
       if (!KNOWN_CRITICAL_EXTENSIONS.contains(critical.getId())) {

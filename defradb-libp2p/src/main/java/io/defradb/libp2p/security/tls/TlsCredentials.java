@@ -1,9 +1,11 @@
 package io.defradb.libp2p.security.tls;
 
+import io.defradb.libp2p.transport.LinkException;
+import java.util.Optional;
 import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import java.security.cert.X509Certificate;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -25,9 +27,13 @@ public record TlsCredentials(X509ExtendedKeyManager keys, X509ExtendedTrustManag
       throws SSLPeerUnverifiedException {
     PeerId peer = PeerCertificate.verifiedPeer((X509Certificate) session.getPeerCertificates()[0]);
     if (expected != null && !expected.equals(peer)) {
-      throw new DefraException(
-          ErrorCode.PEER_FAULT, "peer id mismatch", "Expected", expected, "Actual", peer);
+      throw LinkException.otherPeer(expected, peer);
     }
     return peer;
+  }
+
+  /** Returns why a handshake rejected the peer's certificate, which native TLS does not report. */
+  public Optional<DefraException> rejection(@Nullable SSLEngine engine) {
+    return trust instanceof PeerTrustManager own ? own.rejection(engine) : Optional.empty();
   }
 }

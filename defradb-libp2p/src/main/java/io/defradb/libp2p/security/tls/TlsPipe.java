@@ -1,5 +1,7 @@
 package io.defradb.libp2p.security.tls;
 
+import io.defradb.libp2p.transport.LinkException;
+import java.util.Optional;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
@@ -53,6 +55,10 @@ final class TlsPipe extends LayeredPipe {
   }
 
   private static DefraException refused(Exception fault) {
+    Optional<LinkException> known = LinkException.find(fault);
+    if (known.isPresent()) {
+      return known.get();
+    }
     return fault instanceof DefraException ours
         ? ours
         : new DefraException(

@@ -32,8 +32,10 @@ public final class MemoryNetwork {
   private final List<MemoryPipe> pipes = new ArrayList<>();
   private final Set<Set<String>> partitions = new HashSet<>();
   private final Map<String, MemoryTransport> running = new HashMap<>();
+  private final Map<String, Long> sentBytes = new HashMap<>();
   private Duration delayMin = Duration.ofMillis(1);
   private Duration delayMax = Duration.ofMillis(3);
+  private int bytesPerSecond;
 
   public MemoryNetwork(RandomGenerator random) {
     this.random = random;
@@ -52,6 +54,16 @@ public final class MemoryNetwork {
   public void delay(Duration min, Duration max) {
     delayMin = min;
     delayMax = max;
+  }
+
+  /** Limits the rate of each connection in each direction, 0 = unlimited. */
+  public void limitRate(int bytesPerSecond) {
+    this.bytesPerSecond = bytesPerSecond;
+  }
+
+  /** Returns the number of bytes that a host has sent on all its connections. */
+  public long sentBytes(String name) {
+    return sentBytes.getOrDefault(name, 0L);
   }
 
   /**
@@ -106,6 +118,14 @@ public final class MemoryNetwork {
 
   boolean arePartitioned(String one, String other) {
     return partitions.contains(Set.of(one, other));
+  }
+
+  int bytesPerSecond() {
+    return bytesPerSecond;
+  }
+
+  void countSent(String name, long bytes) {
+    sentBytes.merge(name, bytes, Long::sum);
   }
 
   long delayNanos() {

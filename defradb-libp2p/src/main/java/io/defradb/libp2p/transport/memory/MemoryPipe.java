@@ -1,5 +1,8 @@
 package io.defradb.libp2p.transport.memory;
 
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+import io.defradb.libp2p.transport.TransferMeter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.address.Multiaddr;
@@ -17,10 +20,12 @@ import java.time.Duration;
  */
 final class MemoryPipe implements Pipe {
   private static final int UNDERWAY_BYTES_MAX = 256 * 1024;
+  private static final int PACKET_BYTES = 1400;
 
   private final MemoryNetwork network;
   private final String local;
   private final String remote;
+  private final TransferMeter meter;
   private final PipeInput input = new PipeInput();
   private final ByteArrayOutputStream unsent = new ByteArrayOutputStream();
   private MemoryPipe other = this;
@@ -33,6 +38,7 @@ final class MemoryPipe implements Pipe {
     this.network = network;
     this.local = local;
     this.remote = remote;
+    this.meter = new TransferMeter(network.schedule());
   }
 
   /** Creates a connection and returns its end at {@code near}. */
@@ -62,6 +68,11 @@ final class MemoryPipe implements Pipe {
   @Override
   public EventLoop loop() {
     return network.schedule();
+  }
+
+  @Override
+  public TransferMeter meter() {
+    return meter;
   }
 
   @Override
@@ -98,19 +109,29 @@ final class MemoryPipe implements Pipe {
       return;
     }
     underwayBytes += bytes.length;
-    arrive(() -> deliver(bytes));
+    network.countSent(local, bytes.length);
+    int bytesPerSecond = network.bytesPerSecond();
+    if (bytesPerSecond == 0) {
+      arrive(0, () -> deliver(bytes));
+      return;
+    }
+    for (int at = 0; at < bytes.length; at += PACKET_BYTES) {
+      byte[] packet = Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + PACKET_BYTES));
+      arrive(TimeUnit.SECONDS.toNanos(packet.length) / bytesPerSecond, () -> deliver(packet));
+    }
   }
 
-  /** Schedules an arrival after a random delay, but not before earlier ones. */
-  private void arrive(Runnable arrival) {
+  /** Schedules an arrival after a random delay and earlier arrivals, plus the time to send it. */
+  private void arrive(long sendingNanos, Runnable arrival) {
     long now = loop().nanoTime();
-    arrivalNanos = Math.max(arrivalNanos, now + network.delayNanos());
+    arrivalNanos = Math.max(arrivalNanos, now + network.delayNanos()) + sendingNanos;
     loop().schedule(Duration.ofNanos(arrivalNanos - now), arrival);
   }
 
   private void deliver(byte[] bytes) {
     boolean wasFull = !isWritable();
     underwayBytes -= bytes.length;
+    other.meter.received(bytes.length);
     try {
       other.input.offer(ByteBuffer.wrap(bytes));
     } catch (DefraException fault) {
@@ -137,7 +158,7 @@ final class MemoryPipe implements Pipe {
     input.close();
     network.remove(this);
     if (!hasLost && !network.arePartitioned(local, remote)) {
-      arrive(() -> other.ended("the connection was closed by the peer"));
+      arrive(0, () -> other.ended("the connection was closed by the peer"));
     }
   }
 

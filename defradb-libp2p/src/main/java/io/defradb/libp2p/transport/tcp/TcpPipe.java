@@ -1,5 +1,6 @@
 package io.defradb.libp2p.transport.tcp;
 
+import io.defradb.libp2p.transport.TransferMeter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.address.Multiaddr;
@@ -36,6 +37,7 @@ final class TcpPipe extends ChannelInboundHandlerAdapter implements Pipe {
 
   private final Channel channel;
   private final EventLoop loop;
+  private final TransferMeter meter;
   private final PipeInput input = new PipeInput();
   private final Multiaddr local;
   private final Multiaddr remote;
@@ -45,6 +47,7 @@ final class TcpPipe extends ChannelInboundHandlerAdapter implements Pipe {
   TcpPipe(Channel channel, SocketLayer layer) {
     this.channel = channel;
     this.loop = new TcpLoop(channel.eventLoop());
+    this.meter = new TransferMeter(loop);
     this.local = layer.address(address((InetSocketAddress) channel.localAddress()));
     this.remote = layer.address(address((InetSocketAddress) channel.remoteAddress()));
   }
@@ -56,6 +59,11 @@ final class TcpPipe extends ChannelInboundHandlerAdapter implements Pipe {
   @Override
   public EventLoop loop() {
     return loop;
+  }
+
+  @Override
+  public TransferMeter meter() {
+    return meter;
   }
 
   @Override
@@ -131,6 +139,7 @@ final class TcpPipe extends ChannelInboundHandlerAdapter implements Pipe {
     var bytes = (ByteBuf) message;
     try {
       if (!isClosed) {
+        meter.received(bytes.readableBytes());
         input.offer(inArray(bytes));
       }
     } catch (DefraException fault) {

@@ -1,5 +1,8 @@
 package io.defradb.libp2p.transport.udp;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.address.AddressReach;
@@ -14,6 +17,7 @@ import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DatagramPacket;
@@ -27,8 +31,6 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.StandardSocketOptions;
 import java.util.Collections;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,8 +38,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Joins an IPv4 multicast group with a Netty UDP socket and sends and receives its datagrams, for
- * mDNS peer discovery. Other programs on this machine may use the same port. Network interfaces
- * that appear later are used from the next datagram on.
+ * mDNS peer discovery. Other programs on this machine may use the same port. The socket is replaced
+ * when network interfaces or their addresses change, because the memberships of a removed interface
+ * cannot be renewed or dropped.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // datagrams may be lost
 public final class UdpMulticastGroup implements MulticastGroup {
@@ -46,15 +49,30 @@ public final class UdpMulticastGroup implements MulticastGroup {
   /** Maximum size of a datagram of multicast DNS (RFC 6762, section 17). */
   private static final int DATAGRAM_BYTES_MAX = 9000;
 
-  private final NioDatagramChannel channel;
+  /** Time between two checks of the network interfaces. */
+  private static final int CHECK_SECONDS = 3;
+
+  private final EventLoop loop;
   private final InetSocketAddress group;
   private final Predicate<NetworkInterface> isUsed;
-  private final Set<String> joined = new HashSet<>();
+
+  /** The socket, and the interfaces on which it has joined the group. Used on the loop only. */
+  private NioDatagramChannel channel = new NioDatagramChannel(SocketProtocolFamily.INET);
+
+  private List<Network> joined = List.of();
   private volatile @Nullable Receiver receiver;
+  private volatile Runnable networksListener = () -> {};
+
+  /**
+   * A network interface at one time. Interfaces are equal if their names and addresses are.
+   *
+   * @param index differs if the interface was removed and created again
+   */
+  private record Network(NetworkInterface device, int index) {}
 
   private UdpMulticastGroup(
-      NioDatagramChannel channel, InetSocketAddress group, Predicate<NetworkInterface> isUsed) {
-    this.channel = channel;
+      EventLoop loop, InetSocketAddress group, Predicate<NetworkInterface> isUsed) {
+    this.loop = loop;
     this.group = group;
     this.isUsed = isUsed;
   }
@@ -74,19 +92,8 @@ public final class UdpMulticastGroup implements MulticastGroup {
    */
   public static UdpMulticastGroup join(
       TcpLoops loops, InetSocketAddress group, Predicate<NetworkInterface> isUsed) {
-    var channel = new NioDatagramChannel(SocketProtocolFamily.INET);
-    var joined = new UdpMulticastGroup(channel, group, isUsed);
-    ChannelFuture binding =
-        new Bootstrap()
-            .group(loops.group())
-            .channelFactory(() -> channel)
-            .option(ChannelOption.SO_REUSEADDR, true)
-            .option(NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT), true)
-            .option(
-                ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(DATAGRAM_BYTES_MAX))
-            .handler(joined.new Inbound())
-            .bind(group.getPort())
-            .awaitUninterruptibly();
+    var member = new UdpMulticastGroup(loops.group().next(), group, isUsed);
+    ChannelFuture binding = member.bind(member.channel).awaitUninterruptibly();
     if (!binding.isSuccess()) {
       throw new DefraException(
           ErrorCode.ADDRESS_IN_USE,
@@ -96,8 +103,24 @@ public final class UdpMulticastGroup implements MulticastGroup {
           "Reason",
           String.valueOf(binding.cause().getMessage()));
     }
-    channel.eventLoop().execute(joined::networks);
-    return joined;
+    member.loop.execute(member::check);
+    return member;
+  }
+
+  private ChannelFuture bind(NioDatagramChannel socket) {
+    return new Bootstrap()
+        .group(loop)
+        .channelFactory(() -> socket)
+        .option(ChannelOption.SO_REUSEADDR, true)
+        .option(NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT), true)
+        .option(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(DATAGRAM_BYTES_MAX))
+        .handler(new Inbound())
+        .bind(group.getPort());
+  }
+
+  @Override
+  public void onNetworksChanged(Runnable listener) {
+    networksListener = listener;
   }
 
   @Override
@@ -107,7 +130,7 @@ public final class UdpMulticastGroup implements MulticastGroup {
 
   @Override
   public void send(Bytes datagram) {
-    channel.eventLoop().execute(() -> networks().forEach(network -> send(datagram, network)));
+    loop.execute(() -> joined.forEach(network -> send(datagram, network.device())));
   }
 
   private void send(Bytes datagram, NetworkInterface network) {
@@ -124,24 +147,59 @@ public final class UdpMulticastGroup implements MulticastGroup {
         new DatagramPacket(Unpooled.wrappedBuffer(datagram.unsafeArray()).asReadOnly(), group));
   }
 
-  /** Returns the usable interfaces, after joining the group on new ones. */
-  private Set<NetworkInterface> networks() {
-    var networks = new HashSet<NetworkInterface>();
+  /** Follows changes of the network interfaces until the group is closed. */
+  private void check() {
+    if (!channel.isOpen()) {
+      return;
+    }
+    loop.schedule(this::check, CHECK_SECONDS, TimeUnit.SECONDS);
+    List<Network> networks = networks();
+    if (networks.equals(joined)) {
+      return;
+    }
+    if (joined.isEmpty()) {
+      joinAll(networks);
+      return;
+    }
+    var next = new NioDatagramChannel(SocketProtocolFamily.INET);
+    bind(next)
+        .addListener(
+            binding -> {
+              if (binding.isSuccess() && channel.isOpen()) {
+                channel.close();
+                channel = next;
+                joinAll(networks);
+              } else {
+                next.close(); // the next check tries again
+              }
+            });
+  }
+
+  /** Returns the usable interfaces, or the known ones if the system cannot list them now. */
+  private List<Network> networks() {
+    List<Network> networks = new ArrayList<>();
     try {
-      for (NetworkInterface network : Collections.list(NetworkInterface.getNetworkInterfaces())) {
-        boolean hasIp4 = network.inetAddresses().anyMatch(Inet4Address.class::isInstance);
-        if (hasIp4 && network.isUp() && isUsed.test(network)) {
-          networks.add(network);
-          if (joined.add(network.getName())) {
-            join(network);
-          }
+      for (NetworkInterface device : Collections.list(NetworkInterface.getNetworkInterfaces())) {
+        boolean hasIp4 = device.inetAddresses().anyMatch(Inet4Address.class::isInstance);
+        if (hasIp4 && device.isUp() && isUsed.test(device)) {
+          networks.add(new Network(device, device.getIndex()));
         }
       }
+      return networks;
     } catch (SocketException failure) {
       LOG.atDebug().setCause(failure).log("Cannot read the network interfaces");
+      return joined;
     }
-    joined.retainAll(networks.stream().map(NetworkInterface::getName).toList());
-    return networks;
+  }
+
+  private void joinAll(List<Network> networks) {
+    joined = networks;
+    networks.forEach(network -> join(network.device()));
+    LOG.atDebug()
+        .addKeyValue(
+            "Interfaces", networks.stream().map(network -> network.device().getName()).toList())
+        .log("Joined a multicast group");
+    networksListener.run();
   }
 
   private void join(NetworkInterface network) {
@@ -160,7 +218,7 @@ public final class UdpMulticastGroup implements MulticastGroup {
 
   @Override
   public void close() {
-    channel.close();
+    loop.execute(() -> channel.close());
   }
 
   private final class Inbound extends SimpleChannelInboundHandler<DatagramPacket> {

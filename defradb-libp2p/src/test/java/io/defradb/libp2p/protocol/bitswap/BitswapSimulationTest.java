@@ -331,8 +331,15 @@ class BitswapSimulationTest {
                 new MessageReader(stream, BitswapMessage.BYTES_MAX) {
                   @Override
                   protected void message(Bytes message) {
-                    requests.addAll(BitswapMessage.decode(message).wants());
-                    if (requests.stream().filter(want -> want.kind() == Want.Kind.BLOCK).count()
+                    List<Want> wants = BitswapMessage.decode(message).wants();
+                    requests.addAll(wants);
+                    if (wants.stream().anyMatch(want -> want.kind() == Want.Kind.HAVE)) {
+                      var have =
+                          BitswapMessage.ofResponses(List.of(), List.of(new Presence(cid, true)));
+                      stream.write(frame(have.encode(BitswapVersion.of(stream.protocol()))));
+                    } else if (requests.stream()
+                            .filter(want -> want.kind() == Want.Kind.BLOCK)
+                            .count()
                         == 2) {
                       answer(stream, new Block(cid, Bytes.utf8("another")));
                       answer(stream, new Block(cid, data));

@@ -1,5 +1,6 @@
 package io.defradb.libp2p.protocol.relay;
 
+import io.defradb.libp2p.host.MessageReader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -115,6 +116,8 @@ class RelayTest {
     Received received = echo(connection, 100_000);
     runUntil(() -> received.failure() != null);
     runUntil(() -> !connection.isOpen());
+    assertThat(received.failure()).hasMessageContaining("the relay's limit of 64 KiB or 120 s");
+    assertThat(hosts.network().sentBytes("caller")).isLessThan(70_000);
 
     Received again = echo(hosts.await(caller.connect(target)), 1000);
     runUntil(again::hasEnded);
@@ -268,5 +271,28 @@ class RelayTest {
     String twice = "/p2p/" + relay.id() + "/p2p-circuit/p2p/" + hidden.id() + "/p2p-circuit";
     assertThat(RelayedAddress.read(Multiaddr.parse(twice))).isEmpty();
     assertThat(RelayedAddress.read(Multiaddr.parse("/p2p-circuit"))).isEmpty();
+  }
+
+  @Test
+  void givenAPeerThatIgnoresTheLimit_whenItSendsMore_thenTheRelayResetsTheCircuit() {
+    serve(SMALL);
+    reserved();
+    var forwarded = new Received();
+    hidden.handle(
+        List.of(RelayTransport.STOP_PROTOCOL),
+        stream -> {
+          stream.read(forwarded);
+          stream.write(MessageReader.frame(StopMessage.status(RelayStatus.OK).encode()));
+        });
+    Connection toRelay = hosts.await(caller.connect(MemoryHosts.addresses(relay)));
+    Stream hop = hosts.await(RelayTransport.openHop(toRelay));
+    hop.read(new Received());
+    hop.write(MessageReader.frame(HopMessage.connect(hidden.id()).encode()));
+    schedule.runFor(Duration.ofSeconds(1));
+
+    hop.write(Bytes.wrap(new byte[100_000]));
+    schedule.runFor(Duration.ofSeconds(1));
+    assertThat(forwarded.failure()).isNotNull();
+    assertThat(forwarded.count()).isBetween(32_000, 66_000);
   }
 }

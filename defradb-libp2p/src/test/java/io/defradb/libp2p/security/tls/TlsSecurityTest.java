@@ -172,8 +172,11 @@ class TlsSecurityTest {
     Instant made = Instant.ofEpochSecond(1_700_000_000);
     X509Certificate own =
         PeerCertificate.make(MemoryHosts.key("one"), new SecureRandom(), made).certificate();
-    assertThatCode(() -> PeerCertificate.requireValid(own, made)).doesNotThrowAnyException();
-    for (Instant other : List.of(made.minusSeconds(7200), made.plus(Duration.ofDays(40_000)))) {
+    for (Instant wrong : List.of(made, Instant.EPOCH, made.plus(Duration.ofDays(30_000)))) {
+      assertThatCode(() -> PeerCertificate.requireValid(own, wrong)).doesNotThrowAnyException();
+    }
+    for (Instant other :
+        List.of(Instant.EPOCH.minusSeconds(1), made.plus(Duration.ofDays(40_000)))) {
       assertThatThrownBy(() -> PeerCertificate.requireValid(own, other))
           .hasMessageContaining("expired or not valid yet");
     }
