@@ -75,6 +75,13 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} waits for {{ $value }} blocks or keys"
+      - alert: StoreError
+        # The reason is full, failed or corrupt. The first two end by themselves with their cause.
+        expr: defradb_store_error == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The store of {{ $labels.instance }} does not work: {{ $labels.reason }}"
       - alert: RequestsFail
         expr: rate(defradb_http_faults_total[5m]) > 0
         for: 5m

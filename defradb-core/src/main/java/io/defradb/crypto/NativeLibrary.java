@@ -1,13 +1,11 @@
 package io.defradb.crypto;
 
+import io.defradb.file.LibraryFiles;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URL;
 import java.net.URLConnection;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Locale;
 
 /**
@@ -33,7 +31,8 @@ final class NativeLibrary {
       if (!directory.isEmpty() && loadFrom(Path.of(directory), resource)) {
         return true;
       }
-      return loadFromTemporary(resource);
+      LibraryFiles.loadTemporarily(resource, "secp256k1.so", file -> System.load(file.toString()));
+      return true;
     } catch (IOException | UnsatisfiedLinkError e) {
       return false; // the Java fallback is slower but works
     }
@@ -51,33 +50,11 @@ final class NativeLibrary {
   private static boolean loadFrom(Path directory, URL resource) {
     try {
       Path library = directory.resolve("secp256k1-" + bytes(resource) + ".so").toAbsolutePath();
-      if (!Files.exists(library)) {
-        Files.createDirectories(directory);
-        Path part = Files.createTempFile(directory, "unpack", ".part");
-        copy(resource, part);
-        Files.move(part, library, StandardCopyOption.ATOMIC_MOVE);
-      }
+      LibraryFiles.unpack(resource, library);
       System.load(library.toString());
       return true;
     } catch (IOException | UncheckedIOException | UnsatisfiedLinkError e) {
       return false;
-    }
-  }
-
-  private static boolean loadFromTemporary(URL resource) throws IOException {
-    Path library = Files.createTempFile("secp256k1", ".so");
-    try {
-      copy(resource, library);
-      System.load(library.toString());
-      return true;
-    } finally {
-      Files.deleteIfExists(library);
-    }
-  }
-
-  private static void copy(URL resource, Path target) throws IOException {
-    try (InputStream in = resource.openStream()) {
-      Files.copy(in, target, StandardCopyOption.REPLACE_EXISTING);
     }
   }
 

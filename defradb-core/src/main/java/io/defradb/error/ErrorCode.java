@@ -114,4 +114,9 @@ public enum ErrorCode {
   public Category category() {
     return category;
   }
+
+  /** Returns whether the store is full, has failed or is damaged. */
+  public boolean isStoreFailure() {
+    return this == STORAGE_FULL || this == STORAGE_FAILED || this == CORRUPT;
+  }
 }

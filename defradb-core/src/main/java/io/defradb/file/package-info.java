@@ -1,5 +1,6 @@
 /**
- * File utilities: creates files and folders that only their owner can read, and syncs them to disk.
+ * Access to files: private permissions, syncing to disk, unpacking of native libraries, removal of
+ * abandoned files, and the limit of open files.
  */
 @NullMarked
 package io.defradb.file;

@@ -3,6 +3,7 @@ package io.defradb.identity;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.error.FileReason;
+import io.defradb.file.AbandonedFiles;
 import io.defradb.file.FileSync;
 import io.defradb.file.PrivateFiles;
 import io.defradb.text.TextEncoding;
@@ -115,6 +116,7 @@ public final class FileKeyring implements Keyring {
     Path file = file(name);
     try {
       PrivateFiles.makeFolder(directory);
+      AbandonedFiles.deleteOld(directory, ".", ".part");
       Path part = Files.createTempFile(directory, "." + name, ".part", PrivateFiles.file());
       try {
         Files.writeString(

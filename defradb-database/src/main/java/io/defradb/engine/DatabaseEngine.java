@@ -6,6 +6,7 @@ import io.defradb.event.EventBus;
 import io.defradb.lens.LensEngine;
 import io.defradb.lens.LensLimits;
 import io.defradb.lens.Lenses;
+import io.defradb.storage.BootId;
 import io.defradb.storage.KeyValueStore;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -125,7 +126,8 @@ public final class DatabaseEngine implements AutoCloseable {
     signing.shutdown();
     lensTimer.shutdown();
     loading.shutdown();
-    feedState.close();
-    store.close();
+    try (store) {
+      feedState.close();
+    }
   }
 }

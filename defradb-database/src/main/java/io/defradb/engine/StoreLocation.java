@@ -4,10 +4,12 @@ import io.defradb.db.feed.FeedState;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.upgrade.StoreFormat;
 import io.defradb.multiformats.Bytes;
+import io.defradb.storage.BootId;
 import io.defradb.storage.ColumnFamily;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.memory.MemoryStore;
 import io.defradb.storage.rocksdb.FormatFile;
+import io.defradb.storage.rocksdb.LossPolicy;
 import io.defradb.storage.rocksdb.RocksDbSettings;
 import io.defradb.storage.rocksdb.RocksDbStore;
 import io.defradb.storage.rocksdb.StoreFolder;
@@ -49,16 +51,30 @@ public record StoreLocation(@Nullable Path directory, @Nullable Path nativeDirec
   /**
    * Opens the files, which needs no key. {@link #unseal} must follow.
    *
-   * @throws io.defradb.error.DefraException STORAGE_LOCKED, STORAGE_FAILED
+   * @throws io.defradb.error.DefraException STORAGE_LOCKED, STORAGE_FAILED; CORRUPT, also if
+   *     acknowledged writes are missing
    */
   public KeyValueStore openFiles() {
+    return openFiles(false);
+  }
+
+  /**
+   * Opens the files like {@link #openFiles()}.
+   *
+   * @param isLossAccepted whether a store that has lost acknowledged writes is opened with the
+   *     earlier ones; it then gets a new change feed
+   */
+  public KeyValueStore openFiles(boolean isLossAccepted) {
     if (directory == null) {
       return new MemoryStore();
     }
     var columns = new ArrayList<>(COLUMNS);
     columns.add(SealedStore.COLUMN);
     return RocksDbStore.open(
-        directory, columns, RocksDbSettings.DEFAULT.withNativeDirectory(nativeDirectory));
+        directory,
+        columns,
+        RocksDbSettings.DEFAULT.withNativeDirectory(nativeDirectory),
+        new LossPolicy(BootId.read(), isLossAccepted, FeedState.renewal()));
   }
 
   /**

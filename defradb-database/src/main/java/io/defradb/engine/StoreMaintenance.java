@@ -23,6 +23,7 @@ final class StoreMaintenance implements AutoCloseable {
   private static final Duration SWEEP = Duration.ofMinutes(5);
   private static final Duration QUIET = Duration.ofSeconds(2);
   private static final Duration NEW_FIELDS = Duration.ofSeconds(1);
+  private static final Duration RECOVERY = Duration.ofSeconds(1);
   private static final long END_SECONDS = 10;
 
   private final StoreDatabase database;
@@ -58,6 +59,7 @@ final class StoreMaintenance implements AutoCloseable {
     storeMaintenance.every(SWEEP, storeMaintenance::sweep);
     storeMaintenance.every(NEW_FIELDS, storeMaintenance::applyLateChanges);
     storeMaintenance.every(QUIET, new IdleTrigger(database::lastSeq, storeMaintenance::tidy));
+    storeMaintenance.every(RECOVERY, store::recover);
     return storeMaintenance;
   }
 

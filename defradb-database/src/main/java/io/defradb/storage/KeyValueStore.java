@@ -1,5 +1,8 @@
 package io.defradb.storage;
 
+import io.defradb.error.DefraException;
+import java.util.Optional;
+
 /**
  * The database's storage engine interface: an ordered key-value store with column families,
  * snapshots and atomic write batches. Keys are compared as unsigned bytes. Keys and values must not
@@ -19,16 +22,25 @@ public interface KeyValueStore extends AutoCloseable {
   /**
    * Applies the whole batch or nothing; all changes become visible at once.
    *
-   * @throws io.defradb.error.DefraException STORAGE_FULL, STORAGE_FAILED: nothing was applied
+   * @throws DefraException STORAGE_FULL, STORAGE_FAILED: nothing was applied
    */
   void write(WriteBatch batch, Durability durability);
+
+  /**
+   * Writes a small batch that describes this run of the program, with sync. A store that cannot
+   * write at present, such as one on a full disk, returns normally and applies the batch before its
+   * next write. So a program can start and read on such a store.
+   */
+  default void writeBeforeOthers(WriteBatch batch) {
+    write(batch, Durability.SYNC);
+  }
 
   /**
    * Adds many entries to a column family at once, faster than {@link #write}. When it returns, they
    * and all earlier writes survive a power failure. Only one call at a time.
    *
    * @param entries in key order, each key once; closed by the caller
-   * @throws io.defradb.error.DefraException STORAGE_FULL, STORAGE_FAILED: nothing was added
+   * @throws DefraException STORAGE_FULL, STORAGE_FAILED: nothing was added
    */
   default void bulkLoad(ColumnFamily columnFamily, Cursor entries) {
     var batch = new WriteBatch();
@@ -61,6 +73,20 @@ public interface KeyValueStore extends AutoCloseable {
    * idle; concurrent writes are safe.
    */
   default void flush() {}
+
+  /**
+   * Returns why the store does not work fully, or nothing if it does: STORAGE_FULL and
+   * STORAGE_FAILED can end, CORRUPT remains.
+   */
+  default Optional<DefraException> failure() {
+    return Optional.empty();
+  }
+
+  /**
+   * Looks for failures of background work, and resumes writing if the cause of a failure has ended.
+   * Call it about once per second.
+   */
+  default void recover() {}
 
   /** Returns the approximate size in bytes: on disk, or in memory if there is no disk. */
   long sizeBytes();

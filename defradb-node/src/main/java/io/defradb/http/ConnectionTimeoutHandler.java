@@ -1,6 +1,7 @@
 package io.defradb.http;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
@@ -16,7 +17,13 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, seen there
 final class ConnectionTimeoutHandler extends ChannelInboundHandlerAdapter {
+  /** The result of {@link #idleNanos} for a connection with a request. */
+  static final long NOT_IDLE = Long.MIN_VALUE;
+
   private static final long CHECK_SECONDS = 1;
+
+  /** A client that has sent a request is more likely to send another one than a silent client. */
+  private static final long SERVED_BONUS_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /** The minimum rate of a request body, in addition to the allowed pause. */
   private static final long BODY_BYTES_PER_SECOND_MIN = 1024;
@@ -42,6 +49,7 @@ final class ConnectionTimeoutHandler extends ChannelInboundHandlerAdapter {
   private long outputNanos = System.nanoTime();
   private long outputMark;
   private @Nullable ScheduledFuture<?> check;
+  private volatile long idleSinceNanos = System.nanoTime();
 
   ConnectionTimeoutHandler(HttpSettings settings, HeaderMemoryBudget heads) {
     this.settings = settings;
@@ -77,6 +85,7 @@ final class ConnectionTimeoutHandler extends ChannelInboundHandlerAdapter {
 
   void headRead() {
     heads.end();
+    idleSinceNanos = NOT_IDLE;
     enter(Incoming.BODY);
     bodyBytes = 0;
   }
@@ -95,11 +104,33 @@ final class ConnectionTimeoutHandler extends ChannelInboundHandlerAdapter {
 
   void responseStarted() {
     isResponding = true;
+    idleSinceNanos = NOT_IDLE;
   }
 
   void responseEnded() {
     isResponding = false;
     sinceNanos = System.nanoTime();
+    idleSinceNanos = incoming == Incoming.BODY ? NOT_IDLE : sinceNanos + SERVED_BONUS_NANOS;
+  }
+
+  /**
+   * Returns for how long the connection has had no request, less a bonus if it had one before. Any
+   * thread may call it.
+   */
+  long idleNanos(long nowNanos) {
+    long since = idleSinceNanos;
+    return since == NOT_IDLE ? NOT_IDLE : nowNanos - since;
+  }
+
+  /**
+   * Closes the connection unless it has a request or an unsent response. Returns whether it did.
+   */
+  boolean closeIfIdle(Channel channel) {
+    boolean isIdle = idleSinceNanos != NOT_IDLE && pendingBytes(channel) == 0;
+    if (isIdle) {
+      channel.close();
+    }
+    return isIdle;
   }
 
   private void enter(Incoming next) {
@@ -109,7 +140,7 @@ final class ConnectionTimeoutHandler extends ChannelInboundHandlerAdapter {
 
   private void check(ChannelHandlerContext ctx) {
     long now = System.nanoTime();
-    if (isResponding || pendingBytes(ctx) > 0) {
+    if (isResponding || pendingBytes(ctx.channel()) > 0) {
       sinceNanos = now; // not the client's delay
     }
     long elapsed = now - sinceNanos;
@@ -127,14 +158,14 @@ final class ConnectionTimeoutHandler extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private static long pendingBytes(ChannelHandlerContext ctx) {
-    ChannelOutboundBuffer out = ctx.channel().unsafe().outboundBuffer();
+  private static long pendingBytes(Channel channel) {
+    ChannelOutboundBuffer out = channel.unsafe().outboundBuffer();
     return out == null ? 0 : out.totalPendingWriteBytes();
   }
 
   private boolean isResponseStuck(ChannelHandlerContext ctx, long now) {
     ChannelOutboundBuffer out = ctx.channel().unsafe().outboundBuffer();
-    long pending = pendingBytes(ctx);
+    long pending = pendingBytes(ctx.channel());
     if (out == null || pending == 0) {
       outputNanos = now;
       return false;

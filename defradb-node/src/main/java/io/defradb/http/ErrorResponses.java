@@ -20,7 +20,7 @@ final class ErrorResponses {
     boolean hasStatus =
         switch (failure.code()) {
           case BUSY, TOO_LARGE, FOREIGN_PAGE -> true;
-          default -> false;
+          default -> failure.code().isStoreFailure();
         };
     if (hasStatus) {
       return coded(status(failure.code()), failure.getMessage(), failure.code());

@@ -57,7 +57,7 @@ public final class HttpServer implements AutoCloseable {
   private static final Duration MEMORY_WAIT_MAX = Duration.ofSeconds(20);
 
   private final HttpSettings settings;
-  private final HttpStats stats;
+  private final ConnectionLimit limit;
   private final @Nullable TlsContext tls;
   private final EventLoops loops;
   private final ExecutorService workers;
@@ -78,7 +78,7 @@ public final class HttpServer implements AutoCloseable {
   public HttpServer(
       HttpSettings settings, ThreadFactory threads, HttpStats stats, HeapBudget memory) {
     this.settings = settings;
-    this.stats = stats;
+    this.limit = new ConnectionLimit(settings.connectionsMax(), stats);
     this.tls = settings.tls() == null ? null : new TlsContext(settings.tls());
     int cores = Runtime.getRuntime().availableProcessors();
     this.loops = new EventLoops(cores, threads);
@@ -138,6 +138,7 @@ public final class HttpServer implements AutoCloseable {
             .childOption(
                 ChannelOption.WRITE_BUFFER_WATER_MARK,
                 new WriteBufferWaterMark(WRITE_LOW_BYTES, WRITE_HIGH_BYTES))
+            .handler(limit)
             .childHandler(new Initializer());
     var address =
         settings.host().isEmpty()
@@ -273,17 +274,11 @@ public final class HttpServer implements AutoCloseable {
   private final class Initializer extends ChannelInitializer<SocketChannel> {
     @Override
     protected void initChannel(SocketChannel channel) {
-      if (stats.connections.incrementAndGet() > settings.connectionsMax()) {
-        stats.connections.decrementAndGet();
-        stats.refused.increment();
-        channel.close();
-        return;
-      }
-      channel.closeFuture().addListener(unused -> stats.connections.decrementAndGet());
+      var clock = new ConnectionTimeoutHandler(settings, new HeaderMemoryBudget(context.memory()));
+      limit.watch(channel, clock);
       connections.add(channel);
       MaxMessagesRecvByteBufAllocator reads = channel.config().getRecvByteBufAllocator();
       reads.maxMessagesPerRead(READS_PER_TURN);
-      var clock = new ConnectionTimeoutHandler(settings, new HeaderMemoryBudget(context.memory()));
       if (tls != null) {
         channel.pipeline().addLast("tls", tls.newConnectionHandler(settings.headMax()));
       }

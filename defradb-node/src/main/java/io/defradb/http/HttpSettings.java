@@ -1,5 +1,6 @@
 package io.defradb.http;
 
+import io.defradb.file.OpenFileLimits;
 import io.defradb.heap.HeapLimits;
 import io.defradb.http.tls.TlsSettings;
 import java.time.Duration;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param waitingMax requests waiting for a worker; a further one gets status 503
  * @param longQueriesMax long queries that run or wait for their turn; a further one gets status 503
  * @param queryMax time limit of a query; zero = none
- * @param connectionsMax open connections; a further one is closed at once
+ * @param connectionsMax open connections; a further one displaces an idle one, or is closed at once
  * @param headMax time limit of a TLS handshake, and from the first byte of a request to the end of
  *     its headers
  * @param stallMax how long a client may pause while it sends a body or reads a response
@@ -66,7 +67,7 @@ public record HttpSettings(
         1024,
         512,
         Duration.ofMinutes(1),
-        4096,
+        OpenFileLimits.ofProcess().httpConnections(),
         Duration.ofSeconds(30),
         Duration.ofSeconds(60),
         Duration.ofMinutes(5),

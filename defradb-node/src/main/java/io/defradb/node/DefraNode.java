@@ -397,6 +397,11 @@ public final class DefraNode implements AutoCloseable {
     }
 
     @Override
+    public Optional<ErrorCode> storeFailure() {
+      return databaseServices.store().failure().map(DefraException::code);
+    }
+
+    @Override
     public String metrics() {
       MetricsPage page = metrics;
       if (page == null) { // if two scrapes create one each, either will do

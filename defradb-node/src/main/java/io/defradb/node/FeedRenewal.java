@@ -1,7 +1,7 @@
 package io.defradb.node;
 
 import io.defradb.db.feed.FeedState;
-import io.defradb.engine.BootId;
+import io.defradb.storage.BootId;
 import io.defradb.storage.KeyValueStore;
 import java.security.SecureRandom;
 
@@ -21,7 +21,18 @@ public final class FeedRenewal {
    *     ENCRYPTION_KEY_MISMATCH, or the error of a keyring that cannot be opened
    */
   public static boolean run(NodeConfig config) {
-    return StoreOpener.withStopped(config, store -> renew(store, StoreOpener.durability(config)));
+    return run(config, false);
+  }
+
+  /**
+   * Starts a new feed like {@link #run(NodeConfig)}.
+   *
+   * @param isLossAccepted whether a store with a damaged write-ahead log continues without the
+   *     writes after the damage; otherwise it is rejected with CORRUPT
+   */
+  public static boolean run(NodeConfig config, boolean isLossAccepted) {
+    return StoreOpener.withStopped(
+        config, isLossAccepted, store -> renew(store, StoreOpener.durability(config)));
   }
 
   private static void renew(KeyValueStore store, KeyValueStore.Durability durability) {

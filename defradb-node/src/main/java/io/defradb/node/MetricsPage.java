@@ -1,6 +1,8 @@
 package io.defradb.node;
 
 import io.defradb.db.feed.FeedConsumer;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.http.HttpStats;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.telemetry.MetricNames;
@@ -61,7 +63,12 @@ final class MetricsPage {
 
   /** Returns the lag of each registered consumer. */
   private List<MultiGauge.Row<?>> lags() {
-    List<FeedConsumer> registered = consumers.get();
+    List<FeedConsumer> registered;
+    try {
+      registered = consumers.get();
+    } catch (DefraException unreadable) {
+      return List.of(); // the other metrics report the failure
+    }
     long newest = lastSeq.getAsLong();
     return registered.stream().<MultiGauge.Row<?>>map(reader -> lag(reader, newest)).toList();
   }
@@ -88,6 +95,9 @@ final class MetricsPage {
         .register(page);
     FunctionCounter.builder(MetricNames.QUERIES_OVERDUE, http, HttpStats::overdue).register(page);
     Gauge.builder(MetricNames.STORE_BYTES, () -> store.get().sizeBytes()).register(page);
+    registerStoreError(page, "full", ErrorCode.STORAGE_FULL);
+    registerStoreError(page, "failed", ErrorCode.STORAGE_FAILED);
+    registerStoreError(page, "corrupt", ErrorCode.CORRUPT);
     Gauge.builder(MetricNames.LOG_SEQ, lastSeq::getAsLong).register(page);
     Runtime runtime = Runtime.getRuntime();
     Gauge.builder(MetricNames.HEAP_BYTES, () -> runtime.totalMemory() - runtime.freeMemory())
@@ -98,6 +108,14 @@ final class MetricsPage {
             TimeUnit.MILLISECONDS)
         .register(page);
     return page;
+  }
+
+  private void registerStoreError(PrometheusMeterRegistry page, String reason, ErrorCode code) {
+    Gauge.builder(
+            MetricNames.STORE_ERROR,
+            () -> store.get().failure().filter(error -> error.code() == code).isPresent() ? 1 : 0)
+        .tag(MetricNames.REASON, reason)
+        .register(page);
   }
 
   /** Adds the description of each metric. */

@@ -20,6 +20,10 @@ public final class MetricNames {
   public static final String QUERIES_ABANDONED = "defradb.queries.abandoned";
   public static final String QUERIES_OVERDUE = "defradb.queries.overdue";
   public static final String STORE_BYTES = "defradb.store.bytes";
+
+  /** Labelled with {@link #REASON}: {@code full}, {@code failed} or {@code corrupt}. */
+  public static final String STORE_ERROR = "defradb.store.error";
+
   public static final String LOG_SEQ = "defradb.log.seq";
 
   /** Labelled with {@link #CONSUMER}. */
@@ -80,6 +84,7 @@ public final class MetricNames {
           entry(QUERIES_ABANDONED, "Queries cancelled because the client disconnected"),
           entry(QUERIES_OVERDUE, "Queries cancelled because they exceeded query-timeout"),
           entry(STORE_BYTES, "Size of the store in bytes"),
+          entry(STORE_ERROR, "Whether the store is full, has failed or is corrupt, 0 or 1"),
           entry(LOG_SEQ, "Latest sequence number of the log"),
           entry(CONSUMER_LAG, "Log entries after the position that the consumer registered"),
           entry(HEAP_BYTES, "Used Java heap in bytes"),

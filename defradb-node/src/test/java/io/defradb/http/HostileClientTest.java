@@ -411,7 +411,24 @@ class HostileClientTest {
   }
 
   @Test
-  void givenAsManyConnectionsAsMayBe_whenOneMoreComes_thenItIsClosedAtOnceAndRoomIsFoundLater()
+  void givenIdleConnectionsAtTheLimit_whenOneMoreComes_thenItDisplacesTheSilentOne()
+      throws IOException {
+    try (var server = narrow(2, LONG);
+        RawClient served = server.connect()) {
+      assertThat(served.request("POST", "/api/v0/echo", "", "x").read().status()).isEqualTo(200);
+      try (RawClient silent = server.connect()) {
+        await().until(() -> server.stats.connections() == 2);
+
+        assertStillServing(server);
+
+        assertThat(silent.readByte()).isEqualTo(-1);
+        assertThat(served.request("POST", "/api/v0/echo", "", "x").read().status()).isEqualTo(200);
+      }
+    }
+  }
+
+  @Test
+  void givenAsManyBusyConnectionsAsMayBe_whenOneMoreComes_thenItIsClosedAtOnceAndRoomIsFoundLater()
       throws IOException {
     try (var server = narrow(3, LONG)) {
       var clients = new ArrayList<RawClient>();
@@ -419,6 +436,11 @@ class HostileClientTest {
         clients.add(server.connect());
         assertThat(clients.get(i).request("POST", "/api/v0/echo", "", "x").read().status())
             .isEqualTo(200);
+        clients
+            .get(i)
+            .send(
+                "POST /api/v0/echo HTTP/1.1\r\nContent-Length: 9\r\nExpect: 100-continue\r\n\r\n");
+        assertThat(clients.get(i).readByte()).isEqualTo('H'); // the request has begun
       }
       try (RawClient one = server.connect()) {
         assertThat(one.readByte()).isEqualTo(-1);

@@ -226,7 +226,7 @@ class HttpServerTest {
                     }));
         RawClient client = server.connect()) {
       RawClient.Response full = client.exchange("GET", "/api/v0/full");
-      assertThat(full.status()).isEqualTo(400);
+      assertThat(full.status()).isEqualTo(500);
       assertThat(full.body())
           .isEqualTo("{\"error\":\"no space left\",\"code\":\"STORAGE_FULL\"}\n");
     }

@@ -128,7 +128,8 @@ final class ResumePlan {
               + sourcePartition
               + " is of feed "
               + offset.feedId()
-              + ": it was purged or restored, or is another node. Set"
+              + ": it was purged or restored, or is another node, or it may have lost writes in a"
+              + " crash (see its log, and --durability sync). Set"
               + " snapshot.mode=when_needed for a new snapshot, or alter the offsets.");
     }
     if (isPutBack && !mode.isRepeated()) {

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * images of documents were removed. Thread-safe.
  *
  * <p>Sequence numbers are meaningful only together with the {@code feedId}. It changes with a new
- * store, after {@link #renew}, and after a crash followed by a reboot if writes were not synced:
- * then log entries may have been lost, and their numbers would be assigned again.
+ * store, after {@link #renew} or {@link #renewal}, and after a crash followed by a reboot if writes
+ * were not synced: then log entries may have been lost, and their numbers would be assigned again.
  *
  * <pre>
  * feed: 01 -> 01 feedId, bootId (texts), isSynced(1), isClean(1): of the last run
@@ -92,8 +92,15 @@ public final class FeedState implements AutoCloseable {
             random,
             last != null && isKnown ? last.feedId : newId(random),
             removed);
-    state.write(false);
+    store.writeBeforeOthers(state.identity(false));
     return state;
+  }
+
+  /**
+   * Returns the write after which the next opening creates a new {@code feedId}. It needs no key.
+   */
+  public static WriteBatch renewal() {
+    return new WriteBatch().delete(COLUMN, IDENTITY_KEY);
   }
 
   public String feedId() {
@@ -111,7 +118,7 @@ public final class FeedState implements AutoCloseable {
    */
   public synchronized void renew() {
     feedId = newId(random);
-    write(false);
+    store.write(identity(false), Durability.SYNC);
     store.flush(); // the old ID must not return with a copy that lacks the write-ahead log
   }
 
@@ -129,13 +136,16 @@ public final class FeedState implements AutoCloseable {
   /** Records a clean stop. Call it after the last commit, before the store is closed. */
   @Override
   public synchronized void close() {
-    write(true);
+    store.writeBeforeOthers(identity(true));
   }
 
-  /** Writes with sync, so that a power failure cannot restore the mark of an earlier clean stop. */
-  private void write(boolean isClean) {
+  /**
+   * Returns the write of the identity. It needs a sync, so that a power failure cannot restore the
+   * mark of an earlier clean stop.
+   */
+  private WriteBatch identity(boolean isClean) {
     byte[] value = encode(new Identity(feedId, bootId, isSynced, isClean));
-    store.write(new WriteBatch().put(COLUMN, IDENTITY_KEY, value), Durability.SYNC);
+    return new WriteBatch().put(COLUMN, IDENTITY_KEY, value);
   }
 
   private static String newId(Random random) {

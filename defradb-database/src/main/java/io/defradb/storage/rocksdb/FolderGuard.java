@@ -8,7 +8,8 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Creates and locks a guard file that stops the Go implementation of DefraDB, which uses the same
@@ -29,32 +30,57 @@ final class FolderGuard implements AutoCloseable {
       """
           .getBytes(StandardCharsets.UTF_8);
 
+  /**
+   * The directories that this process has locked. It must not open their files a second time,
+   * because closing any descriptor of a file releases the lock.
+   */
+  private static final Set<Path> LOCKED = ConcurrentHashMap.newKeySet();
+
+  private final Path directory;
   private final FileChannel file;
 
-  private FolderGuard(FileChannel file) {
+  private FolderGuard(Path directory, FileChannel file) {
+    this.directory = directory;
     this.file = file;
   }
 
-  /**
-   * Locks the file, which is created if necessary. Returns null if another process has the store
-   * open.
-   */
-  static @Nullable FolderGuard acquire(Path directory) throws IOException {
+  /** Locks the file, which is created if necessary. Throws STORAGE_LOCKED if the store is open. */
+  static FolderGuard acquire(Path directory) throws IOException {
+    Path real = directory.toRealPath();
+    if (!LOCKED.add(real)) {
+      throw RocksDbErrors.lockedByThisProcess(directory.toString());
+    }
+    try {
+      return new FolderGuard(real, lock(directory));
+    } catch (IOException | RuntimeException e) {
+      LOCKED.remove(real);
+      throw e;
+    }
+  }
+
+  private static FileChannel lock(Path directory) throws IOException {
     FileChannel file =
         FileChannel.open(
             directory.resolve(NAME), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     try {
-      if (tryLock(file)) {
-        if (file.size() == 0) {
-          file.write(ByteBuffer.wrap(TEXT));
-        }
-        return new FolderGuard(file);
+      if (!tryLock(file)) {
+        throw RocksDbErrors.locked(directory.toString(), null);
       }
-      file.close();
-      return null;
+      if (file.size() == 0) {
+        describe(file);
+      }
+      return file;
     } catch (IOException | RuntimeException e) {
       file.close();
       throw e;
+    }
+  }
+
+  private static void describe(FileChannel file) {
+    try {
+      file.write(ByteBuffer.wrap(TEXT));
+    } catch (IOException full) {
+      // The store must open on a full disk, too. The next opening writes the text.
     }
   }
 
@@ -63,13 +89,21 @@ final class FolderGuard implements AutoCloseable {
       FileLock lock = file.tryLock();
       return lock != null;
     } catch (OverlappingFileLockException e) {
-      return false; // locked by this process
+      return false; // locked by these classes in another class loader
     }
   }
 
   /** Releases the lock; the file remains. */
   @Override
-  public void close() throws IOException {
-    file.close();
+  public synchronized void close() {
+    if (!file.isOpen()) {
+      return;
+    }
+    try {
+      file.close();
+    } catch (IOException e) {
+      // The operating system releases the lock when the process ends.
+    }
+    LOCKED.remove(directory);
   }
 }

@@ -42,7 +42,7 @@ public final class FormatFile {
     } catch (NoSuchFileException | NotDirectoryException e) {
       return FIRST_VERSION;
     } catch (IOException e) {
-      throw failure("cannot read the store's format", directory, e);
+      throw RocksDbErrors.translate("cannot read the store's format", directory, e);
     }
     if (!text.matches("[1-9]\\d{0,8}")) {
       throw new DefraException(
@@ -77,12 +77,9 @@ public final class FormatFile {
       Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
       FileSync.sync(directory);
     } catch (IOException e) {
-      throw failure("cannot write the store's format", directory, e);
+      if (version > FIRST_VERSION) { // a missing file means the first version
+        throw RocksDbErrors.translate("cannot write the store's format", directory, e);
+      }
     }
-  }
-
-  private static DefraException failure(String text, Path directory, IOException cause) {
-    return new DefraException(
-        ErrorCode.STORAGE_FAILED, text, "Directory", directory, "Cause", cause);
   }
 }

@@ -1,7 +1,6 @@
 package io.defradb.storage.rocksdb;
 
 import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
 import io.defradb.file.FileSync;
 import io.defradb.storage.BulkWrite;
 import io.defradb.storage.ColumnFamily;
@@ -16,9 +15,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -43,9 +39,9 @@ final class LargeWrite implements BulkWrite {
   private final SpaceGuard space;
   private final List<Part> parts = new ArrayList<>();
 
-  private record Part(ColumnFamilyHandle family, Path path) {
-    void addTo(RocksDB database) throws RocksDBException {
-      SstFile.add(database, family, path);
+  private record Part(String family, Path path) {
+    void addTo(RocksDbInstance instance) throws RocksDBException {
+      SstFile.add(instance.database(), instance.family(family), path);
     }
   }
 
@@ -66,21 +62,20 @@ final class LargeWrite implements BulkWrite {
       Files.createDirectories(directory.resolve(FOLDER));
       return new LargeWrite(store, directory, space);
     } catch (IOException e) {
-      throw failed(e);
+      throw failed(directory, e);
     }
   }
 
-  private static DefraException failed(IOException cause) {
-    return new DefraException(ErrorCode.STORAGE_FAILED, "a large write failed", cause);
+  private static DefraException failed(Path directory, IOException cause) {
+    return RocksDbErrors.translate("a large write failed", directory, cause);
   }
 
   @Override
   public void add(ColumnFamily columnFamily, SortedChanges changes) {
-    ColumnFamilyHandle family = store.family(columnFamily);
     boolean isMore = changes.next();
     while (isMore) {
       Path path = directory.resolve(FOLDER).resolve(columnFamily.name() + "." + parts.size());
-      try (var options = family.getDescriptor().getOptions()) {
+      try (var options = store.optionsOf(columnFamily)) {
         var file = new SstFile(path, options);
         try {
           isMore = fill(file, changes);
@@ -90,9 +85,9 @@ final class LargeWrite implements BulkWrite {
       } catch (RocksDBException e) {
         throw RocksDbErrors.translate(e);
       } catch (IOException e) {
-        throw failed(e);
+        throw failed(directory, e);
       }
-      parts.add(new Part(family, path));
+      parts.add(new Part(columnFamily.name(), path));
     }
   }
 
@@ -121,21 +116,24 @@ final class LargeWrite implements BulkWrite {
 
   @Override
   public void commit() {
-    try {
-      store.database().syncWal();
-      decide();
-      store.whileUnreadable(this::apply);
-    } catch (RocksDBException e) {
-      throw RocksDbErrors.translate(e);
-    } catch (IOException e) {
-      if (isDecided()) {
-        store.markUnusable(); // until the next opening completes it, nothing else may be written
-      }
-      throw failed(e);
-    }
+    store.flush(); // the files bypass the log, so they must not depend on entries that are only
+    // there
+    store.change(
+        instance -> {
+          try {
+            decide();
+            store.whileUnreadable(instance, this::apply);
+          } catch (IOException e) {
+            if (isDecided(directory)) {
+              store.markUnusable(); // nothing else may be written until an opening completes it
+            }
+            throw e;
+          }
+        });
   }
 
-  private boolean isDecided() {
+  /** Returns whether the store in {@code directory} must still complete a write. */
+  static boolean isDecided(Path directory) {
     return Files.exists(directory.resolve(FOLDER).resolve(DECIDED));
   }
 
@@ -156,10 +154,10 @@ final class LargeWrite implements BulkWrite {
    * Adds the files. If one fails after another was added, the store becomes unusable, and its next
    * opening completes the write.
    */
-  private void apply() throws RocksDBException, IOException {
+  private void apply(RocksDbInstance instance) throws RocksDBException, IOException {
     for (int i = 0; i < parts.size(); i++) {
       try {
-        parts.get(i).addTo(store.database());
+        parts.get(i).addTo(instance);
       } catch (RocksDBException e) {
         if (i == 0) {
           clear(directory);
@@ -181,15 +179,15 @@ final class LargeWrite implements BulkWrite {
   }
 
   /** Adds only the first files, like a process that is then killed. */
-  void applyFirst(int count) throws RocksDBException {
+  void applyFirst(int count) {
     for (Part part : parts.subList(0, count)) {
-      part.addTo(store.database());
+      store.change(part::addTo);
     }
   }
 
   @Override
   public void close() {
-    if (!isDecided()) {
+    if (!isDecided(directory)) {
       try {
         clear(directory);
       } catch (IOException e) {
@@ -214,28 +212,25 @@ final class LargeWrite implements BulkWrite {
   }
 
   /**
-   * Completes a write that a killed process had decided, and deletes an undecided one. A missing
-   * file was already added. If a file was added but still exists, it is added again, which changes
-   * nothing.
-   *
-   * @param families all column families, by name
+   * Completes a write that a killed process had decided. A missing file was already added. If a
+   * file was added but still exists, it is added again, which changes nothing.
    */
-  static void recover(Path directory, RocksDB database, Map<String, ColumnFamilyHandle> families)
+  static void recover(Path directory, RocksDbInstance instance)
       throws RocksDBException, IOException {
     Path folder = directory.resolve(FOLDER);
     Path decided = folder.resolve(DECIDED);
     if (Files.exists(decided)) {
       for (String name : Files.readAllLines(decided, StandardCharsets.UTF_8)) {
-        ColumnFamilyHandle family = families.get(name.substring(0, name.lastIndexOf('.')));
-        if (family == null) {
+        String family = name.substring(0, name.lastIndexOf('.'));
+        if (!instance.hasFamily(family)) {
           throw new IOException("no column family for " + name);
         }
         Path path = folder.resolve(name);
         if (Files.exists(path)) {
-          new Part(family, path).addTo(database);
+          new Part(family, path).addTo(instance);
         }
       }
+      clear(directory);
     }
-    clear(directory);
   }
 }

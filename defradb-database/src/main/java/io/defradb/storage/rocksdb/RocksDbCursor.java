@@ -7,7 +7,6 @@ import io.defradb.storage.KeyRange;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
@@ -22,6 +21,7 @@ final class RocksDbCursor implements Cursor {
   private final @Nullable Slice to;
   private final ReadOptions options;
   private final RocksIterator iterator;
+  private final StoreFailures failures;
   private final boolean isReverse;
   private final NativeRefCount snapshotLease;
   private State state = State.BEFORE_FIRST;
@@ -36,7 +36,7 @@ final class RocksDbCursor implements Cursor {
 
   /** Creates a cursor. The caller has acquired {@code snapshotLease}; the cursor releases it. */
   RocksDbCursor(
-      RocksDB database,
+      RocksDbInstance instance,
       ColumnFamilyHandle family,
       org.rocksdb.Snapshot snapshot,
       KeyRange range,
@@ -49,7 +49,8 @@ final class RocksDbCursor implements Cursor {
     if (to != null) {
       options.setIterateUpperBound(to);
     }
-    this.iterator = database.newIterator(family, options);
+    this.failures = instance.failures();
+    this.iterator = instance.database().newIterator(family, options);
     this.isReverse = isReverse;
     this.snapshotLease = snapshotLease;
   }
@@ -84,7 +85,7 @@ final class RocksDbCursor implements Cursor {
     try {
       iterator.status();
     } catch (RocksDBException e) {
-      throw RocksDbErrors.translate(e);
+      throw failures.note(e);
     }
     return false;
   }

@@ -1,5 +1,6 @@
 package io.defradb.storage.rocksdb;
 
+import io.defradb.file.OpenFileLimits;
 import io.defradb.storage.ColumnFamily;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,25 +73,34 @@ final class RocksDbOptions implements AutoCloseable {
     this.bloom = own(new BloomFilter(BLOOM_BITS_PER_KEY));
   }
 
-  DBOptions database() {
+  /**
+   * Returns the options of the database.
+   *
+   * @param areLogsChained whether each log describes the one before it, so that a gap is found
+   */
+  DBOptions database(WALRecoveryMode recovery, boolean areLogsChained) {
+    var more = new Properties();
+    more.setProperty("track_and_verify_wals", String.valueOf(areLogsChained));
     var memtables = own(new WriteBufferManager(settings.memtableBytes(), cache));
     return own(
-        new DBOptions()
+        DBOptions.getDBOptionsFromProps(more)
             .setCreateIfMissing(true)
             .setCreateMissingColumnFamilies(true)
             .setWriteBufferManager(memtables)
+            .setAtomicFlush(true) // the tables are consistent without the write-ahead log
             .setMaxTotalWalSize(settings.memtableBytes() * 3 / 4) // read again after a crash
-            .setAvoidFlushDuringRecovery(true) // data read then need not be written at once
+            .setAvoidFlushDuringRecovery(true) // entries about runs need not be written at once
+            .setAvoidFlushDuringShutdown(true) // only scratch stores bypass the log
             .setMaxBackgroundJobs(
                 3) // one is for flushes, so that a large merge does not hold them up
-            .setMaxOpenFiles(512) // otherwise all are opened at start
+            .setMaxOpenFiles(OpenFileLimits.ofProcess().tables())
             .setMaxFileOpeningThreads(1)
             .setSkipStatsUpdateOnDbOpen(true)
             .setStatsDumpPeriodSec(0)
             .setStatsPersistPeriodSec(0)
             .setAllowFAllocate(false) // a stop would have to free what each log has reserved
             .setBytesPerSync(MIB)
-            .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
+            .setWalRecoveryMode(recovery)
             .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
             .setKeepLogFileNum(2)
             .setMaxLogFileSize(MIB));
@@ -113,7 +123,7 @@ final class RocksDbOptions implements AutoCloseable {
             .setFormatVersion(5);
     var options =
         ColumnFamilyOptions.getColumnFamilyOptionsFromProps(MORE_OPTIONS)
-            .setWriteBufferSize(settings.memtableBytes() / 4)
+            .setWriteBufferSize(settings.memtableBytes() * 3 / 8)
             .setMaxWriteBufferNumber(3)
             .setArenaBlockSize(128 * KIB) // minimum memory of a hardly used column family
             // Writers wait in RocksDbStore, which does not support slowing them down.

@@ -15,15 +15,15 @@ import org.rocksdb.RocksDBException;
  * Keeps the store open until it is closed.
  */
 final class RocksDbSnapshot implements Snapshot {
-  private final RocksDbStore store;
+  private final RocksDbInstance instance;
   private final RocksDB database;
   private final org.rocksdb.Snapshot snapshot;
   private final ReadOptions options;
   private final NativeRefCount lease;
 
-  /** Creates a snapshot. The caller has acquired the store's lease; the snapshot releases it. */
-  RocksDbSnapshot(RocksDbStore store, RocksDB database, NativeRefCount storeLease) {
-    this.store = store;
+  /** Creates a snapshot. The caller has acquired the instance's lease; the snapshot releases it. */
+  RocksDbSnapshot(RocksDbInstance instance, RocksDB database, NativeRefCount instanceLease) {
+    this.instance = instance;
     this.database = database;
     this.snapshot = database.getSnapshot();
     this.options = new ReadOptions().setSnapshot(snapshot);
@@ -34,7 +34,7 @@ final class RocksDbSnapshot implements Snapshot {
               options.close();
               database.releaseSnapshot(snapshot);
               snapshot.close();
-              storeLease.release();
+              instanceLease.release();
             });
   }
 
@@ -42,9 +42,9 @@ final class RocksDbSnapshot implements Snapshot {
   public byte @Nullable [] get(ColumnFamily columnFamily, byte[] key) {
     lease.acquire();
     try {
-      return database.get(store.family(columnFamily), options, key);
+      return database.get(instance.family(columnFamily), options, key);
     } catch (RocksDBException e) {
-      throw RocksDbErrors.translate(e);
+      throw instance.failures().note(e);
     } finally {
       lease.release();
     }
@@ -52,10 +52,10 @@ final class RocksDbSnapshot implements Snapshot {
 
   @Override
   public Cursor cursor(ColumnFamily columnFamily, KeyRange range, boolean isReverse) {
-    ColumnFamilyHandle family = store.family(columnFamily);
+    ColumnFamilyHandle family = instance.family(columnFamily);
     lease.acquire();
     try {
-      return new RocksDbCursor(database, family, snapshot, range, isReverse, lease);
+      return new RocksDbCursor(instance, family, snapshot, range, isReverse, lease);
     } catch (RuntimeException | Error e) {
       lease.release();
       throw e;

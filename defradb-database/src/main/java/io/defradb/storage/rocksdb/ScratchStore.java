@@ -1,7 +1,6 @@
 package io.defradb.storage.rocksdb;
 
 import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
 import io.defradb.storage.ColumnFamily;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.Snapshot;
@@ -14,6 +13,7 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDBException;
 
 /**
  * A temporary RocksDB instance that holds the writes of a transaction that is too large for memory.
@@ -23,28 +23,33 @@ import org.jspecify.annotations.Nullable;
 final class ScratchStore implements KeyValueStore {
   private static final String FOLDER = "scratch";
   private static final long MIB = 1 << 20;
-  private static final long CACHE_BYTES = 8 * MIB;
-  private static final long MEMTABLE_BYTES = 32 * MIB;
+  private static final RocksDbSettings SETTINGS = new RocksDbSettings(8 * MIB, 32 * MIB, 0, null);
 
   private final Path folder;
-  private final RocksDbStore store;
+  private final RocksDbInstance instance;
+  private final SpaceGuard space;
 
-  private ScratchStore(Path folder, RocksDbStore store) {
+  private ScratchStore(Path folder, RocksDbInstance instance, SpaceGuard space) {
     this.folder = folder;
-    this.store = store;
+    this.instance = instance;
+    this.space = space;
   }
 
   /** Opens an empty scratch store for the store in {@code directory}. */
-  static ScratchStore open(Path directory, List<ColumnFamily> columns, RocksDbSettings settings) {
+  static ScratchStore open(Path directory, List<ColumnFamily> columns, SpaceGuard space) {
+    space.check(0);
     try {
       Files.createDirectories(directory.resolve(FOLDER));
       Path folder = Files.createTempDirectory(directory.resolve(FOLDER), "");
-      var own =
-          new RocksDbSettings(
-              CACHE_BYTES, MEMTABLE_BYTES, settings.reserveBytes(), settings.nativeDirectory());
-      return new ScratchStore(folder, RocksDbStore.open(folder, columns, own));
+      var opener = new RocksDbOpener(folder, columns, SETTINGS, new StoreFailures());
+      try {
+        return new ScratchStore(folder, opener.openWritable(), space);
+      } catch (DefraException e) {
+        delete(folder);
+        throw e;
+      }
     } catch (IOException e) {
-      throw new DefraException(ErrorCode.STORAGE_FAILED, "cannot open a scratch store", e);
+      throw RocksDbErrors.translate("cannot open a scratch store", directory, e);
     }
   }
 
@@ -78,22 +83,29 @@ final class ScratchStore implements KeyValueStore {
 
   @Override
   public Snapshot snapshot() {
-    return store.snapshot();
+    return instance.snapshot();
   }
 
   @Override
   public void write(WriteBatch batch, Durability durability) {
-    store.writeUnlogged(batch);
+    byte[] encoded = instance.encode(batch);
+    space.check(encoded.length);
+    try {
+      instance.writeUnlogged(encoded);
+    } catch (RocksDBException e) {
+      throw RocksDbErrors.translate(e);
+    }
   }
 
   @Override
   public long sizeBytes() {
-    return store.sizeBytes();
+    return instance.sizeBytes();
   }
 
   @Override
   public void close() {
-    store.discard();
+    instance.close();
+    instance.awaitFreed();
     try {
       delete(folder);
     } catch (IOException e) {

@@ -2,8 +2,10 @@ package io.defradb.storage.rocksdb;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rejects writes to RocksDB when free disk space falls below a reserve, before the disk is full.
@@ -25,16 +27,33 @@ final class SpaceGuard {
     this.reserveBytes = reserveBytes;
   }
 
+  /**
+   * Guards the disk of a directory. A {@code FileStore} needs a mount point, which a chroot lacks.
+   */
+  static SpaceGuard of(Path directory, long reserveBytes) {
+    return new SpaceGuard(directory.toFile()::getUsableSpace, reserveBytes);
+  }
+
+  /** Throws STORAGE_FULL if a batch would use the reserve. */
   void check(long batchBytes) {
     if (bytesUntilCheck.addAndGet(-batchBytes) > 0) {
       return;
     }
-    long usable = usableBytes.getAsLong();
-    if (usable < reserveBytes + batchBytes) {
-      bytesUntilCheck.set(0);
-      throw new DefraException(
-          ErrorCode.STORAGE_FULL, RocksDbErrors.FULL, "Usable", usable, "Reserve", reserveBytes);
+    DefraException shortage = shortage(batchBytes);
+    if (shortage != null) {
+      throw shortage;
     }
     bytesUntilCheck.set(LOOK_EVERY_BYTES);
+  }
+
+  /** Reads the free space. Returns the error for a batch that would use the reserve, or null. */
+  @Nullable DefraException shortage(long batchBytes) {
+    long usable = usableBytes.getAsLong();
+    if (usable >= reserveBytes + batchBytes) {
+      return null;
+    }
+    bytesUntilCheck.set(0);
+    return new DefraException(
+        ErrorCode.STORAGE_FULL, RocksDbErrors.FULL, "Usable", usable, "Reserve", reserveBytes);
   }
 }

@@ -28,6 +28,7 @@ public final class StoreFolder {
   private static final Pattern BADGER = Pattern.compile("KEYREGISTRY|\\d+\\.vlog");
 
   private static final Pattern TABLE = Pattern.compile("\\d+\\.sst");
+  private static final Pattern LOG = Pattern.compile("\\d+\\.log");
 
   /** Files created by RocksDB or by this package. */
   private static final Pattern OWN =
@@ -85,6 +86,20 @@ public final class StoreFolder {
     return Files.exists(directory.resolve(CURRENT));
   }
 
+  static boolean hasLog(Path directory) {
+    return files(directory).stream().anyMatch(file -> LOG.matcher(name(file)).matches());
+  }
+
+  /** Deletes the temporary files that a killed process has left in a locked directory. */
+  static void deleteTemporaryFiles(Path directory) throws IOException {
+    ScratchStore.clear(directory);
+    Files.deleteIfExists(directory.resolve(RocksDbStore.LOADED_FILE));
+    Files.deleteIfExists(directory.resolve(FormatFile.PART));
+    if (!LargeWrite.isDecided(directory)) {
+      LargeWrite.clear(directory);
+    }
+  }
+
   /**
    * Deletes the store in {@code directory}, which must not be open. The directory and all other
    * files remain, because it can be a mount point or contain a configuration.
@@ -92,6 +107,7 @@ public final class StoreFolder {
   public static void deleteStore(Path directory) throws IOException {
     LargeWrite.clear(directory); // first: otherwise the next store here would complete it
     ScratchStore.clear(directory);
+    Files.deleteIfExists(directory.resolve(AcknowledgedWrites.NAME)); // before the writes are gone
     for (Path file : list(directory)) {
       if (OWN.matcher(name(file)).matches() && Files.isRegularFile(file)) {
         Files.delete(file);

@@ -5,7 +5,6 @@ import io.defradb.error.ErrorCode;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyRange;
 import io.defradb.storage.KeyValueStore;
-import io.defradb.storage.KeyValueStore.Durability;
 import io.defradb.storage.Snapshot;
 import io.defradb.storage.WriteBatch;
 import java.nio.ByteBuffer;
@@ -141,6 +140,6 @@ final class SealRecords {
    * there.
    */
   private void write(byte[] key, byte[] value) {
-    store.write(new WriteBatch().put(SealedStore.COLUMN, key, value), Durability.SYNC);
+    store.writeBeforeOthers(new WriteBatch().put(SealedStore.COLUMN, key, value));
   }
 }

@@ -1,5 +1,6 @@
 package io.defradb.storage.sealed;
 
+import io.defradb.error.DefraException;
 import io.defradb.multiformats.Bytes;
 import io.defradb.storage.BulkWrite;
 import io.defradb.storage.ColumnFamily;
@@ -9,6 +10,7 @@ import io.defradb.storage.Snapshot;
 import io.defradb.storage.WriteBatch;
 import java.security.SecureRandom;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Adds encryption at rest to another key-value store by encrypting its values with AES-GCM. Column
@@ -31,8 +33,7 @@ public final class SealedStore implements KeyValueStore {
    * Opens an encrypted store, or begins to encrypt an empty one.
    *
    * @param masterKey 16, 24 or 32 bytes
-   * @throws io.defradb.error.DefraException ENCRYPTION_KEY_MISMATCH: encrypted with another key, or
-   *     not encrypted
+   * @throws DefraException ENCRYPTION_KEY_MISMATCH: encrypted with another key, or not encrypted
    */
   public static KeyValueStore open(KeyValueStore store, Bytes masterKey, SecureRandom random) {
     var keys = new EpochKeys(masterKey);
@@ -44,7 +45,7 @@ public final class SealedStore implements KeyValueStore {
   /**
    * Returns {@code store} after checking that it is not encrypted.
    *
-   * @throws io.defradb.error.DefraException ENCRYPTION_KEY_MISMATCH: it is encrypted
+   * @throws DefraException ENCRYPTION_KEY_MISMATCH: it is encrypted
    */
   public static KeyValueStore openPlain(KeyValueStore store) {
     new SealRecords(store).requirePlain();
@@ -58,6 +59,15 @@ public final class SealedStore implements KeyValueStore {
 
   @Override
   public void write(WriteBatch batch, Durability durability) {
+    store.write(seal(batch), durability);
+  }
+
+  @Override
+  public void writeBeforeOthers(WriteBatch batch) {
+    store.writeBeforeOthers(seal(batch));
+  }
+
+  private WriteBatch seal(WriteBatch batch) {
     var sealed = new WriteBatch();
     for (WriteBatch.Operation operation : batch.operations()) {
       ColumnFamily columnFamily = operation.columnFamily();
@@ -75,7 +85,7 @@ public final class SealedStore implements KeyValueStore {
             sealed.deleteRange(columnFamily, key, Objects.requireNonNull(operation.value()));
       }
     }
-    store.write(sealed, durability);
+    return sealed;
   }
 
   @Override
@@ -109,6 +119,16 @@ public final class SealedStore implements KeyValueStore {
   @Override
   public void flush() {
     store.flush();
+  }
+
+  @Override
+  public Optional<DefraException> failure() {
+    return store.failure();
+  }
+
+  @Override
+  public void recover() {
+    store.recover();
   }
 
   @Override

@@ -59,6 +59,7 @@ public final class Explainer implements RequestExplainer {
       } catch (DefraException failure) {
         if (request.fields().get(i) instanceof Mutation
             || failure.code() == ErrorCode.UNSUPPORTED
+            || failure.code().isStoreFailure()
             || failure.code() == ErrorCode.BUSY) {
           throw failure;
         }

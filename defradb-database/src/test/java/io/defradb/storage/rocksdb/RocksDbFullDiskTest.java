@@ -22,6 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Uses a file system of 48 MB. Skipped if mounting one is not allowed. */
 class RocksDbFullDiskTest {
@@ -109,6 +111,47 @@ class RocksDbFullDiskTest {
       assertExactlyTheAcknowledged(store);
     }
     try (KeyValueStore store = RocksDbStore.open(data, StoreUnderKill.COLUMNS, settings)) {
+      assertExactlyTheAcknowledged(store);
+    }
+  }
+
+  /** Fills the disk, and returns the file that does. */
+  private Path leaveFree(int bytes) throws IOException {
+    int usable = Math.toIntExact(directory.toFile().getUsableSpace());
+    return Files.write(directory.resolve("ballast"), new byte[usable - bytes]);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 0", "0, 8", "4, 8"})
+  void givenAFullDisk_whenOpened_thenItReadsAndWritesAgainOnceThereIsSpace(
+      int freeMib, int reserveMib) throws Exception {
+    var settings = new RocksDbSettings(MIB, 2 * MIB, (long) reserveMib * MIB, null);
+    Path data = directory.resolve("data");
+    try (KeyValueStore store = RocksDbStore.open(data, StoreUnderKill.COLUMNS, settings)) {
+      write(store);
+    }
+    Path ballast = leaveFree(freeMib * MIB);
+    byte[] run = {-1};
+
+    try (KeyValueStore store = RocksDbStore.open(data, StoreUnderKill.COLUMNS, settings)) {
+      store.writeBeforeOthers(new WriteBatch().put(StoreUnderKill.SCAN, run, run));
+      assertExactlyTheAcknowledged(store);
+      fill(store);
+      assertThat(store.failure().map(DefraException::code)).contains(ErrorCode.STORAGE_FULL);
+
+      Files.delete(ballast);
+      Awaitility.await()
+          .until(
+              () -> {
+                store.recover();
+                return store.failure().isEmpty();
+              });
+
+      try (Snapshot snapshot = store.snapshot()) {
+        assertThat(snapshot.get(StoreUnderKill.SCAN, run)).isEqualTo(run);
+      }
+      store.write(new WriteBatch().delete(StoreUnderKill.SCAN, run), Durability.OS);
+      write(store);
       assertExactlyTheAcknowledged(store);
     }
   }

@@ -15,18 +15,25 @@ import io.defradb.storage.KeyValueStoreContract;
 import io.defradb.storage.Snapshot;
 import io.defradb.storage.WriteBatch;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RocksDbStoreTest extends KeyValueStoreContract {
+  /** A log begins with a record that describes the log before it. */
+  private static final long EMPTY_LOG_BYTES = 31;
+
   @TempDir Path directory;
 
   @Override
@@ -57,7 +64,7 @@ class RocksDbStoreTest extends KeyValueStoreContract {
 
     await()
         .ignoreExceptionsInstanceOf(NoSuchFileException.class) // removed while they are counted
-        .untilAsserted(() -> assertThat(logBytes()).isZero());
+        .untilAsserted(() -> assertThat(logBytes()).isEqualTo(EMPTY_LOG_BYTES));
   }
 
   /**
@@ -122,14 +129,14 @@ class RocksDbStoreTest extends KeyValueStoreContract {
   }
 
   @Test
-  void aSecondOpeningIsRefusedWithTheTextUsersKnow() {
+  void givenAnOpenStore_whenThisProcessOpensItAgain_thenTheErrorSaysSo() {
     assertThatThrownBy(this::open)
         .isInstanceOf(DefraException.class)
         .hasMessage(
             "Cannot acquire directory lock on \""
                 + directory.resolve("data")
-                + "\".  Another process is using this Badger database. err: resource temporarily"
-                + " unavailable")
+                + "\": this process has the folder open already. Share that database, or close it"
+                + " first")
         .extracting(e -> ((DefraException) e).code())
         .isEqualTo(ErrorCode.STORAGE_LOCKED);
   }
@@ -142,11 +149,16 @@ class RocksDbStoreTest extends KeyValueStoreContract {
   void givenAnOpenStore_thenItsFolderIsGuardedWithoutTheFileLock() throws IOException {
     Path data = directory.resolve("data");
     assertThat(data.resolve("MANIFEST")).content().startsWith("This folder is the store of");
-    assertThat(FolderGuard.acquire(data)).isNull();
+    assertThatThrownBy(() -> FolderGuard.acquire(data)).isInstanceOf(DefraException.class);
     store.close();
-    try (FolderGuard guard = FolderGuard.acquire(data)) {
-      assertThat(guard).isNotNull();
-      assertThatThrownBy(this::open).hasMessageStartingWith("Cannot acquire directory lock on");
+    try (var other = FileChannel.open(data.resolve("MANIFEST"), StandardOpenOption.WRITE)) {
+      assertThat(other.tryLock()).isNotNull();
+      assertThatThrownBy(this::open)
+          .hasMessage(
+              "Cannot acquire directory lock on \""
+                  + data
+                  + "\".  Another process is using this Badger database. err: resource temporarily"
+                  + " unavailable");
     }
   }
 
@@ -177,6 +189,56 @@ class RocksDbStoreTest extends KeyValueStoreContract {
             })
         .isInstanceOfSatisfying(
             DefraException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.CORRUPT));
+  }
+
+  /** RocksDB stops writing after such an error, as it does without file descriptors. */
+  @Test
+  void givenAFlushThatCannotCreateItsFile_whenTheCauseEnds_thenTheStoreWritesAgainAndReadsAlways()
+      throws IOException {
+    store.write(new WriteBatch().put(SCAN, bytes("a"), bytes("1")), Durability.OS);
+    var obstacles = new ArrayList<Path>();
+    for (int i = 0; i < 50; i++) {
+      Path table = directory.resolve("data/%06d.sst".formatted(i));
+      obstacles.add(Files.createFile(Files.createDirectory(table).resolve("file")));
+    }
+    try (Snapshot older = store.snapshot()) {
+      assertThatThrownBy(store::flush).hasMessageStartingWith("store failed");
+      store.recover();
+
+      assertThat(store.failure().map(DefraException::code)).contains(ErrorCode.STORAGE_FAILED);
+      assertThat(keys(SCAN, KeyRange.ALL, false)).containsExactly("a");
+      assertThat(older.get(SCAN, bytes("a"))).isEqualTo(bytes("1"));
+    }
+    for (Path obstacle : obstacles) {
+      Files.delete(obstacle);
+      Files.delete(obstacle.getParent());
+    }
+
+    await()
+        .until(
+            () -> {
+              store.recover();
+              return store.failure().isEmpty();
+            });
+
+    store.write(new WriteBatch().put(SCAN, bytes("b"), bytes("2")), Durability.OS);
+    store.close();
+    store = open();
+    assertThat(keys(SCAN, KeyRange.ALL, false)).containsExactly("a", "b");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"CURRENT", "ACKNOWLEDGED"})
+  void givenAFileThatCannotBeRead_whenOpened_thenItIsNotCalledCorrupt(String name)
+      throws IOException {
+    store.close();
+    Files.delete(directory.resolve("data").resolve(name));
+    Files.createDirectory(directory.resolve("data").resolve(name));
+
+    assertThatThrownBy(this::open)
+        .hasMessageContaining("Is a directory")
+        .isInstanceOfSatisfying(
+            DefraException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.STORAGE_FAILED));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.defradb.libp2p.host;
 
+import io.defradb.file.OpenFileLimits;
 import java.time.Duration;
 
 /**
@@ -43,15 +44,18 @@ public record HostSettings(
     Duration trimGrace,
     Duration relayedGrace) {
 
+  /** The limit is 512, or less if the process may open only few files. */
+  private static final int CONNECTIONS = OpenFileLimits.ofProcess().peerConnections();
+
   public static final HostSettings DEFAULT =
       new HostSettings(
-          512,
-          400,
-          300,
+          CONNECTIONS,
+          CONNECTIONS * 400 / 512,
+          CONNECTIONS * 300 / 512,
           8,
-          128,
+          CONNECTIONS / 4,
           200,
-          128,
+          CONNECTIONS / 4,
           8,
           Duration.ofMillis(250),
           Duration.ofSeconds(5),

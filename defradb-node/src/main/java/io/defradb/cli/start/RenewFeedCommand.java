@@ -4,6 +4,7 @@ import io.defradb.cli.command.Arguments;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Command;
 import io.defradb.cli.command.CommandException;
+import io.defradb.cli.command.Flag;
 import io.defradb.cli.config.LogSettingsReader;
 import io.defradb.cli.config.Settings;
 import io.defradb.node.FeedRenewal;
@@ -21,14 +22,15 @@ public final class RenewFeedCommand {
             "renew-feed",
             "Start a new change feed after a restore from a backup",
             RenewFeedCommand::run)
-        .taking(Arguments.none());
+        .taking(Arguments.none())
+        .with(Flag.on("accept-loss", "Continue without the writes of a damaged write-ahead log"));
   }
 
   private static void run(Call call) {
     Settings settings = Settings.of(call);
     LogSettingsReader.apply(settings);
     NodeConfig config = NodeConfigs.of(settings, StartCommand.natives());
-    if (config.store().isInMemory() || !FeedRenewal.run(config)) {
+    if (config.store().isInMemory() || !FeedRenewal.run(config, call.isOn("accept-loss"))) {
       throw new CommandException("there is no store in " + config.store().directory());
     }
   }

@@ -1,5 +1,7 @@
 package io.defradb.http.endpoint.graphql;
 
+import io.defradb.document.JsonWriter;
+import io.defradb.error.DefraException;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
@@ -48,10 +50,28 @@ record GraphqlEndpoint(GraphqlService service, Method method) implements Endpoin
 
   @Override
   public Response handle(HttpCall call) {
-    GraphqlService.Outcome outcome = service.run(call, GraphqlRequestParser.parse(call));
+    GraphqlService.Outcome outcome;
+    try {
+      outcome = service.run(call, GraphqlRequestParser.parse(call));
+    } catch (DefraException failure) {
+      if (failure.code().isStoreFailure()) {
+        return storeFailed(failure);
+      }
+      throw failure;
+    }
     if (outcome instanceof GraphqlService.Outcome.Subscribed subscribed) {
       return Response.events(subscribed.events(), false);
     }
     return Response.json(((GraphqlService.Outcome.Answered) outcome).json());
+  }
+
+  /** Returns both forms of an error, because GraphQL clients may read only {@code errors}. */
+  private static Response storeFailed(DefraException failure) {
+    String message = failure.getMessage();
+    var json = new JsonWriter().beginObject().name("errors").beginArray();
+    json.beginObject().name("message").string(message).endObject().endArray();
+    json.name("data").nullValue();
+    json.name("error").string(message).name("code").string(failure.code().name());
+    return Response.json(500, json.endObject());
   }
 }

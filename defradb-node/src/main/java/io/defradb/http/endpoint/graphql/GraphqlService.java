@@ -39,8 +39,8 @@ public record GraphqlService(GraphqlExecutor executor, Database database, EventB
       return call.transact(
           !request.canWrite(), transaction -> run(request, transaction, call, json));
     } catch (DefraException failure) {
-      if (failure.code() == ErrorCode.BUSY) {
-        throw failure; // status 503: a retry may succeed
+      if (failure.code() == ErrorCode.BUSY || failure.code().isStoreFailure()) {
+        throw failure; // status 5xx: the request is not at fault
       }
       ErrorResponse.write(failure, json);
       return new Outcome.Answered(json);

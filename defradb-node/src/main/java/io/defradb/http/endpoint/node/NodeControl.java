@@ -1,5 +1,6 @@
 package io.defradb.http.endpoint.node;
 
+import io.defradb.error.ErrorCode;
 import java.util.Optional;
 
 /**
@@ -21,6 +22,9 @@ public interface NodeControl {
 
   /** Logs the content of the store, for debugging. */
   void dump();
+
+  /** Returns STORAGE_FULL, STORAGE_FAILED or CORRUPT if the store does not work fully. */
+  Optional<ErrorCode> storeFailure();
 
   /** Returns the metrics page in the Prometheus text format. */
   String metrics();

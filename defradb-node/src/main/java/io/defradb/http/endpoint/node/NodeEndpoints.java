@@ -14,7 +14,7 @@ public final class NodeEndpoints {
   /** Returns {@code others}, the endpoints of the node itself, and one that describes them all. */
   public static List<Endpoint> with(NodeControl node, List<Endpoint> others) {
     var all = new ArrayList<Endpoint>(others);
-    all.add(new HealthCheckEndpoint());
+    all.add(new HealthCheckEndpoint(node));
     all.add(new NodeIdentityEndpoint(node));
     all.add(new PurgeEndpoint(node));
     all.add(new DumpEndpoint(node));

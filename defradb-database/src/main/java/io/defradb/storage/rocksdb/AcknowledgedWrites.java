@@ -1,0 +1,112 @@
+package io.defradb.storage.rocksdb;
+
+import io.defradb.file.FileSync;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records outside the write-ahead log how far writes were acknowledged. Without this, a log that
+ * was truncated or deleted looks like one whose last write was interrupted. Thread-safe.
+ *
+ * <p>The file is updated after each write, without a sync. Its numbers are therefore lower bounds,
+ * except that after a power failure {@code written} can be ahead of the log.
+ *
+ * <pre>
+ * written u64be | synced u64be | boot ID of the machine (text)
+ * </pre>
+ */
+final class AcknowledgedWrites implements AutoCloseable {
+  static final String NAME = "ACKNOWLEDGED";
+
+  private static final int NUMBERS_BYTES = 2 * Long.BYTES;
+
+  /** An interrupt of a writing thread would close a {@code FileChannel}. */
+  private final RandomAccessFile file;
+
+  private final ByteBuffer numbers = ByteBuffer.allocate(NUMBERS_BYTES);
+  private long written;
+  private long synced;
+
+  /**
+   * The content of the file.
+   *
+   * @param written RocksDB's sequence number of the last acknowledged write
+   * @param synced the sequence number up to which writes were synced to disk
+   */
+  record Mark(long written, long synced, String bootId) {}
+
+  private AcknowledgedWrites(RandomAccessFile file, long sequence) {
+    this.file = file;
+    this.written = sequence;
+    this.synced = sequence;
+  }
+
+  /** Reads the mark. Returns null if there is none, as in the stores of earlier versions. */
+  static @Nullable Mark read(Path directory) throws IOException {
+    ByteBuffer bytes;
+    try {
+      bytes = ByteBuffer.wrap(Files.readAllBytes(directory.resolve(NAME)));
+    } catch (NoSuchFileException e) {
+      return null;
+    }
+    return bytes.remaining() < NUMBERS_BYTES
+        ? null
+        : new Mark(
+            bytes.getLong(), bytes.getLong(), StandardCharsets.UTF_8.decode(bytes).toString());
+  }
+
+  /**
+   * Begins to record the writes of a run.
+   *
+   * @param sequence up to which writes are in table files
+   */
+  static AcknowledgedWrites begin(Path directory, long sequence, String bootId) throws IOException {
+    boolean isChanged = !new Mark(sequence, sequence, bootId).equals(read(directory));
+    var file = new RandomAccessFile(directory.resolve(NAME).toFile(), "rw");
+    try {
+      if (isChanged) {
+        byte[] boot = bootId.getBytes(StandardCharsets.UTF_8);
+        var bytes = ByteBuffer.allocate(NUMBERS_BYTES + boot.length);
+        file.write(bytes.putLong(sequence).putLong(sequence).put(boot).array());
+        file.setLength(bytes.capacity());
+        file.getFD().sync();
+        FileSync.sync(directory);
+      }
+      return new AcknowledgedWrites(file, sequence);
+    } catch (IOException e) {
+      file.close();
+      throw e;
+    }
+  }
+
+  synchronized long written() {
+    return written;
+  }
+
+  /** Records that all writes up to a sequence number are stored. */
+  synchronized void note(long sequence, boolean isSynced) {
+    written = Math.max(written, sequence);
+    synced = isSynced ? Math.max(synced, sequence) : synced;
+    try {
+      file.seek(0);
+      file.write(numbers.clear().putLong(written).putLong(synced).array());
+    } catch (IOException e) {
+      // The write itself succeeded, and the earlier numbers remain valid lower bounds.
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    try {
+      file.close();
+    } catch (IOException e) {
+      // Nothing is buffered.
+    }
+  }
+}

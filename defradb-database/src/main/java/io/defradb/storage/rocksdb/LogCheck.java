@@ -1,0 +1,80 @@
+package io.defradb.storage.rocksdb;
+
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.storage.rocksdb.AcknowledgedWrites.Mark;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.WALRecoveryMode;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks that a store has all acknowledged writes, before anything in its directory is changed.
+ * RocksDB alone would silently drop everything after the first damage in its write-ahead log.
+ *
+ * @param reader the store, opened for reading, with the writes before any damage
+ * @param hasLoss whether the store continues although acknowledged writes are or may be missing
+ */
+record LogCheck(RocksDbInstance reader, boolean hasLoss) {
+  private static final Logger LOG = LoggerFactory.getLogger("db");
+
+  /**
+   * Reads the log of an existing store.
+   *
+   * @throws DefraException CORRUPT if acknowledged writes are missing and the policy does not
+   *     accept that
+   */
+  static LogCheck run(
+      Path directory, RocksDbOpener opener, @Nullable Mark mark, LossPolicy policy) {
+    RocksDbInstance reader;
+    String damage = null;
+    try {
+      reader = opener.openReadOnly(WALRecoveryMode.TolerateCorruptedTailRecords);
+    } catch (DefraException e) {
+      if (e.code() != ErrorCode.CORRUPT) {
+        throw e;
+      }
+      damage = String.valueOf(e.context().get("Detail"));
+      reader = opener.openReadOnly(WALRecoveryMode.PointInTimeRecovery);
+    }
+    String detail = damage == null ? "a file *.log is truncated or missing" : damage;
+    boolean isSameBoot =
+        mark != null && !mark.bootId().isEmpty() && mark.bootId().equals(policy.bootId());
+    boolean isLost =
+        mark == null
+            ? damage != null
+            : reader.sequence() < (isSameBoot ? mark.written() : mark.synced());
+    if (isLost && !policy.isAccepted()) {
+      reader.close();
+      throw lost(directory, detail);
+    }
+    // After a power failure, the mark can be older than the last synced write.
+    boolean mayBeLost = damage != null && !isSameBoot;
+    if (isLost) {
+      warn("Accepting the loss of acknowledged writes; the change feed gets a new ID", detail);
+    } else if (mayBeLost) {
+      warn(
+          "Dropping the damaged end of the write-ahead log; the change feed gets a new ID", detail);
+    } else if (mark != null && reader.sequence() < mark.written()) {
+      warn("Writes that were not synced were lost when the machine stopped", detail);
+    }
+    return new LogCheck(reader, isLost || mayBeLost);
+  }
+
+  private static DefraException lost(Path directory, String detail) {
+    return new DefraException(
+        ErrorCode.CORRUPT,
+        "store is corrupt: its write-ahead log is damaged, and acknowledged writes are missing."
+            + " Nothing was changed. Restore a backup, or continue without these writes by"
+            + " `defradb renew-feed --accept-loss` (in an embedded database: acceptLostWrites)",
+        "Directory",
+        directory,
+        "Detail",
+        detail);
+  }
+
+  private static void warn(String event, String detail) {
+    LOG.atWarn().addKeyValue("Detail", detail).log(event);
+  }
+}
