@@ -67,7 +67,7 @@ public record Operation(
 
   /** The part of a request that names its explicit transaction. */
   public enum TransactionSource {
-    /** The header {@code x-defradb-tx}; unknown transactions are ignored. */
+    /** The header {@code x-defradb-tx}. */
     HEADER,
     /** The path parameter {@code id}. */
     PATH

@@ -139,12 +139,11 @@ final class RequestExecution {
     if (match.operation() == null || isProbe(match)) {
       return null;
     }
-    String id =
-        switch (match.operation().transactionSource()) {
-          case HEADER -> request.header("x-defradb-tx");
-          case PATH -> match.parameters().get("id");
-        };
-    return apiDeployment.httpApi().transactions().find(id);
+    TransactionSessions sessions = apiDeployment.httpApi().transactions();
+    return switch (match.operation().transactionSource()) {
+      case HEADER -> sessions.named(request.header("x-defradb-tx"));
+      case PATH -> sessions.find(match.parameters().get("id"));
+    };
   }
 
   private void submit(Router.Match match, @Nullable TransactionSession session) {

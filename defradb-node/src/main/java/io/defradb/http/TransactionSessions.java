@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * earlier runs, which are recognized by their IDs. Safe for use by many threads.
  */
 public final class TransactionSessions implements AutoCloseable {
-  /** The smallest ID. Smaller ones were never assigned, and are ignored. */
+  /** The smallest ID. Smaller ones were never assigned. */
   public static final int ID_MIN = 1_000_000;
 
   /**
@@ -98,12 +98,29 @@ public final class TransactionSessions implements AutoCloseable {
       long number = Long.parseLong(id);
       TransactionSession session = open.get(number);
       if (session == null && isOfAnotherRun(number)) {
-        return new TransactionSession(this, number, null, Principal.ANONYMOUS, nanoClock);
+        return closed(number);
       }
       return session == null ? expired.get(number) : session;
     } catch (NumberFormatException invalid) {
       return null;
     }
+  }
+
+  /**
+   * Returns the transaction in which a request wants to run, or {@code null} if its header is
+   * missing, empty or 0. Any other ID that is not open is returned as closed, so that the request
+   * fails instead of running outside of a transaction.
+   */
+  @Nullable TransactionSession named(@Nullable String id) {
+    if (id == null || id.isEmpty() || id.equals("0")) {
+      return null;
+    }
+    TransactionSession session = find(id);
+    return session == null ? closed(0) : session;
+  }
+
+  private TransactionSession closed(long id) {
+    return new TransactionSession(this, id, null, Principal.ANONYMOUS, nanoClock);
   }
 
   private boolean isOfAnotherRun(long id) {

@@ -69,7 +69,7 @@ class TransactionSessionTest {
   }
 
   @Test
-  void givenAnUnknownOrMalformedId_whenNamed_thenTheRequestRunsOutside() throws IOException {
+  void givenAnUnknownOrMalformedId_whenNamed_thenTheRequestIsRejected() throws IOException {
     var sessions =
         new TransactionSessions(fake.database(), Duration.ofMinutes(1), 0, System::nanoTime, 1);
     Endpoint endpoint =
@@ -86,13 +86,13 @@ class TransactionSessionTest {
             (principal, permission) -> {});
     try (var server = new TestServer(TestServer.settings(), httpApi);
         RawClient client = server.connect()) {
-      for (String id : new String[] {"999", "abc", "", "-1"}) {
+      for (String id : new String[] {"999", "abc", "", "0", "-1"}) {
         assertThat(
                 client
                     .request("GET", "/api/v0/in", "x-defradb-tx: " + id + "\r\n", "")
                     .read()
                     .body())
-            .isEqualTo("false");
+            .contains(id.isEmpty() || id.equals("0") ? "false" : "invalid transaction id");
       }
     }
     assertThat(fake.events).contains("commit 2", "close 2");

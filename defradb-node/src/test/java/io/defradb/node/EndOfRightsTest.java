@@ -176,6 +176,19 @@ class EndOfRightsTest {
   }
 
   @Test
+  void givenAnEndedOrUnknownTransaction_whenAWriteNamesIt_thenNothingIsStored() throws Exception {
+    String discarded = begin(ann);
+    ok(ann, "DELETE", "/api/v0/tx/" + discarded, "");
+
+    for (String id : List.of(discarded, "5", "null")) {
+      assertThat(ann.sendIn(node, id, "POST", "/api/v0/collections/Book", "{\"pages\": 1}").body())
+          .contains("invalid transaction id");
+    }
+
+    assertThat(ann.graphql(node, "{_count(Book: {})}")).isEqualTo("{\"data\":{\"_count\":1}}");
+  }
+
+  @Test
   @Timeout(60)
   void givenOpenStreams_whenTheirTokenExpires_thenEndlessOnesAreCutAndAPollIsComplete()
       throws Exception {
