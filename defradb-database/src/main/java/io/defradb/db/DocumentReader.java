@@ -39,6 +39,14 @@ public interface DocumentReader {
   DocumentCursor byIndex(CollectionVersion collection, IndexDescription index, List<Value> values);
 
   /**
+   * Returns the active documents whose relation refers to {@code target}. The transaction conflicts
+   * with a concurrent one that adds such a document.
+   *
+   * @param keyField the field that contains the relation's DocID
+   */
+  List<DocId> referring(CollectionVersion collection, String keyField, DocId target);
+
+  /**
    * Returns all documents whose value of a field lies between {@code low} and {@code high}, both
    * inclusive, sorted by DocID. May also return documents outside the range.
    *

@@ -30,7 +30,9 @@ public interface LocalState {
     /** Changes of fields that arrived before their collection had the field. */
     LATE_FIELD(9),
     /** Sums of the heads of large collections, by which nodes compare their documents. */
-    HEAD_SUM(10);
+    HEAD_SUM(10),
+    /** The external tables that are written to each collection, with their keys and columns. */
+    INGEST_SOURCE(11);
 
     private final int number;
 

@@ -275,6 +275,11 @@ public final class FakeStore
   }
 
   @Override
+  public List<DocId> referring(CollectionVersion collection, String keyField, DocId target) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
   public DocumentCursor byRange(
       CollectionVersion collection, int fieldIndex, Value low, Value high, boolean isDeletedShown) {
     return cursor(

@@ -1,5 +1,6 @@
 package io.defradb.connect.sink;
 
+import io.defradb.connect.sink.mapping.Row;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -70,6 +71,12 @@ final class HttpIngestClient implements IngestClient {
         throw new NodeChangedException(refusal.getMessage());
       }
       int operation = refusal.answer().path("operation").asInt(BatchRejectedException.UNNAMED);
+      if (refusal.text().startsWith("unknown member")) { // no record is at fault
+        throw new BatchRejectedException(
+            ErrorCode.PROTOCOL_NOT_SPOKEN,
+            "the node is older than this sink, so upgrade it first: " + refusal.getMessage(),
+            BatchRejectedException.UNNAMED);
+      }
       ErrorCode code = code(refusal);
       throw new BatchRejectedException(code, refusal.getMessage() + " (" + code + ")", operation);
     }
@@ -148,17 +155,47 @@ final class HttpIngestClient implements IngestClient {
       out.writeFieldName("relations");
       operation.relations().serialize(out, nodes);
     }
+    if (!operation.row().equals(Row.UNKNOWN)) {
+      write(out, nodes, operation.row());
+    }
     if (settings.isEncrypting()) {
       out.writeBooleanField("encrypt", true);
     }
-    if (!settings.encryptedFields().isEmpty()) {
-      out.writeArrayFieldStart("encryptFields");
-      for (String field : settings.encryptedFields()) {
-        out.writeString(field);
+    writeIfAny(out, "encryptFields", settings.encryptedFields());
+    out.writeEndObject();
+  }
+
+  private static void write(JsonGenerator out, SerializerProvider nodes, Row row)
+      throws IOException {
+    out.writeObjectFieldStart("row");
+    writeIfAny(out, "keyFormat", row.keyFormat());
+    writeIfAny(out, "owner", row.owner());
+    writeIfAny(out, "table", row.table());
+    writeIfAny(out, "missing", row.missing());
+    writeIfAny(out, "unchanged", row.unchanged());
+    if (row.formerKey() != null) {
+      out.writeFieldName("formerKey");
+      row.formerKey().serialize(out, nodes);
+      out.writeBooleanField("deleteFormer", row.isDeletingFormer());
+    }
+    out.writeEndObject();
+  }
+
+  private static void writeIfAny(JsonGenerator out, String name, String text) throws IOException {
+    if (!text.isEmpty()) {
+      out.writeStringField(name, text);
+    }
+  }
+
+  private static void writeIfAny(JsonGenerator out, String name, Set<String> texts)
+      throws IOException {
+    if (!texts.isEmpty()) {
+      out.writeArrayFieldStart(name);
+      for (String text : texts) {
+        out.writeString(text);
       }
       out.writeEndArray();
     }
-    out.writeEndObject();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.defradb.connect.sink;
 
+import io.defradb.connect.sink.mapping.Row;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -113,6 +114,16 @@ class HttpIngestClientTest {
         .hasMessage("no number (INVALID_VALUE)");
   }
 
+  @Test
+  void givenANodeOfAnOlderVersion_whenItDoesNotKnowAMember_thenItIsNoErrorOfTheRecords() {
+    answers(400, "{\"error\":\"unknown member. Name: row\",\"code\":\"INVALID_ARGUMENT\"}");
+    assertThatThrownBy(this::send)
+        .isInstanceOfSatisfying(
+            BatchRejectedException.class,
+            refused -> assertThat(refused.code()).isEqualTo(ErrorCode.PROTOCOL_NOT_SPOKEN))
+        .hasMessageContaining("upgrade it first");
+  }
+
   /** Otherwise every record would become a dead letter, one after the other. */
   @Test
   void givenAProxyThatRefusesWhateverComes_whenAnswered_thenItIsNoErrorOfTheRecords() {
@@ -151,7 +162,7 @@ class HttpIngestClientTest {
     ObjectNode none = JsonNodeFactory.instance.objectNode();
     String text = "é\ud800b \ud83d\ude00";
     ObjectNode key = none.deepCopy().put("k", text);
-    send(Map.of(), new Operation("upsert", "T", null, key, none, none, none));
+    send(Map.of(), new Operation("upsert", "T", null, key, none, none, none, Row.UNKNOWN));
     assertThat(sent).contains("é\\uD800b ");
     assertThat(new ObjectMapper().readTree(sent).at("/operations/0/key/k").asText())
         .isEqualTo(text);

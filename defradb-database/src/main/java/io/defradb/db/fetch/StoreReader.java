@@ -1,5 +1,6 @@
 package io.defradb.db.fetch;
 
+import java.util.ArrayList;
 import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.Principal;
 import io.defradb.db.DocumentCursor;
@@ -221,6 +222,19 @@ public final class StoreReader implements DocumentReader {
         entries.close();
       }
     };
+  }
+
+  @Override
+  public List<DocId> referring(CollectionVersion collection, String keyField, DocId target) {
+    List<DocId> found = new ArrayList<>();
+    try (DocumentCursor documents = scan(collection, null, false)) {
+      for (StoredDocument next = documents.next(); next != null; next = documents.next()) {
+        if (next.value(collection.place(keyField)).equals(new Value.Text(target.text()))) {
+          found.add(next.docId());
+        }
+      }
+    }
+    return found;
   }
 
   @Override

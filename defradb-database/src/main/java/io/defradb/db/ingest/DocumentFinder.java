@@ -45,7 +45,7 @@ final class DocumentFinder {
    * Finds the active document of a business key, or the next free generation. Generations above the
    * recorded one are checked, too, because some documents were written without recording theirs.
    */
-  Found byKey(IngestCollection collection, Map<String, Value> key) {
+  private Found byKey(IngestCollection collection, Map<String, Value> key) {
     String collectionId = collection.version().collectionId();
     DocId base = Generations.docId(key, 0, collection.kinds(), collectionId);
     long generation = collection.hasGenerations() ? Generations.highest(local, base) : 0;
@@ -65,8 +65,34 @@ final class DocumentFinder {
     }
   }
 
+  /**
+   * Finds a document like {@link #byKey(IngestCollection, Map)}.
+   *
+   * @param isByIndex whether to search the unique index on exactly the key's fields first
+   */
+  Found byKey(IngestCollection collection, Map<String, Value> key, boolean isByIndex) {
+    StoredDocument indexed = isByIndex ? byIndex(collection, key).orElse(null) : null;
+    return indexed == null ? byKey(collection, key) : new Found(indexed.docId(), indexed, 0);
+  }
+
+  /**
+   * Returns the deleted document that last had a key; empty if there is none.
+   *
+   * @param free the result of a search for the key, without an active document
+   */
+  Optional<StoredDocument> predecessor(
+      IngestCollection collection, Map<String, Value> key, Found free) {
+    if (free.generation() == 0) {
+      return Optional.empty();
+    }
+    CollectionVersion version = collection.version();
+    DocId docId =
+        Generations.docId(key, free.generation() - 1, collection.kinds(), version.collectionId());
+    return documents.get(version, docId, true);
+  }
+
   /** Finds the active document through a unique index on exactly the key's fields. */
-  Optional<StoredDocument> byIndex(IngestCollection collection, Map<String, Value> key) {
+  private Optional<StoredDocument> byIndex(IngestCollection collection, Map<String, Value> key) {
     IndexDescription index =
         collection
             .uniqueIndexOn(key)

@@ -86,7 +86,7 @@ public final class Ingest {
     Optional<StoredPosition> stored = storedPosition(batch, transaction);
     long done = stored.map(StoredPosition::offset).orElse(NOTHING_APPLIED);
     requireAll(batch.after(), done);
-    var applier = new OperationApplier(transaction, principal);
+    var applier = new OperationApplier(transaction, principal, batch.partition());
     List<Outcome> outcomes = new ArrayList<>(batch.operations().size());
     long greatest = NOTHING_APPLIED;
     for (int i = 0; i < batch.operations().size(); i++) {

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param increments JSON object of amounts to add to counters; {@code null}: none
  * @param relations business keys of the related documents, by relation
  * @param encryption of the document, if the operation creates it
+ * @param row the row of the source; only used if the target is a key
  */
 public record IngestOperation(
     Kind kind,
@@ -23,10 +24,33 @@ public record IngestOperation(
     @Nullable Bytes document,
     @Nullable Bytes increments,
     Map<String, Bytes> relations,
-    EncryptionChoice encryption) {
+    EncryptionChoice encryption,
+    SourceRow row) {
 
   public IngestOperation {
     relations = Map.copyOf(relations);
+  }
+
+  /** Creates an operation without a description of its row. */
+  public IngestOperation(
+      Kind kind,
+      String collection,
+      long offset,
+      Target target,
+      @Nullable Bytes document,
+      @Nullable Bytes increments,
+      Map<String, Bytes> relations,
+      EncryptionChoice encryption) {
+    this(
+        kind,
+        collection,
+        offset,
+        target,
+        document,
+        increments,
+        relations,
+        encryption,
+        SourceRow.UNKNOWN);
   }
 
   /** Creates an operation on unencrypted documents. */

@@ -1,5 +1,9 @@
 package io.defradb.db.ingest;
 
+import io.defradb.db.DocumentReader;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import io.defradb.acp.Principal;
 import io.defradb.crdt.Counter;
 import io.defradb.db.DocumentWriter;
@@ -35,12 +39,17 @@ final class OperationApplier {
   private final Transaction transaction;
   private final DocumentFinder finder;
   private final DocumentWriter writer;
+  private final SourceTables tables;
+  private final Referrers referrers;
   private final Map<String, IngestCollection> collections = new HashMap<>();
 
-  OperationApplier(Transaction transaction, Principal principal) {
+  OperationApplier(Transaction transaction, Principal principal, SourcePartition partition) {
+    DocumentReader documents = transaction.documents(principal);
     this.transaction = transaction;
-    this.finder = new DocumentFinder(transaction.documents(principal), transaction.local());
+    this.finder = new DocumentFinder(documents, transaction.local());
     this.writer = transaction.writer(principal);
+    this.tables = new SourceTables(transaction, documents, partition);
+    this.referrers = new Referrers(transaction.catalog(), documents, writer);
   }
 
   Outcome apply(IngestOperation operation) {
@@ -68,38 +77,84 @@ final class OperationApplier {
     if (found.live() == null) {
       throw notFound(found.docId());
     }
-    return update(operation, collection, found.live(), Map.of());
+    return update(operation, collection, found.live(), document(operation, collection, Map.of()));
   }
 
   private Outcome applyByKey(IngestOperation operation, IngestCollection collection, ByKey target) {
+    SourceRow row = operation.row();
+    tables.requireOwner(collection, row);
+    if (!target.isByIndex()) { // the index finds a document whatever key it was created with
+      tables.requireKeyFormat(collection, row);
+    }
     Map<String, Value> key = collection.parseKey(target.key());
-    StoredDocument indexed =
-        target.isByIndex() ? finder.byIndex(collection, key).orElse(null) : null;
-    Found found =
-        indexed == null ? finder.byKey(collection, key) : new Found(indexed.docId(), indexed, 0);
-    return switch (operation.kind()) {
-      case CREATE -> {
-        if (found.live() != null) {
-          throw new DefraException(
-              ErrorCode.DOCUMENT_EXISTS,
-              "a document with the given ID already exists",
-              "DocID",
-              found.docId());
-        }
-        yield create(operation, collection, key, found);
+    if (operation.kind() == Kind.DELETE) {
+      return delete(operation, collection, finder.byKey(collection, key, target.isByIndex()));
+    }
+    Map<String, Value> document = document(operation, collection, key);
+    Set<String> dropped = tables.droppedFields(collection, row, document.keySet());
+    Optional<StoredDocument> former = formerDocument(collection, row, target.isByIndex());
+    Found found = finder.byKey(collection, key, target.isByIndex());
+    if (found.live() == null) {
+      if (operation.kind() == Kind.UPDATE) {
+        throw notFound(found.docId());
       }
-      case UPDATE -> {
-        if (found.live() == null) {
-          throw notFound(found.docId());
-        }
-        yield update(operation, collection, found.live(), key);
+      document.putAll(unchangedValues(collection, row, former));
+      return create(operation, collection, key, found, document);
+    }
+    if (operation.kind() == Kind.CREATE) {
+      throw new DefraException(
+          ErrorCode.DOCUMENT_EXISTS,
+          "a document with the given ID already exists",
+          "DocID",
+          found.docId());
+    }
+    dropped.forEach(name -> document.putIfAbsent(name, Value.NULL));
+    return update(operation, collection, found.live(), document);
+  }
+
+  /**
+   * Returns the deleted document of the row's former key, and deletes it first if the operation
+   * says so. A document that stays active is not returned: changes of it may still be waiting in
+   * another partition.
+   */
+  private Optional<StoredDocument> formerDocument(
+      IngestCollection collection, SourceRow row, boolean isByIndex) {
+    if (row.formerKey() == null) {
+      return Optional.empty();
+    }
+    Map<String, Value> key = collection.parseKey(row.formerKey());
+    Found found = finder.byKey(collection, key, isByIndex);
+    if (found.live() == null) {
+      return finder.predecessor(collection, key, found);
+    }
+    if (!row.isDeletingFormer()) {
+      return Optional.empty();
+    }
+    writer.delete(collection.version(), found.docId());
+    return Optional.of(found.live());
+  }
+
+  /** Returns the values that a record omits and a new document needs. */
+  private static Map<String, Value> unchangedValues(
+      IngestCollection collection, SourceRow row, Optional<StoredDocument> former) {
+    Map<String, Value> values = new HashMap<>();
+    for (String name : row.unchanged()) {
+      StoredDocument source = former.orElseThrow(() -> valuesUnknown(row));
+      if (collection.kinds().kindOf(name) != null && !collection.field(name).crdt().isCounter()) {
+        values.put(name, source.value(collection.position(name)));
       }
-      case UPSERT, INCREMENT ->
-          found.live() == null
-              ? create(operation, collection, key, found)
-              : update(operation, collection, found.live(), key);
-      case DELETE -> delete(operation, collection, found);
-    };
+    }
+    return values;
+  }
+
+  private static DefraException valuesUnknown(SourceRow row) {
+    return new DefraException(
+        ErrorCode.DOCUMENT_NOT_FOUND,
+        "the record omits unchanged values, and no earlier document of its row provides them: send"
+            + " the row again by a snapshot, and give its table REPLICA IDENTITY FULL; a changed key"
+            + " needs the sink's delete.enabled=true",
+        "Fields",
+        new TreeSet<>(row.unchanged()));
   }
 
   private Outcome delete(IngestOperation operation, IngestCollection collection, Found found) {
@@ -115,7 +170,11 @@ final class OperationApplier {
    * it.
    */
   private Outcome create(
-      IngestOperation operation, IngestCollection collection, Map<String, Value> key, Found found) {
+      IngestOperation operation,
+      IngestCollection collection,
+      Map<String, Value> key,
+      Found found,
+      Map<String, Value> document) {
     if (found.generation() > 0 && !collection.hasGenerations()) {
       throw new DefraException(
           ErrorCode.KEY_DELETED,
@@ -123,7 +182,6 @@ final class OperationApplier {
           "DocID",
           found.docId());
     }
-    Map<String, Value> document = document(operation, collection, key);
     Map<String, Value> increments = increments(operation, collection);
     var first = new LinkedHashMap<>(key);
     if (found.generation() > 0) {
@@ -147,6 +205,9 @@ final class OperationApplier {
         });
     increments.forEach((name, amount) -> rest.merge(name, amount, adder(collection, name)));
     writer.createByKey(collection.version(), found.docId(), first, rest, operation.encryption());
+    finder
+        .predecessor(collection, key, found)
+        .ifPresent(deleted -> referrers.move(collection.version(), deleted.docId(), found.docId()));
     return new Outcome(operation.offset(), Status.CREATED, found.docId());
   }
 
@@ -161,8 +222,8 @@ final class OperationApplier {
       IngestOperation operation,
       IngestCollection collection,
       StoredDocument stored,
-      Map<String, Value> key) {
-    var changes = new LinkedHashMap<>(document(operation, collection, key));
+      Map<String, Value> document) {
+    var changes = new LinkedHashMap<>(document);
     changes
         .entrySet()
         .removeIf(
@@ -176,13 +237,14 @@ final class OperationApplier {
   }
 
   /**
-   * Returns the values to set, without the key's fields. Rejects a value that contradicts the key.
+   * Returns the values to set, without the key's fields, in a map that the caller may change.
+   * Rejects a value that contradicts the key.
    */
   private Map<String, Value> document(
       IngestOperation operation, IngestCollection collection, Map<String, Value> key) {
     Bytes json = operation.document();
     if (json == null && operation.relations().isEmpty()) {
-      return Map.of();
+      return new LinkedHashMap<>();
     }
     if (operation.kind() == Kind.INCREMENT) {
       throw new DefraException(ErrorCode.INVALID_ARGUMENT, "an increment must not have a document");
@@ -214,13 +276,16 @@ final class OperationApplier {
 
   /**
    * Returns the DocID of a related document. The document need not exist yet, because its DocID is
-   * derived from its business key.
+   * derived from its business key. A unique index on the key also finds a document that was created
+   * in another way.
    */
-  private Value related(IngestCollection collection, String relation, Bytes key) {
+  private Value related(IngestCollection collection, String relation, Bytes json) {
     IngestCollection target =
         collections.computeIfAbsent(
             collection.related(relation, transaction.catalog()), this::collection);
-    return new Value.Text(finder.byKey(target, target.parseKey(key)).docId().text());
+    Map<String, Value> key = target.parseKey(json);
+    Found found = finder.byKey(target, key, target.uniqueIndexOn(key).isPresent());
+    return new Value.Text(found.docId().text());
   }
 
   private static Map<String, Value> increments(

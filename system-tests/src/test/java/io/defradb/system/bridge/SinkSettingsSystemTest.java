@@ -195,6 +195,26 @@ class SinkSettingsSystemTest {
   @Test
   @Proves(
       of = DefraSinkConnector.class,
+      value = {"unavailable.value.placeholder", "collection.shared"})
+  void givenAPlaceholderAndASharedCollection_whenSunk_thenValuesStayAndKeysMayDiffer()
+      throws Exception {
+    String collection = collection("name: String part: Int");
+    try (Topic topic = topic()) {
+      testCluster.addSink(
+          topic.name(),
+          collection,
+          Map.of("unavailable.value.placeholder", "?", "collection.shared", "true"));
+      topic.write("{\"id\":\"a\"}", "{\"name\":\"large\"}");
+      topic.write("{\"id\":\"a\"}", "{\"name\":\"?\"}");
+      topic.write("{\"id\":\"b\",\"part\":1}", "{\"name\":\"other\"}");
+      topic.flush();
+      awaitRows(collection, "name", Map.of("a", "large", "b", "other"));
+    }
+  }
+
+  @Test
+  @Proves(
+      of = DefraSinkConnector.class,
       value = {"field.rename", "field.include.list", "field.exclude.list"})
   void givenNamesAndSelections_whenSunk_thenOnlyWhatIsRequestedArrivesUnderItsNewName()
       throws Exception {

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  *     need them
  * @param documentKey the decoded key, if the record's own key only encodes it; {@code null}
  *     otherwise
- * @param origin source of the event, if that is a node; {@code null} otherwise
+ * @param envelope {@code null} unless the record is the change event of a row, or of a node's
+ *     document
  * @param isReplacing whether the document has no other fields any more, and the event does not list
  *     the removed ones
  */
@@ -25,20 +26,27 @@ record Change(
     @Nullable RecordFields fields,
     @Nullable RecordFields before,
     @Nullable RecordFields documentKey,
-    @Nullable Origin origin,
+    @Nullable Envelope envelope,
     boolean isReplacing) {
 
-  /** Debezium's operations for a truncated table and for a message in the database's log. */
-  private static final Set<String> WITHOUT_ROWS = Set.of("t", "m");
+  private static final String TRUNCATE = "t";
+
+  /** Debezium's operation for a message in the database's log. */
+  private static final String MESSAGE = "m";
+
+  private static final Set<String> WITHOUT_ROWS = Set.of(TRUNCATE, MESSAGE);
 
   /** Creates a change that does not replace a document. */
   Change(
       @Nullable RecordFields fields,
       @Nullable RecordFields before,
       @Nullable RecordFields documentKey,
-      @Nullable Origin origin) {
-    this(fields, before, documentKey, origin, false);
+      @Nullable Envelope envelope) {
+    this(fields, before, documentKey, envelope, false);
   }
+
+  /** The operation of a change event, and the description of its source. */
+  record Envelope(String op, RecordFields source) {}
 
   /** A node's feed and its collection. */
   record Origin(String feedId, String collection) {}
@@ -55,15 +63,59 @@ record Change(
         RecordFields.renamed(fields, names, isUsed),
         RecordFields.renamed(before, names, name -> isDelete() && isUsed.test(name)),
         RecordFields.renamed(documentKey, names, isUsed),
-        origin,
+        envelope,
         isReplacing);
   }
 
-  /** Returns the change without fields whose values the event omits. */
-  Change known() {
+  /** Returns the change with only the fields whose names pass a test. */
+  Change filtered(Predicate<String> isKept) {
     return fields == null
         ? this
-        : new Change(fields.known(), before, documentKey, origin, isReplacing);
+        : new Change(fields.filtered(isKept), before, documentKey, envelope, isReplacing);
+  }
+
+  /** Returns the source of the event, if that is a node; {@code null} otherwise. */
+  @Nullable Origin origin() {
+    return envelope != null
+            && envelope.source().value("feedId") instanceof String feedId
+            && envelope.source().value("collection") instanceof String collection
+        ? new Origin(feedId, collection)
+        : null;
+  }
+
+  /**
+   * Returns the table, if the change is Debezium's event of a row and thus lists all columns; empty
+   * otherwise.
+   */
+  String table() {
+    if (envelope == null
+        || origin() != null
+        || !envelope.source().has("connector")
+        || !(envelope.source().value("table") instanceof String table)) {
+      return "";
+    }
+    Object schema = envelope.source().value("schema");
+    Object namespace = schema == null ? envelope.source().value("db") : schema;
+    return namespace == null ? table : namespace + "." + table;
+  }
+
+  /** Returns whether the record says that its row was inserted. */
+  boolean isInsert() {
+    return "c".equals(envelope == null ? flattened("__op") : envelope.op());
+  }
+
+  boolean isUpdateEvent() {
+    return envelope != null && envelope.op().equals("u");
+  }
+
+  /** Returns whether the record is a delete event that a transform has rewritten as a row. */
+  boolean isRewrittenDelete() {
+    return envelope == null
+        && (flattened("__deleted").equals("true") || flattened("__op").equals("d"));
+  }
+
+  private String flattened(String field) {
+    return String.valueOf(fields == null ? null : fields.value(field));
   }
 
   boolean isDelete() {
@@ -99,13 +151,23 @@ record Change(
                 && RecordFields.of(value.value("source")) != null);
   }
 
-  private static Change ofEnvelope(RecordFields value, SinkRecord record) {
+  private static @Nullable Change ofEnvelope(RecordFields value, SinkRecord record) {
+    String op = String.valueOf(value.value("op"));
+    if (op.equals(MESSAGE)) {
+      return null;
+    }
+    if (op.equals(TRUNCATE)) {
+      throw new UnmappableRecordException(
+          "a change event truncates a table, which is not supported: its documents stay until they"
+              + " are deleted at the node; skipped.operations=t in Debezium omits such events",
+          Map.of("Op", op));
+    }
     if (MongoChanges.isInEnvelope(value)) {
       return MongoChanges.ofEnvelope(value, record);
     }
-    String op = String.valueOf(value.value("op"));
     RecordFields before = RecordFields.of(value.value("before"));
-    Origin origin = origin(RecordFields.of(value.value("source")));
+    RecordFields source = RecordFields.of(value.value("source"));
+    var envelope = new Envelope(op, source == null ? new RecordFields(Map.of()) : source);
     return switch (op) {
       case "c", "u", "r" -> {
         RecordFields after = RecordFields.of(value.value("after"));
@@ -113,20 +175,12 @@ record Change(
           throw new UnmappableRecordException(
               "a change event has no after image", Map.of("Op", op));
         }
-        yield new Change(after, before, null, origin);
+        yield new Change(after, before, null, envelope);
       }
-      case "d" -> new Change(null, before, null, origin);
+      case "d" -> new Change(null, before, null, envelope);
       default ->
           throw new UnmappableRecordException(
               "a change event has an operation that is not supported", Map.of("Op", op));
     };
-  }
-
-  private static @Nullable Origin origin(@Nullable RecordFields source) {
-    return source != null
-            && source.value("feedId") instanceof String feedId
-            && source.value("collection") instanceof String collection
-        ? new Origin(feedId, collection)
-        : null;
   }
 }

@@ -43,7 +43,7 @@ final class FieldSelection {
         selected(record, change.fields()),
         selected(record, change.before()),
         change.documentKey(),
-        change.origin(),
+        change.envelope(),
         change.isReplacing());
   }
 

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FieldValues {
   private static final int SHOWN_CHARS_MAX = 200;
+  private static final String RENAME = "field.rename";
 
   private final SinkSettings settings;
 
@@ -58,15 +59,19 @@ final class FieldValues {
       String field,
       FieldKind kind,
       @Nullable Object value) {
+    String advice =
+        text.contains(RENAME)
+            ? text
+            : text + "; " + RENAME + " can send it to a field that you add with another kind";
     Map<String, Object> context = new LinkedHashMap<>();
     context.put("Field", field);
     context.put("Kind", kind.sdl());
     if (settings.isEncrypting() || settings.encryptedFields().contains(field)) {
-      return new UnmappableRecordException(text, context);
+      return new UnmappableRecordException(advice, context);
     }
     context.put("Value", shown(value));
     details.forEach(context::putIfAbsent);
-    return new UnmappableRecordException(text, context, cause);
+    return new UnmappableRecordException(advice, context, cause);
   }
 
   private static String shown(@Nullable Object value) {

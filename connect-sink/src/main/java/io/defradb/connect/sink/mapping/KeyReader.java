@@ -1,5 +1,11 @@
 package io.defradb.connect.sink.mapping;
 
+import java.util.Set;
+import java.util.EnumSet;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.math.BigDecimal;
+import org.apache.kafka.connect.data.Schema;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -18,6 +24,12 @@ final class KeyReader {
   private static final List<String> KAFKA_FIELDS =
       List.of("kafka_topic", "kafka_partition", "kafka_offset");
   private static final List<String> DOC_ID_FIELDS = List.of("docID", "_docID");
+  private static final Pattern INTEGER = Pattern.compile("0|-?[1-9][0-9]*");
+
+  /** Types of fields that the node accepts in a key. */
+  private static final Set<FieldKind> KINDS =
+      EnumSet.of(
+          FieldKind.BOOLEAN, FieldKind.INT, FieldKind.STRING, FieldKind.DATE_TIME, FieldKind.ID);
 
   private final SinkSettings settings;
   private final FieldValues fieldValues;
@@ -46,10 +58,36 @@ final class KeyReader {
   }
 
   /**
+   * Describes the fields of a key. Keys with different descriptions identify different documents
+   * even if they belong to one row: a decimal's digits depend on its scale, and a time's on its
+   * type.
+   */
+  static String format(RecordFields fields, CollectionSchema shape) {
+    Set<String> parts = new TreeSet<>();
+    fields.entries().forEach((name, entry) -> parts.add(name + format(entry, shape.require(name))));
+    return String.join(", ", parts);
+  }
+
+  private static String format(RecordFields.Entry entry, FieldKind kind) {
+    Schema schema = entry.schema();
+    if (schema == null || kind == FieldKind.DATE_TIME) {
+      return "";
+    }
+    if (FieldTypes.of(entry) == FieldKind.DATE_TIME) {
+      return " as " + schema.name();
+    }
+    return kind == FieldKind.STRING
+            && entry.value() instanceof BigDecimal decimal
+            && decimal.scale() > 0
+        ? " with scale " + decimal.scale()
+        : "";
+  }
+
+  /**
    * Returns whether this product's source wrote the record. Its events contain this information
    * only in envelopes.
    */
-  boolean isOfNode(SinkRecord record) {
+  static boolean isOfNode(SinkRecord record) {
     RecordFields fields = RecordFields.of(JsonTexts.structured(record.key()));
     return fields != null && fields.has(DOC_ID_FIELDS.get(0));
   }
@@ -70,7 +108,9 @@ final class KeyReader {
 
   private RecordFields fromRecordKey(SinkRecord record, Change change) {
     if (record.key() == null) {
-      throw new UnmappableRecordException("the record has no key");
+      throw new UnmappableRecordException(
+          "the record has no key: name unique fields of its value with primary.key.mode=record_value and"
+              + " primary.key.fields, or write a document for each record with primary.key.mode=kafka");
     }
     List<String> names = settings.keyFields();
     Object key = JsonTexts.structured(record.key());
@@ -125,7 +165,10 @@ final class KeyReader {
     for (String name : names) {
       RecordFields.Entry entry = fields.get(name);
       if (entry == null || entry.value() == null) {
-        throw new UnmappableRecordException("a key field has no value", Map.of("Field", name));
+        throw new UnmappableRecordException(
+            "a key field has no value: primary.key.fields must name fields that every record has, and"
+                + " field.rename gives a renamed column its former name",
+            Map.of("Field", name));
       }
       entries.put(name, entry);
     }
@@ -165,8 +208,21 @@ final class KeyReader {
   JsonNode value(String name, RecordFields.Entry entry, CollectionSchema shape) {
     FieldKind kind = shape.require(name);
     Object given = entry.value();
-    if (given instanceof CharSequence text && (kind == FieldKind.INT || isExtended(text))) {
-      given = JsonTexts.value(text.toString()); // Debezium's key of a MongoDB document
+    if (!KINDS.contains(kind)) {
+      throw new UnmappableRecordException(
+          "a field cannot be part of a key: declare it as String in the collection, which takes"
+              + " numbers and bytes, or choose other primary.key.fields",
+          Map.of("Field", name, "Kind", kind.sdl()));
+    }
+    if (given instanceof CharSequence text) {
+      if (isExtended(text)) {
+        given = JsonTexts.value(text.toString()); // Debezium's key of a MongoDB document
+      } else if (kind == FieldKind.INT && !INTEGER.matcher(text).matches()) {
+        throw new UnmappableRecordException( // 1.0 would get the document of 1
+            "a key is not an integer, and its field keeps its kind: write the records to another"
+                + " collection with collection.name.format",
+            Map.of("Field", name, "Kind", kind.sdl()));
+      }
     }
     JsonNode json = fieldValues.toJson(name, new RecordFields.Entry(entry.schema(), given), kind);
     return kind == FieldKind.DATE_TIME && json.isTextual()

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param document values to write; empty for a delete
  * @param increments amounts to add to counters
  * @param relations keys of related documents, by relation
+ * @param row the source's row
  */
 public record Operation(
     String op,
@@ -21,4 +22,11 @@ public record Operation(
     @Nullable ObjectNode key,
     ObjectNode document,
     ObjectNode increments,
-    ObjectNode relations) {}
+    ObjectNode relations,
+    Row row) {
+
+  /** Returns whether the operation continues the document of another key. */
+  public boolean isKeyChanged() {
+    return row.formerKey() != null && !row.formerKey().equals(key);
+  }
+}

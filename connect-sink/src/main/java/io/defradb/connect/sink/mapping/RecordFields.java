@@ -40,16 +40,11 @@ record RecordFields(Map<String, Entry> entries) {
     return field.schema().isOptional() ? struct.getWithoutDefault(field.name()) : struct.get(field);
   }
 
-  /** Returns the fields without those whose values the record omits. */
-  RecordFields known() {
-    for (Entry entry : entries.values()) {
-      if (UnavailableValue.isOne(entry.value())) {
-        Map<String, Entry> known = new LinkedHashMap<>(entries);
-        known.values().removeIf(other -> UnavailableValue.isOne(other.value()));
-        return new RecordFields(known);
-      }
-    }
-    return this;
+  /** Returns the fields whose names pass a test. */
+  RecordFields filtered(Predicate<String> isKept) {
+    Map<String, Entry> kept = new LinkedHashMap<>(entries);
+    kept.keySet().removeIf(isKept.negate());
+    return new RecordFields(kept);
   }
 
   /**

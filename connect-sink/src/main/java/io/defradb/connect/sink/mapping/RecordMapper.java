@@ -1,5 +1,11 @@
 package io.defradb.connect.sink.mapping;
 
+import java.util.EnumSet;
+import io.defradb.document.FieldKind;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import java.util.TreeSet;
+import io.defradb.connect.sink.mapping.CollectionNames.Target;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -26,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 public final class RecordMapper {
+  private static final Logger LOG = LoggerFactory.getLogger(RecordMapper.class);
+
   /** The header of events from this product's source that omit some values. */
   private static final String CLAIM = "defradb.claim";
 
@@ -38,6 +46,10 @@ public final class RecordMapper {
   private final KeyReader keys;
   private final SchemaEvolver shapes;
   private final FieldSelection selection;
+  private final UnavailableValue placeholder;
+  private final RowReader rows;
+  private final Set<MetadataEvent> loggedKinds = EnumSet.noneOf(MetadataEvent.class);
+  private boolean isSchemalessLogged;
 
   public RecordMapper(SinkSettings settings, CollectionCatalog collectionCatalog) {
     this.settings = settings;
@@ -47,12 +59,15 @@ public final class RecordMapper {
     this.keys = new KeyReader(settings, fieldValues);
     this.shapes = new SchemaEvolver(settings, collectionCatalog);
     this.selection = new FieldSelection(settings);
+    this.placeholder = new UnavailableValue(settings.placeholderBytes());
+    this.rows = new RowReader(settings, keys, selection);
   }
 
   /**
    * Converts a record. Returns empty if there is nothing to do: for a delete while deletes are
-   * disabled; for an event from the target collection itself, which ends replication loops; and for
-   * a tombstone without a collection or document, which only events identify.
+   * disabled; for a {@link MetadataEvent}; for an event from the target collection itself, which
+   * ends replication loops; and for a tombstone without a collection or document, which only events
+   * identify.
    *
    * @throws UnmappableRecordException for the dead letter queue
    * @throws ConnectException if the node does not respond correctly, which is not the record's
@@ -77,36 +92,119 @@ public final class RecordMapper {
 
   private Optional<Operation> operation(SinkRecord record) {
     Change received = Change.of(record);
-    if (received == null) {
+    if (received == null || isIgnoredMetadata(record, received)) {
       return Optional.empty();
     }
-    Change change =
+    warnIfSchemaless(record, received);
+    Change renamed =
         selection
-            .selected(record, received.known())
+            .selected(record, withoutDeletedValues(received))
             .renamed(settings.renamedFields(), name -> selection.isUsed(record, name));
-    String collection = names.of(record);
-    if (collection == null
+    Set<String> unchanged = unchanged(renamed);
+    Change change =
+        unchanged.isEmpty() ? renamed : renamed.filtered(name -> !unchanged.contains(name));
+    Target target = names.of(record);
+    if (target == null
         || record.value() == null && settings.keyMode() == KeyMode.RECORD_VALUE
         || change.isDelete() && !settings.isDeleteEnabled()
-        || isOwnEvent(change, collection)) {
+        || isOwnEvent(change, target.collection())) {
       return Optional.empty();
     }
+    String collection = target.collection();
     if (change.isDelete() && settings.isCreating() && shapes.find(collection) == null) {
       return Optional.empty(); // it would create the collection with only the key's fields
     }
     boolean isByDocId = settings.keyMode() == KeyMode.DOCID;
     @Nullable RecordFields keyFields = isByDocId ? null : keys.fields(record, change);
     @Nullable RecordFields written = written(record, change);
+    unchanged.removeIf(
+        name -> !selection.isWritten(record, name) || keyFields != null && keyFields.has(name));
     Map<String, String> allowed = allowedNames(record, change, keyFields, collection);
     if (written != null) { // two fields are never merged, even if one is null
       allowed.values().removeIf(written::has);
     }
-    return operation(
-        record,
-        collection,
-        change,
-        RecordFields.renamed(written, allowed, name -> true),
-        RecordFields.renamed(keyFields, allowed, name -> true));
+    var parsed =
+        new ParsedRecord(
+            record,
+            change,
+            target.owner(),
+            RecordFields.renamed(written, allowed, name -> true),
+            RecordFields.renamed(keyFields, allowed, name -> true),
+            unchanged);
+    RecordFields values = values(parsed.written(), parsed.keyFields());
+    return Optional.of(
+        shapes.map(
+            collection, parsed.keyFields(), values, shape -> operation(parsed, values, shape)));
+  }
+
+  /** Returns whether a record is metadata for which no collection was declared. */
+  private boolean isIgnoredMetadata(SinkRecord record, Change change) {
+    RecordFields fields = change.envelope() == null ? change.fields() : null;
+    MetadataEvent kind = fields == null ? null : MetadataEvent.of(record.key(), fields);
+    if (kind == null
+        || !settings.isNamedBySource()
+            && kind.isStoredIn(shapes.find(settings.collection(record.topic())))) {
+      return false;
+    }
+    if (kind == MetadataEvent.COMMIT) {
+      throw new UnmappableRecordException(
+          "the record is a commit, not a document: set output.format=envelope in its source");
+    }
+    if (loggedKinds.add(kind)) {
+      LOG.info("Ignoring records of the kind {}, first seen in {}", kind, record.originalTopic());
+    }
+    return true;
+  }
+
+  private void warnIfSchemaless(SinkRecord record, Change change) {
+    if (!isSchemalessLogged && record.valueSchema() == null && !change.table().isEmpty()) {
+      isSchemalessLogged = true;
+      LOG.warn(
+          "The change events in {} have no schemas, so decimals cannot be told from strings, nor"
+              + " dates from integers. Set key.converter.schemas.enable=true and"
+              + " value.converter.schemas.enable=true in Debezium and in this sink.",
+          record.originalTopic());
+    }
+  }
+
+  /**
+   * Reduces a delete that was rewritten as a row to its key and markers. Its other values can be
+   * nulls and zeros that the row never had. Records that get a document of their own stay complete.
+   */
+  private Change withoutDeletedValues(Change change) {
+    if (!change.isRewrittenDelete() || isDocumentPerRecord()) {
+      return change;
+    }
+    return change.filtered(
+        name ->
+            NodeNames.isReserved(name)
+                || settings
+                    .keyFields()
+                    .contains(settings.renamedFields().getOrDefault(name, name)));
+  }
+
+  /** Returns whether the collection is a log of records, and not a copy of the current rows. */
+  private boolean isDocumentPerRecord() {
+    return settings.keyMode() == KeyMode.KAFKA
+        || settings.insertMode() == InsertMode.INSERT
+        || settings.keyFields().stream().anyMatch(NodeNames::isReserved);
+  }
+
+  /** Returns the fields that have Debezium's placeholder, in a set that the caller may change. */
+  private Set<String> unchanged(Change change) {
+    Set<String> unchanged = new TreeSet<>();
+    if (change.fields() != null) {
+      change
+          .fields()
+          .entries()
+          .forEach(
+              (name, entry) -> {
+                if (placeholder.matches(entry.value())) {
+                  unchanged.add(name);
+                }
+              });
+    }
+    return unchanged;
   }
 
   /**
@@ -135,38 +233,26 @@ public final class RecordMapper {
         .collect(Collectors.toMap(name -> name, NodeNames::unreserved, (a, b) -> a, HashMap::new));
   }
 
-  private Optional<Operation> operation(
-      SinkRecord record,
-      String collection,
-      Change change,
-      @Nullable RecordFields written,
-      @Nullable RecordFields keyFields) {
-    RecordFields values = values(written, keyFields);
-    return Optional.of(
-        shapes.map(
-            collection,
-            keyFields,
-            values,
-            shape -> operation(record, change, written, keyFields, values, shape)));
-  }
-
-  private Operation operation(
-      SinkRecord record,
-      Change change,
-      @Nullable RecordFields written,
-      @Nullable RecordFields keyFields,
-      RecordFields values,
-      CollectionSchema shape) {
+  private Operation operation(ParsedRecord parsed, RecordFields values, CollectionSchema shape) {
+    SinkRecord record = parsed.record();
+    Change change = parsed.change();
+    RecordFields keyFields = parsed.keyFields();
     requireOwnGeneration(record, change, values, shape);
     if (keyFields != null) {
-      requireSameKey(written, keyFields, shape);
+      requireSameKey(parsed.written(), keyFields, shape);
     }
     ObjectNode document = JsonNodeFactory.instance.objectNode();
     ObjectNode increments = JsonNodeFactory.instance.objectNode();
     values.entries().forEach((name, entry) -> fill(name, entry, shape, document, increments));
     ObjectNode relations = relations(change, shape, document);
     if (change.isReplacing()) {
-      clearOthers(record, written, keyFields, shape, document, relations);
+      rows.absentFields(parsed, shape).forEach(document::putNull);
+    }
+    if (change.isUpdateEvent()
+        && !increments.isEmpty()
+        && !isDocumentPerRecord()
+        && rows.replacedKey(parsed, shape) == null) {
+      Differences.subtract(increments, change.before(), shape, fieldValues);
     }
     String op =
         change.isDelete()
@@ -175,42 +261,13 @@ public final class RecordMapper {
     Nesting.check(document);
     Nesting.check(increments);
     Nesting.check(relations);
-    return new Operation(
-        op,
-        shape.name(),
-        keyFields == null ? keys.docId(record) : null,
-        keyFields == null ? null : keys.toJson(keyFields, shape),
-        document,
-        increments,
-        relations);
-  }
-
-  /**
-   * Sets to null the fields that a replaced document no longer has, except counters, fields that
-   * this sink does not write and those that the node generates.
-   */
-  private void clearOthers(
-      SinkRecord record,
-      @Nullable RecordFields written,
-      @Nullable RecordFields keyFields,
-      CollectionSchema shape,
-      ObjectNode document,
-      ObjectNode relations) {
-    for (String name : shape.kinds().keySet()) {
-      boolean isGiven =
-          written != null && written.has(name)
-              || keyFields != null && keyFields.has(name)
-              || relations.has(name.replaceFirst("_id$", ""));
-      boolean isNodes = name.equals(CollectionSchema.GENERATION) && shape.hasGenerations();
-      if (!isGiven
-          && !isNodes
-          && !document.has(name)
-          && !shape.counters().contains(name)
-          && !shape.generated().contains(name)
-          && selection.isCleared(record, name, shape)) {
-        document.putNull(name);
-      }
+    if (keyFields == null) {
+      return new Operation(
+          op, shape.name(), keys.docId(record), null, document, increments, relations, Row.UNKNOWN);
     }
+    ObjectNode key = keys.toJson(keyFields, shape);
+    Row row = rows.describe(parsed, keyFields, key, shape);
+    return new Operation(op, shape.name(), null, key, document, increments, relations, row);
   }
 
   /**
@@ -223,7 +280,7 @@ public final class RecordMapper {
     if (values.value(CollectionSchema.GENERATION) != null
         && shape.hasGenerations()
         && change.origin() == null
-        && !keys.isOfNode(record)) {
+        && !KeyReader.isOfNode(record)) {
       throw new UnmappableRecordException(
           "the node reserves the field generation: rename it (field.rename), or omit it"
               + " (field.exclude.list)",
@@ -299,9 +356,9 @@ public final class RecordMapper {
       return null;
     }
     Set<String> claims = claims(record);
-    Map<String, RecordFields.Entry> written = new LinkedHashMap<>(change.fields().entries());
-    written.keySet().removeIf(name -> !selection.isWritten(record, name) || claims.contains(name));
-    return new RecordFields(written);
+    return change
+        .fields()
+        .filtered(name -> selection.isWritten(record, name) && !claims.contains(name));
   }
 
   /** Returns the record's values that are not part of the key. */
@@ -355,7 +412,12 @@ public final class RecordMapper {
       if (entry == null) {
         continue;
       }
-      shape.require(relation.relation() + "_id");
+      if (shape.kinds().get(relation.relation() + "_id") != FieldKind.ID) {
+        throw new UnmappableRecordException(
+            "the collection has no such relation, and the sink creates none: declare it, or write"
+                + " this topic with a connector that does not name it in relation.fields",
+            Map.of("Collection", shape.name(), "Relation", relation.relation()));
+      }
       if (entry.value() == null) {
         document.putNull(relation.relation() + "_id");
         relations.remove(relation.relation());

@@ -2,7 +2,6 @@ package io.defradb.connect.sink.mapping;
 
 import io.defradb.connect.sink.settings.SinkSettings;
 import io.defradb.document.FieldKind;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -15,10 +14,6 @@ import org.jspecify.annotations.Nullable;
  * the settings allow, creates it or adds missing fields. Fields are never changed or removed.
  */
 final class SchemaEvolver {
-  /** Types of new fields that the node accepts in a key. */
-  private static final Set<FieldKind> KEY_KINDS =
-      EnumSet.of(FieldKind.BOOLEAN, FieldKind.INT, FieldKind.STRING, FieldKind.DATE_TIME);
-
   private final SinkSettings settings;
   private final CollectionCatalog collectionCatalog;
 
@@ -104,9 +99,7 @@ final class SchemaEvolver {
   }
 
   private void requireKey(String name, FieldKind kind) {
-    if (!KEY_KINDS.contains(kind)
-        || name.equals(CollectionSchema.GENERATION)
-        || settings.incrementFields().contains(name)) {
+    if (name.equals(CollectionSchema.GENERATION) || settings.incrementFields().contains(name)) {
       throw new UnmappableRecordException(
           "a field cannot be part of a key: primary.key.mode and primary.key.fields say which are",
           Map.of("Field", name, "Kind", kind.sdl()));
@@ -135,6 +128,8 @@ final class SchemaEvolver {
     Map<String, FieldKind> kinds = new LinkedHashMap<>();
     if (key != null) {
       collect(kinds, key, shape);
+      // A Blob cannot be part of a key, and a String takes the bytes in hexadecimal.
+      kinds.replaceAll((name, kind) -> kind == FieldKind.BLOB ? FieldKind.STRING : kind);
     }
     collect(kinds, values, shape);
     Set<String> counters = new HashSet<>(settings.incrementFields());

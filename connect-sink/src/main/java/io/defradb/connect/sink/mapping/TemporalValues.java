@@ -34,6 +34,10 @@ final class TemporalValues {
   private static final long MICRO = 1_000;
   private static final long NANOS_OF_DAY = Duration.ofDays(1).toNanos();
 
+  /** Debezium's numbers for PostgreSQL's infinite timestamps, in every unit. */
+  private static final Map<Long, String> INFINITE =
+      Map.of(9223372036825200000L, "infinity", -9223372036832400000L, "-infinity");
+
   private TemporalValues() {}
 
   /** Converts a value; {@code null} if it has no such type, or its field stores it unchanged. */
@@ -101,6 +105,10 @@ final class TemporalValues {
   }
 
   private static JsonNode moment(long amount, long perSecond, long nanos) {
+    String infinite = INFINITE.get(amount);
+    if (infinite != null) {
+      return JSON.textNode(infinite);
+    }
     return JSON.textNode(
         dateTime(
             Instant.ofEpochSecond(
@@ -118,11 +126,12 @@ final class TemporalValues {
   private static JsonNode timeOfDay(long nanos, FieldKind kind) {
     if (kind == FieldKind.DATE_TIME) {
       throw new UnmappableRecordException(
-          "a time of day is not a DateTime: use a String or an Int field");
+          "a time of day is not a DateTime: write it to a new field with field.rename");
     }
     if (nanos < 0 || nanos >= NANOS_OF_DAY) { // MySQL's TIME can also be a duration
       throw new UnmappableRecordException(
-          "not a valid time of day: use an Int field", Map.of("Time", Duration.ofNanos(nanos)));
+          "not a valid time of day: declare an Int field for it, which field.rename can choose",
+          Map.of("Time", Duration.ofNanos(nanos)));
     }
     return JSON.textNode(DateTimeFormatter.ISO_LOCAL_TIME.format(LocalTime.ofNanoOfDay(nanos)));
   }

@@ -22,6 +22,8 @@ public final class DocumentConfigKeys {
   public static final String RELATION_FIELDS = "relation.fields";
   public static final String INCREMENT_FIELDS = "crdt.increment.fields";
   static final String BINARY = "binary.handling.mode";
+  static final String PLACEHOLDER = "unavailable.value.placeholder";
+  static final String SHARED = "collection.shared";
   static final String ENCRYPT = "defradb.encrypt";
   public static final String ENCRYPT_FIELDS = "defradb.encrypt.fields";
   private static final String GROUP = "Documents";
@@ -189,6 +191,40 @@ public final class DocumentConfigKeys {
         14,
         Width.SHORT,
         "Binary values");
+    def.define(
+        PLACEHOLDER,
+        Type.STRING,
+        "__debezium_unavailable_value",
+        placeholder(),
+        Importance.LOW,
+        "Debezium's placeholder for an unchanged value that an event omits. Use the value of the"
+            + " same setting in Debezium's connector.",
+        GROUP,
+        15,
+        Width.MEDIUM,
+        "Placeholder");
+    def.define(
+        SHARED,
+        Type.BOOLEAN,
+        false,
+        Importance.LOW,
+        "Whether a collection that is named after a topic or table may get records of others, such"
+            + " as shards, and whether the keys of a topic may have different fields. Records with"
+            + " equal keys then overwrite each other.",
+        GROUP,
+        16,
+        Width.SHORT,
+        "Shared collections");
+  }
+
+  private static ConfigDef.Validator placeholder() {
+    return ConfigDef.LambdaValidator.with(
+        (name, value) -> {
+          if (!(value instanceof String text && text.matches("hex:(\\p{XDigit}{2})+|(?!hex:).+"))) {
+            throw new ConfigException(name, value, "must be a string, or hex: and bytes");
+          }
+        },
+        () -> "a string, or hex: and bytes");
   }
 
   private static ConfigDef.Validator fields() {

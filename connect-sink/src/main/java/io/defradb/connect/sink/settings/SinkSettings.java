@@ -1,5 +1,7 @@
 package io.defradb.connect.sink.settings;
 
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import io.defradb.connect.settings.NodeConfigKeys;
 import io.defradb.connect.settings.NodeConnectionConfig;
 import java.time.Duration;
@@ -20,6 +22,8 @@ import org.apache.kafka.common.config.AbstractConfig;
  * @param includedFields value fields to write; empty = all
  * @param renamedFields new names by old name
  * @param binaryText encoding of bytes in texts for Blob fields
+ * @param placeholder Debezium's placeholder for omitted values: a text, or {@code hex:} and bytes
+ * @param isShared whether several tables, and keys with different fields, may share a collection
  * @param isCreating whether to create missing collections; {@code isEvolving}: whether to add
  *     missing fields
  * @param incrementFields counter fields whose values are amounts to add
@@ -41,6 +45,8 @@ public record SinkSettings(
     FieldList excludedFields,
     Map<String, String> renamedFields,
     BinaryText binaryText,
+    String placeholder,
+    boolean isShared,
     List<RelationKey> relationKeys,
     boolean isCreating,
     boolean isEvolving,
@@ -65,6 +71,7 @@ public record SinkSettings(
   /** The prefix of Connect's own settings among them. */
   static final String OVERRIDE = "override.";
 
+  private static final String HEX = "hex:";
   private static final String TOPIC = "${topic}";
   private static final Pattern INVALID_CHARACTER = Pattern.compile("[^_0-9A-Za-z]");
 
@@ -122,6 +129,8 @@ public record SinkSettings(
         FieldList.of(config.getList(DocumentConfigKeys.FIELDS_EXCLUDED), Map.of()),
         renamedFields,
         BinaryText.of(config.getString(DocumentConfigKeys.BINARY)),
+        config.getString(DocumentConfigKeys.PLACEHOLDER),
+        config.getBoolean(DocumentConfigKeys.SHARED),
         config.getList(DocumentConfigKeys.RELATION_FIELDS).stream()
             .map(RelationKey::parse)
             .toList(),
@@ -148,6 +157,12 @@ public record SinkSettings(
     Map<String, Object> own = new HashMap<>(given);
     own.keySet().removeIf(key -> key.startsWith(OVERRIDE));
     return own;
+  }
+
+  public byte[] placeholderBytes() {
+    return placeholder.startsWith(HEX)
+        ? HexFormat.of().parseHex(placeholder.substring(HEX.length()))
+        : placeholder.getBytes(StandardCharsets.UTF_8);
   }
 
   /** Returns whether the collection's name contains members of an event's {@code source}. */

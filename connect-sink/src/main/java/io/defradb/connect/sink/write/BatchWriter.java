@@ -1,5 +1,6 @@
 package io.defradb.connect.sink.write;
 
+import io.defradb.connect.sink.mapping.Operation;
 import io.defradb.client.NodeRefusal;
 import io.defradb.connect.sink.dlq.DeadLetters;
 import io.defradb.connect.sink.metrics.SinkMetrics;
@@ -26,6 +27,9 @@ final class BatchWriter {
   private static final Logger LOG = LoggerFactory.getLogger(BatchWriter.class);
   private static final Duration DELAY_MAX = Duration.ofSeconds(30);
   private static final int FOR_EVER = -1;
+
+  /** The retry delays that a batch may spend waiting for deletes of other partitions. */
+  private static final int DELETE_WAITS_MAX = 10;
 
   private final IngestClient route;
   private final DeadLetters deadLetters;
@@ -74,6 +78,7 @@ final class BatchWriter {
     }
     int size = adaptiveBatchSize.records();
     long stored = batch.after();
+    int deleteWaits = 0;
     while (!left.isEmpty()) {
       Batch part = batch.part(left.subList(0, Math.min(size, left.size())), stored);
       try {
@@ -85,9 +90,26 @@ final class BatchWriter {
           size = half(part);
         }
       } catch (BatchRejectedException refused) {
-        size = afterRefusal(refused, part, left);
+        if (isBeforeItsDelete(refused, part) && deleteWaits++ < DELETE_WAITS_MAX) {
+          Thread.sleep(retryDelay.toMillis());
+        } else {
+          size = afterRefusal(refused, part, left);
+        }
       }
     }
+  }
+
+  /**
+   * Returns whether the first record needs values of its former key's document, whose delete may
+   * still be waiting in another partition.
+   */
+  private static boolean isBeforeItsDelete(BatchRejectedException refused, Batch part) {
+    Operation first = part.records().get(0).operation();
+    return refused.code() == ErrorCode.DOCUMENT_NOT_FOUND
+        && refused.operation() == 0
+        && first != null
+        && first.isKeyChanged()
+        && !first.row().isDeletingFormer();
   }
 
   private static int half(Batch part) {
@@ -171,8 +193,8 @@ final class BatchWriter {
   }
 
   /**
-   * Sends a batch until the node responds. Returns false if the response did not arrive in time:
-   * over a slow link the complete batch might never succeed, but a part of it can.
+   * Sends a batch until the node responds. Returns false if the response did not arrive in time, or
+   * a provider has failed: the complete batch might never succeed, but a part of it can.
    */
   private boolean isStored(Batch batch) throws InterruptedException {
     Duration delay = retryDelay;
@@ -214,13 +236,21 @@ final class BatchWriter {
               failure.getMessage());
         }
         Thread.sleep(pause.toMillis());
-        if (isLate(failure) && batch.records().size() > 1) {
+        if ((isLate(failure) || isProviderFailing(failure)) && batch.records().size() > 1) {
           adaptiveBatchSize.failed(batch.records().size());
           return false;
         }
         delay = delay.multipliedBy(2).compareTo(DELAY_MAX) > 0 ? DELAY_MAX : delay.multipliedBy(2);
       }
     }
+  }
+
+  /**
+   * Returns whether a service behind the node has failed. Each attempt calls an embedding provider
+   * for all records again, so a batch can exceed the provider's rate limit every time.
+   */
+  private static boolean isProviderFailing(DefraException failure) {
+    return failure instanceof NodeRefusal && failure.code() == ErrorCode.UNAVAILABLE;
   }
 
   /**

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Merges several writes to the same document within one batch of the Kafka sink into a single
  * write. The last value of each field wins, as it would if they were applied one after the other.
- * Increments, deletes and creates are not merged, and no write is moved past them.
+ * Increments, deletes and creates are not merged, and no write is moved past them. The same holds
+ * for key changes. Writes stay apart if their rows differ in columns or omitted values.
  */
 final class ReductionBuffer {
   private static final Set<String> ABSORBING = Set.of("upsert", "update");
@@ -39,14 +40,17 @@ final class ReductionBuffer {
       if (operation == null) {
         continue;
       }
-      boolean isAbsorbing = ABSORBING.contains(operation.op()) && operation.increments().isEmpty();
+      boolean isAbsorbing =
+          ABSORBING.contains(operation.op())
+              && operation.increments().isEmpty()
+              && !operation.isKeyChanged();
       if (!isAbsorbing) {
         last.clear(); // it may refer to any of these documents by another key
         continue;
       }
       Integer before = last.put(Target.of(operation), i);
       Operation earlier = before == null ? null : reduced.get(before).operation();
-      if (before != null && earlier != null) {
+      if (before != null && earlier != null && earlier.row().equals(operation.row())) {
         reduced.set(i, new PendingRecord(reduced.get(i).record(), merged(earlier, operation)));
         reduced.set(before, reduced.get(before).withoutOperation());
       }
@@ -72,6 +76,7 @@ final class ReductionBuffer {
         later.key(),
         document,
         later.increments(),
-        relations);
+        relations,
+        later.row());
   }
 }

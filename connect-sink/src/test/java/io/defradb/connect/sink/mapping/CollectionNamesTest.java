@@ -1,7 +1,7 @@
 package io.defradb.connect.sink.mapping;
 
+import io.defradb.connect.sink.mapping.CollectionNames.Target;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.defradb.connect.sink.settings.SinkSettings;
 import java.util.HashMap;
@@ -23,34 +23,36 @@ class CollectionNamesTest {
   })
   void givenATopic_whenItsRecordsAreNamed_thenTheCollectionHasANameThatItCanHave(
       String format, String topic, String expected) {
-    assertThat(names(format).of(record(topic, "order-items"))).isEqualTo(expected);
+    assertThat(names(format).of(record(topic, "order-items")).collection()).isEqualTo(expected);
   }
 
   @Test
-  void givenTopicsThatDifferOnlyInDots_whenTheyMeetInOneCollection_thenTheSecondIsRefused() {
-    CollectionNames names = names("");
-    assertThat(names.of(record("db.a", ""))).isEqualTo("db_a");
-    assertThat(names.of(record("db.a", ""))).isEqualTo("db_a");
-    assertThatThrownBy(() -> names.of(record("db-a", "")))
-        .isInstanceOf(UnmappableRecordException.class)
-        .hasMessageContaining("collection.name.format")
-        .hasMessageContaining("db.a and db-a");
-    assertThat(names.of(record("db_a", "")))
-        .as("a topic that has the collection's very name is never held up")
-        .isEqualTo("db_a");
-    assertThatThrownBy(() -> names.of(record("db.a", "")))
-        .isInstanceOf(UnmappableRecordException.class)
-        .hasMessageContaining("db_a and db.a");
+  void givenTopicsThatDifferOnlyInDots_whenTheyMeetInOneCollection_thenTheirOwnersDiffer() {
+    assertThat(names("").of(record("db.a", ""))).isEqualTo(new Target("db_a", "db.a"));
+    assertThat(names("").of(record("db-a", ""))).isEqualTo(new Target("db_a", "db-a"));
   }
 
   @Test
-  void givenATopicWithTheNameOfACollection_whenAnotherWouldGoThere_thenTheSecondIsRefused() {
-    CollectionNames names = names("");
-    assertThat(names.of(record("shop_orders", ""))).isEqualTo("shop_orders");
-    assertThatThrownBy(() -> names.of(record("shop-orders", "")))
-        .isInstanceOf(UnmappableRecordException.class)
-        .hasMessageContaining("shop_orders and shop-orders");
-    assertThat(names.of(record("shop_orders", ""))).isEqualTo("shop_orders");
+  void givenATopicWithTheNameOfACollection_whenAnotherWouldGoThere_thenTheirOwnersDiffer() {
+    assertThat(names("").of(record("a_b", ""))).isEqualTo(new Target("a_b", "a_b"));
+    assertThat(names("").of(record("a-b", ""))).isEqualTo(new Target("a_b", "a-b"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', db.public.users, id, users of db.public",
+    "'', db.auth.users, id, users of db.auth",
+    "'', db.public.users_2026, id, users of db.public",
+    "'', db.shard1.users, __dbz__physicalTableIdentifier, users",
+    "'', db.edge1.users, docID, users",
+    "'', eu.users, id, users",
+    "User, db.auth.users, id, ''",
+  })
+  void givenARoutedTopic_whenItsKeysMayBeThoseOfAnotherSchema_thenItsOwnerNamesTheSchema(
+      String format, String topic, String keyField, String owner) {
+    SinkRecord routed =
+        record(topic, "").newRecord("users", 0, null, Map.of(keyField, "k"), null, null, null);
+    assertThat(names(format).of(routed).owner()).isEqualTo(owner);
   }
 
   private static CollectionNames names(String format) {

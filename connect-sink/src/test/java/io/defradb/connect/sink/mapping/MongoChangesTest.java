@@ -143,12 +143,13 @@ class MongoChangesTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"t", "m"})
-  void givenAnEnvelopeWithoutARow_whenMapped_thenItsOperationIsRefused(String op) {
-    Map<String, Object> event = Map.of("op", op, "source", Map.of(), "ts_ms", 1L);
-    assertThatThrownBy(() -> RecordMapperTest.map(Map.of(), Map.of("id", "o1"), event))
+  @Test
+  void givenAnEnvelopeWithoutARow_whenMapped_thenATruncateIsRefusedAndAMessageIsIgnored() {
+    Map<String, Object> truncate = Map.of("op", "t", "source", Map.of(), "ts_ms", 1L);
+    assertThatThrownBy(() -> RecordMapperTest.map(Map.of(), Map.of("id", "o1"), truncate))
         .isInstanceOf(UnmappableRecordException.class)
-        .hasMessageContaining("not supported. Op: " + op);
+        .hasMessageContainingAll("truncates a table", "Op: t");
+    Map<String, Object> message = Map.of("op", "m", "source", Map.of(), "ts_ms", 1L);
+    assertThat(RecordMapperTest.mapped(Map.of(), Map.of("id", "o1"), message)).isEmpty();
   }
 }

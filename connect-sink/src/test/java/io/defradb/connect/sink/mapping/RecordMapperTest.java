@@ -184,6 +184,17 @@ class RecordMapperTest {
   }
 
   @Test
+  void givenAnUpdateEvent_whenItsFieldIsCounted_thenOnlyTheDifferenceIsAdded() {
+    Map<String, String> settings = Map.of("crdt.increment.fields", "visits");
+    Map<String, Object> event =
+        new HashMap<>(Map.of("op", "u", "source", Map.of(), "after", Map.of("visits", 7L)));
+    assertThatThrownBy(() -> map(settings, Map.of("id", "o1"), event))
+        .hasMessageContainingAll("crdt.increment.fields", "Field: visits");
+    event.put("before", Map.of("visits", 5L));
+    assertThat(map(settings, Map.of("id", "o1"), event).increments()).hasToString("{\"visits\":2}");
+  }
+
+  @Test
   void givenAPrimitiveKey_whenOneFieldIsNamed_thenItIsThatField() {
     assertThat(map(Map.of("primary.key.fields", "id"), "o9", Map.of("amount", 1L)).key())
         .hasToString("{\"id\":\"o9\"}");
@@ -582,6 +593,18 @@ class RecordMapperTest {
             .map(record(Map.of("id", "o1"), Map.of("customer_no", 7L, "customer_land", "49")))
             .orElseThrow();
     assertThat(operation.relations()).hasToString("{\"customer\":{\"no\":\"7\",\"land\":49}}");
+  }
+
+  @Test
+  void givenARecordThatTheSettingsDoNotFit_whenMapped_thenTheMessageNamesTheSetting() {
+    assertThatThrownBy(() -> map(Map.of(), null, Map.of("amount", 1L)))
+        .hasMessageContaining("primary.key.mode=record_value");
+    assertThatThrownBy(() -> map(Map.of(), Map.of("raw", new byte[] {1}), Map.of("amount", 1L)))
+        .hasMessageContainingAll("declare it as String", "Kind: Blob");
+    Map<String, String> settings =
+        Map.of("schema.evolution", "basic", "relation.fields", "no:shop.id");
+    assertThatThrownBy(() -> map(settings, Map.of("id", "o1"), Map.of("no", 1L)))
+        .hasMessageContainingAll("relation.fields", "Relation: shop");
   }
 
   @Test

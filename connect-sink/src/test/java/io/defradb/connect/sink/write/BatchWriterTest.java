@@ -1,5 +1,6 @@
 package io.defradb.connect.sink.write;
 
+import io.defradb.connect.sink.mapping.Row;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -194,7 +195,8 @@ class BatchWriterTest {
               json.objectNode(),
               json.objectNode(),
               json.objectNode(),
-              json.objectNode());
+              json.objectNode(),
+              Row.UNKNOWN);
       records.add(
           new PendingRecord(new SinkRecord("t", 0, null, null, null, null, offset), operation));
     }

@@ -1,5 +1,6 @@
 package io.defradb.connect.sink.write;
 
+import io.defradb.connect.sink.mapping.Row;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -85,7 +86,8 @@ class ReductionBufferTest {
         json("{'id':'" + id + "'}"),
         json(document),
         json(increments),
-        json(relations));
+        json(relations),
+        Row.UNKNOWN);
   }
 
   private static ObjectNode json(String text) {

@@ -47,6 +47,11 @@ final class ApplyBatchEndpoint implements Endpoint {
           "docID":{"type":"string"},"match":{"enum":["key","index"]},
           "document":{"type":"object"},"increments":{"type":"object"},
           "relations":{"type":"object","additionalProperties":{"type":"object"}},
+          "row":{"type":"object","properties":{"keyFormat":{"type":"string"},
+          "owner":{"type":"string"},"table":{"type":"string"},
+          "missing":{"type":"array","items":{"type":"string"}},
+          "unchanged":{"type":"array","items":{"type":"string"}},
+          "formerKey":{"type":"object"},"deleteFormer":{"type":"boolean"}}},
           "encrypt":{"type":"boolean"},
           "encryptFields":{"type":"array","items":{"type":"string"}}}}}}}\
           """;

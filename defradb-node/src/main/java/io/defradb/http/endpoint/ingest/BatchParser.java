@@ -1,5 +1,6 @@
 package io.defradb.http.endpoint.ingest;
 
+import io.defradb.db.ingest.SourceRow;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -165,6 +166,7 @@ final class BatchParser {
     Map<String, Bytes> relations = Map.of();
     boolean isEncrypted = false;
     Set<String> encryptedFields = Set.of();
+    SourceRow row = SourceRow.UNKNOWN;
     while (json.nextToken() == JsonToken.FIELD_NAME) {
       String name = json.currentName();
       json.nextToken();
@@ -180,6 +182,7 @@ final class BatchParser {
         case "relations" -> relations = objects(name);
         case "encrypt" -> isEncrypted = bool(name);
         case "encryptFields" -> encryptedFields = texts(name);
+        case "row" -> row = row();
         default -> throw unknown("operation", name);
       }
     }
@@ -191,7 +194,34 @@ final class BatchParser {
         document,
         increments,
         relations,
-        new EncryptionChoice(isEncrypted, encryptedFields));
+        new EncryptionChoice(isEncrypted, encryptedFields),
+        row);
+  }
+
+  private SourceRow row() throws IOException {
+    requireObject("row");
+    String keyFormat = "";
+    String owner = "";
+    String table = "";
+    Set<String> missing = Set.of();
+    Set<String> unchanged = Set.of();
+    Bytes formerKey = null;
+    boolean isDeletingFormer = false;
+    while (json.nextToken() == JsonToken.FIELD_NAME) {
+      String name = json.currentName();
+      json.nextToken();
+      switch (name) {
+        case "keyFormat" -> keyFormat = text(name);
+        case "owner" -> owner = text(name);
+        case "table" -> table = text(name);
+        case "missing" -> missing = texts(name);
+        case "unchanged" -> unchanged = texts(name);
+        case "formerKey" -> formerKey = object(name);
+        case "deleteFormer" -> isDeletingFormer = bool(name);
+        default -> throw unknown("row", name);
+      }
+    }
+    return new SourceRow(keyFormat, owner, table, missing, unchanged, formerKey, isDeletingFormer);
   }
 
   private static Target target(@Nullable Bytes key, @Nullable String docId, boolean isByIndex) {

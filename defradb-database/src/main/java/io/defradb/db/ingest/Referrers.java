@@ -1,0 +1,52 @@
+package io.defradb.db.ingest;
+
+import io.defradb.db.Catalog;
+import io.defradb.db.DocumentReader;
+import io.defradb.db.DocumentWriter;
+import io.defradb.document.DocId;
+import io.defradb.document.Value;
+import io.defradb.schema.CollectionField;
+import io.defradb.schema.CollectionVersion;
+import java.util.Map;
+
+/**
+ * Moves relations from a deleted document to the next generation of its key. In the source, a
+ * foreign key refers to the row that has the key now, and the referring rows send no event when
+ * that row is deleted and inserted again.
+ */
+final class Referrers {
+  private final Catalog catalog;
+  private final DocumentReader documents;
+  private final DocumentWriter writer;
+
+  Referrers(Catalog catalog, DocumentReader documents, DocumentWriter writer) {
+    this.catalog = catalog;
+    this.documents = documents;
+    this.writer = writer;
+  }
+
+  /** Updates all documents that refer to the document {@code from} of the collection. */
+  void move(CollectionVersion target, DocId from, DocId to) {
+    for (CollectionVersion collection : catalog.active()) {
+      for (CollectionField field : collection.fields()) {
+        if (!collection.isView() && refersTo(collection, field, target)) {
+          String keyField = IngestCollection.relationKeyField(field.name());
+          for (DocId referrer : documents.referring(collection, keyField, from)) {
+            writer.update(collection, referrer, Map.of(keyField, new Value.Text(to.text())));
+          }
+        }
+      }
+    }
+  }
+
+  private static boolean refersTo(
+      CollectionVersion collection, CollectionField field, CollectionVersion target) {
+    return field.isPrimary()
+        && field.kind().isRelation()
+        && field
+            .kind()
+            .target(collection.collectionId())
+            .filter(target.collectionId()::equals)
+            .isPresent();
+  }
+}

@@ -1,0 +1,188 @@
+package io.defradb.db.ingest;
+
+import io.defradb.db.DocumentCursor;
+import io.defradb.db.DocumentReader;
+import io.defradb.db.LocalState.Space;
+import io.defradb.db.Transaction;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Remembers which external tables are written to each collection, with their keys and columns, and
+ * rejects records that would duplicate or overwrite documents after a change at the source. The
+ * entries are stored with the batch, so they hold for all tasks of a sink and after restarts. Their
+ * layout is in {@code docs/formats/keys.md}. For one batch.
+ */
+final class SourceTables {
+  private static final String SEPARATOR = "\0";
+
+  private final Transaction transaction;
+  private final DocumentReader documents;
+  private final SourcePartition partition;
+  private final Map<Entry, String> texts = new HashMap<>();
+  private final Map<Entry, Set<String>> fieldSets = new HashMap<>();
+
+  /** The key of a stored entry. */
+  private record Entry(int collection, char type, List<String> names) {
+    byte[] bytes() {
+      byte[] rest = (type + String.join(SEPARATOR, names)).getBytes(StandardCharsets.UTF_8);
+      return ByteBuffer.allocate(Integer.BYTES + rest.length).putInt(collection).put(rest).array();
+    }
+  }
+
+  SourceTables(Transaction transaction, DocumentReader documents, SourcePartition partition) {
+    this.transaction = transaction;
+    this.documents = documents;
+    this.partition = partition;
+  }
+
+  /** Rejects a row of a second table, whose keys would identify the documents of the first one. */
+  void requireOwner(IngestCollection collection, SourceRow row) {
+    String owner = bind(collection, entry(collection, 'o', List.of()), row.owner());
+    if (!owner.equals(row.owner())) {
+      throw new DefraException(
+          ErrorCode.INVALID_ARGUMENT,
+          "two topics or tables map to one collection: separate them with the sink's"
+              + " collection.name.format, or set collection.shared=true if their keys never"
+              + " overlap",
+          "Collection",
+          collection.version().name(),
+          "Names",
+          owner + " and " + row.owner());
+    }
+  }
+
+  /** Rejects a key of another format, which would give each existing row a second document. */
+  void requireKeyFormat(IngestCollection collection, SourceRow row) {
+    Entry entry = entry(collection, 'k', List.of(partition.topic()));
+    String format = bind(collection, entry, row.keyFormat());
+    if (!format.equals(row.keyFormat())) {
+      throw new DefraException(
+              ErrorCode.INVALID_ARGUMENT,
+              "the fields of the key have changed, so existing documents would be duplicated: give a"
+                  + " renamed field its former name with the sink's field.rename, find documents by"
+                  + " a unique index with primary.key.match=index, or write a snapshot to another"
+                  + " collection with collection.name.format",
+              "FormerKey",
+              format,
+              "Key",
+              row.keyFormat())
+          .with("Collection", collection.version().name());
+    }
+  }
+
+  /**
+   * Returns the stored text of an entry. The given text replaces it if there is none, or if the
+   * collection is empty. An empty text matches every entry.
+   */
+  private String bind(IngestCollection collection, Entry entry, String given) {
+    String stored = given.isEmpty() ? given : read(entry);
+    if (stored.equals(given) || !stored.isEmpty() && !isEmpty(collection)) {
+      return stored;
+    }
+    write(entry, given);
+    return given;
+  }
+
+  private boolean isEmpty(IngestCollection collection) {
+    try (DocumentCursor cursor = documents.scan(collection.version(), null, false)) {
+      return cursor.next() == null;
+    }
+  }
+
+  /**
+   * Records the columns of a row, and returns the fields whose columns the table has dropped.
+   * Rejects a row that has lost one column and gained another: the values of a renamed column would
+   * be split between two fields.
+   *
+   * @param written fields to which the operation gives a value or null
+   */
+  Set<String> droppedFields(IngestCollection collection, SourceRow row, Set<String> written) {
+    if (row.table().isEmpty()) {
+      return Set.of();
+    }
+    List<String> names = List.of(partition.sink(), partition.topic(), row.table());
+    Entry currentEntry = entry(collection, 'c', names);
+    Entry seenEntry = entry(collection, 's', names);
+    Set<String> current = fields(currentEntry);
+    Set<String> seen = fields(seenEntry);
+    if (!current.containsAll(written)
+        || !current.containsAll(row.unchanged())
+        || !Collections.disjoint(current, row.missing())) {
+      Set<String> present = new HashSet<>(written);
+      present.addAll(row.unchanged());
+      requireNoRename(row, difference(present, seen), intersection(current, row.missing()));
+      current.removeAll(row.missing());
+      current.addAll(present);
+      seen.addAll(present);
+      write(currentEntry, String.join(SEPARATOR, current));
+      write(seenEntry, String.join(SEPARATOR, seen));
+    }
+    return row.missing().isEmpty() ? Set.of() : intersection(seen, row.missing());
+  }
+
+  private static void requireNoRename(SourceRow row, Set<String> added, Set<String> dropped) {
+    if (!added.isEmpty() && !dropped.isEmpty()) {
+      throw new DefraException(
+              ErrorCode.INVALID_ARGUMENT,
+              "a column seems to be renamed: keep its field with the sink's field.rename=new:former,"
+                  + " or add the former name to field.exclude.list if that column was dropped",
+              "Former",
+              new TreeSet<>(dropped),
+              "New",
+              new TreeSet<>(added))
+          .with("Table", row.table());
+    }
+  }
+
+  private static Set<String> difference(Set<String> all, Set<String> others) {
+    Set<String> result = new HashSet<>(all);
+    result.removeAll(others);
+    return result;
+  }
+
+  private static Set<String> intersection(Set<String> all, Set<String> others) {
+    Set<String> result = new HashSet<>(others);
+    result.retainAll(all);
+    return result;
+  }
+
+  private Entry entry(IngestCollection collection, char type, List<String> names) {
+    int shortId = transaction.catalog().shortId(collection.version().collectionId());
+    return new Entry(shortId, type, names);
+  }
+
+  private Set<String> fields(Entry entry) {
+    return fieldSets.computeIfAbsent(
+        entry,
+        key -> {
+          String text = read(key);
+          return new HashSet<>(text.isEmpty() ? List.of() : List.of(text.split(SEPARATOR)));
+        });
+  }
+
+  private String read(Entry entry) {
+    return texts.computeIfAbsent(
+        entry,
+        key -> {
+          byte[] value = transaction.local().get(Space.INGEST_SOURCE, key.bytes());
+          return value == null ? "" : new String(value, StandardCharsets.UTF_8);
+        });
+  }
+
+  private void write(Entry entry, String text) {
+    texts.put(entry, text);
+    transaction
+        .local()
+        .put(Space.INGEST_SOURCE, entry.bytes(), text.getBytes(StandardCharsets.UTF_8));
+  }
+}

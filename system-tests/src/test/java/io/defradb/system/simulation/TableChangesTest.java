@@ -1,0 +1,317 @@
+package io.defradb.system.simulation;
+
+import org.junit.jupiter.api.Tag;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.apache.kafka.connect.data.Schema.BYTES_SCHEMA;
+import static org.apache.kafka.connect.data.Schema.INT32_SCHEMA;
+import static org.apache.kafka.connect.data.Schema.STRING_SCHEMA;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.net.httpserver.HttpServer;
+import io.defradb.testing.FreePorts;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.connect.data.Decimal;
+import org.apache.kafka.connect.data.Schema;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * A sink follows changes of a table's keys and columns, or rejects the records. Every run is a new
+ * task, so only the node knows what came before.
+ */
+@Tag("slow")
+class TableChangesTest {
+  private static final String UNCHANGED = "__debezium_unavailable_value";
+  private static final AtomicInteger NUMBERS = new AtomicInteger();
+
+  private static RestartingNode node;
+
+  private final DebeziumTable table = new DebeziumTable("public", "t" + NUMBERS.incrementAndGet());
+
+  @BeforeAll
+  static void start(@TempDir Path folder) {
+    node = new RestartingNode(folder);
+  }
+
+  @AfterAll
+  static void stop() {
+    node.close();
+  }
+
+  static Stream<Arguments> keys() {
+    return Stream.of(
+        Arguments.of(STRING_SCHEMA, "7", "B1"),
+        Arguments.of(STRING_SCHEMA, "2026-01-02", "B1"),
+        Arguments.of(INT32_SCHEMA, 7, 8),
+        Arguments.of(BYTES_SCHEMA, new byte[] {1, -2}, new byte[] {3}),
+        Arguments.of(Decimal.schema(2), new BigDecimal("1.50"), new BigDecimal("2.00")));
+  }
+
+  @ParameterizedTest
+  @MethodSource("keys")
+  void givenALargeValue_whenTheKeyOfItsRowChanges_thenTheNewDocumentHasIt(
+      Schema type, Object former, Object key) {
+    table.columns("id", type, "title", "text").insert(former, "a", "large");
+    table.delete(former).insertFrom(former, key, "b", UNCHANGED);
+    assertThat(run(table)).isEmpty();
+    assertThat(rows("title text")).containsExactly("b large");
+  }
+
+  @Test
+  void givenAKeyChangeInTwoPartitions_whenTheCreateComesFirst_thenItWaitsForTheDelete() {
+    table.columns("id", INT32_SCHEMA, "text").insert(1, "outdated");
+    run(table);
+    var other = new DebeziumTable("other", table.name()).columns("id", INT32_SCHEMA, "text");
+    other.insert(3, "before").insertFrom(1, 2, UNCHANGED);
+    var create =
+        CompletableFuture.supplyAsync(
+            () ->
+                run(
+                    other,
+                    "name",
+                    "other",
+                    "collection.shared",
+                    "true",
+                    "flush.retry.delay.ms",
+                    "2000"));
+    await().atMost(Duration.ofMinutes(2)).until(() -> rows("id").contains("3"));
+    run(table.update(1, "large").delete(1));
+    assertThat(create.join()).isEmpty();
+    assertThat(rows("id text")).containsExactly("2 large", "3 before");
+  }
+
+  @Test
+  void givenNoDeletedDocumentWithAnOmittedValue_whenOneWouldBeCreated_thenTheRecordIsRejected() {
+    table.columns("id", INT32_SCHEMA, "text").insert(1, "large").insert(5, "other").delete(5);
+    table.insertFrom(1, 2, UNCHANGED).insertFrom(9, 3, UNCHANGED);
+    table.update(4, UNCHANGED).insert(5, UNCHANGED);
+    assertThat(run(table))
+        .hasSize(4)
+        .allSatisfy(message -> assertThat(message).contains("[text]", "REPLICA IDENTITY FULL"));
+    assertThat(rows("id text")).containsExactly("1 large");
+  }
+
+  @Test
+  void givenEventsThatDebeziumRepeats_whenTheirRowIsDeletedAlready_thenNoneIsRejected() {
+    table.columns("id", INT32_SCHEMA, "title", "text").insert(1, "a", "large");
+    for (int i = 0; i < 2; i++) {
+      table.update(1, "b", UNCHANGED).delete(1).insertFrom(1, 2, "b", UNCHANGED);
+    }
+    assertThat(run(table)).isEmpty();
+    assertThat(rows("id title text")).containsExactly("2 b large");
+  }
+
+  @Test
+  void givenAKeyOfValueFields_whenAnUpdateChangesIt_thenTheRowHasOneDocument() {
+    table.columns("id", INT32_SCHEMA, "mail").insert(1, "a@x");
+    table
+        .updateFrom(new Object[] {1, "a@x"}, 1, "b@x")
+        .updateFrom(new Object[] {1, "b@x"}, 2, "b@x");
+    assertThat(run(table, "primary.key.mode", "record_value", "primary.key.fields", "mail"))
+        .isEmpty();
+    assertThat(rows("id mail generation")).containsExactly("2 b@x null");
+  }
+
+  @Test
+  void givenARenamedKeyColumn_whenItsRowsChange_thenTheyAreRejectedUntilTheFormerNameIsSet() {
+    run(table.columns("id", INT32_SCHEMA, "name").insert(1, "a").insert(2, "b"));
+    table.columns("no", INT32_SCHEMA, "name").update(1, "c").delete(2);
+    assertThat(run(table))
+        .hasSize(2)
+        .allSatisfy(
+            message -> assertThat(message).contains("field.rename", "FormerKey: id, Key: no"));
+    assertThat(run(table.update(1, "c").delete(2), "field.rename", "no:id")).isEmpty();
+    assertThat(rows("id name")).containsExactly("1 c");
+  }
+
+  @Test
+  void givenAnEmptyCollection_whenTheKeyColumnIsRenamed_thenTheNewKeyIsAccepted() {
+    table.columns("id", INT32_SCHEMA).insert(1).delete(1).columns("no", INT32_SCHEMA).insert(1);
+    assertThat(run(table)).isEmpty();
+    assertThat(rows("no")).containsExactly("1");
+  }
+
+  @Test
+  void givenADecimalKey_whenItsScaleChanges_thenTheRowIsNotDuplicated() {
+    table.columns("id", Decimal.schema(1), "name").insert(new BigDecimal("1.5"), "a");
+    table.columns("id", Decimal.schema(2), "name").update(new BigDecimal("1.50"), "b");
+    assertThat(run(table)).singleElement().asString().contains("scale 2", "collection.name.format");
+    assertThat(rows("id name")).containsExactly("1.5 a");
+  }
+
+  @Test
+  void givenAnIntegerKey_whenItBecomesAText_thenRowsKeepTheirDocumentsAndNoOtherKeyGetsThem() {
+    table.columns("id", INT32_SCHEMA, "name").insert(1, "a");
+    table.columns("id", STRING_SCHEMA, "name").update("1", "b");
+    table.insert("1.0", "c").insert(" 1", "d").insert("01", "e");
+    assertThat(run(table)).hasSize(3);
+    assertThat(rows("id name")).containsExactly("1 b");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"false", "true"})
+  void givenADroppedColumn_whenARowChanges_thenOnlyThatFieldBecomesNull(String isReduced) {
+    addSchema(
+        "type %s { id: Int name: String fax: String own: String @default(string: \"mine\") }");
+    table.columns("id", INT32_SCHEMA, "name", "fax").insert(1, "a", "f").insert(2, "b", "g");
+    table.columns("id", INT32_SCHEMA, "name").update(1, "c");
+    table.columns("id", INT32_SCHEMA, "name", "mail").update(2, "d", "m");
+    assertThat(run(table, "use.reduction.buffer", isReduced)).isEmpty();
+    assertThat(rows("name fax mail own")).containsExactly("c null null mine", "d null m mine");
+  }
+
+  @Test
+  void givenAColumnThatIsExcludedLater_whenARowChanges_thenItsFieldKeepsItsValue() {
+    run(table.columns("id", INT32_SCHEMA, "name", "fax").insert(1, "a", "f"));
+    assertThat(run(table.update(1, "b", "g"), "field.exclude.list", "fax")).isEmpty();
+    assertThat(rows("name fax")).containsExactly("b f");
+  }
+
+  @Test
+  void givenARenamedColumn_whenItsRowsChange_thenTheyAreRejectedUntilASettingExplainsIt() {
+    run(table.columns("id", INT32_SCHEMA, "name").insert(1, "a").insert(2, "b"));
+    table.columns("id", INT32_SCHEMA, "title").update(1, "c").update(2, UNCHANGED);
+    assertThat(run(table))
+        .hasSize(2)
+        .allSatisfy(message -> assertThat(message).contains("field.rename", "[name]", "[title]"));
+    assertThat(run(table.update(1, "c"), "field.rename", "title:name")).isEmpty();
+    assertThat(rows("name title")).containsExactly("b null", "c null");
+    assertThat(run(table.update(2, "d"), "field.exclude.list", "name")).isEmpty();
+    assertThat(rows("name title")).containsExactly("b d", "c null");
+  }
+
+  @Test
+  void givenTwoTablesOfOneName_whenTheyMapToOneCollection_thenTheSecondIsRejectedUnlessShared() {
+    run(table.columns("id", INT32_SCHEMA, "name").insert(1, "a").insert(2, "b"));
+    var other = new DebeziumTable("auth", table.name()).columns("id", INT32_SCHEMA, "name");
+    assertThat(run(other.insert(1, "login").delete(2), "name", "other"))
+        .hasSize(2)
+        .allSatisfy(
+            message ->
+                assertThat(message).contains("collection.name.format", "shop.public", "shop.auth"));
+    assertThat(run(table.update(2, "c"))).isEmpty();
+    assertThat(run(other.insert(3, "shard"), "name", "other", "collection.shared", "true"))
+        .isEmpty();
+    assertThat(rows("id name")).containsExactly("1 a", "2 c", "3 shard");
+  }
+
+  @Test
+  void givenChildren_whenTheirParentIsDeletedAndInsertedAgain_thenTheyReferToItsNewDocument() {
+    addSchema(
+        """
+        type %1$sParent { id: Int name: String generation: Int children: [%1$s] }
+        type %1$s { id: Int parent: %1$sParent }
+        """);
+    var parents = new DebeziumTable("public", table.name() + "Parent");
+    run(parents.columns("id", INT32_SCHEMA, "name").insert(1, "a").insert(2, "b"));
+    table.columns("id", INT32_SCHEMA, "no").insert(10, "1").insert(11, "1").insert(20, "2");
+    assertThat(run(table, "relation.fields", "no:parent.id")).isEmpty();
+    run(parents.delete(1).insert(1, "c").delete(1));
+    assertThat(run(parents.insert(1, "d"))).isEmpty();
+    assertThat(rows("id parent{name}"))
+        .containsExactly("10 {\"name\":\"d\"}", "11 {\"name\":\"d\"}", "20 {\"name\":\"b\"}");
+  }
+
+  @Test
+  void givenAParentCreatedByGraphql_whenItsKeyHasAUniqueIndex_thenChildrenReferToIt() {
+    addSchema(
+        """
+        type %1$sParent { id: Int @index(unique: true) name: String children: [%1$s] }
+        type %1$s { id: Int parent: %1$sParent }
+        """);
+    query("mutation { create_%sParent(input: {id: 1, name: \"a\"}) { id } }");
+    table.columns("id", INT32_SCHEMA, "no").insert(10, "1");
+    assertThat(run(table, "relation.fields", "no:parent.id")).isEmpty();
+    assertThat(rows("parent{name}")).containsExactly("{\"name\":\"a\"}");
+  }
+
+  @Test
+  void givenAProviderThatFailsEveryFourthCall_whenABatchNeedsMore_thenItIsStoredInParts()
+      throws IOException {
+    var calls = new AtomicInteger();
+    int port = FreePorts.next();
+    var provider =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
+    provider.createContext(
+        "/",
+        exchange -> {
+          byte[] body = "{\"embedding\":[1],\"embeddings\":[[1]]}".getBytes(StandardCharsets.UTF_8);
+          exchange.sendResponseHeaders(calls.incrementAndGet() % 4 == 0 ? 502 : 200, body.length);
+          exchange.getResponseBody().write(body);
+          exchange.close();
+        });
+    provider.start();
+    try {
+      addSchema(
+          "type %s { id: Int text: String vector: [Float32!] @embedding(fields: [\"text\"],"
+              + " provider: \"ollama\", model: \"m\", url: \"http://127.0.0.1:"
+              + port
+              + "/api\") }");
+      table.columns("id", INT32_SCHEMA, "text").insert(1, "a").insert(2, "b").insert(3, "c");
+      assertThat(run(table.insert(4, "d"))).isEmpty();
+      assertThat(rows("text vector")).containsExactly("a [1]", "b [1]", "c [1]", "d [1]");
+    } finally {
+      provider.stop(0);
+    }
+  }
+
+  /** Runs a sink with the manual's settings for Debezium, and returns its dead letters. */
+  private static List<String> run(DebeziumTable from, String... more) {
+    Map<String, String> settings =
+        new HashMap<>(
+            Map.of(
+                "name", "sink",
+                "defradb.url", node.url(),
+                "collection.name.format", "${source.table}",
+                "auto.create", "true",
+                "schema.evolution", "basic",
+                "delete.enabled", "true",
+                "flush.retry.delay.ms", "1"));
+    for (int i = 0; i < more.length; i += 2) {
+      settings.put(more[i], more[i + 1]);
+    }
+    return SinkRun.over(from.records(), settings);
+  }
+
+  private void addSchema(String sdl) {
+    node.sendRequest(client -> client.addSchema(sdl.formatted(table.name())));
+  }
+
+  private JsonNode query(String request) {
+    return node.sendRequest(client -> client.graphql(request.formatted(table.name()), Map.of()));
+  }
+
+  /** Returns the values of each document as a line, sorted. */
+  private List<String> rows(String fields) {
+    List<String> rows = new ArrayList<>();
+    for (JsonNode row : query("{ %s { " + fields + " } }").path(table.name())) {
+      rows.add(
+          Stream.of(fields.split(" "))
+              .map(field -> row.get(field.replaceFirst("\\{.*", "")))
+              .map(value -> value.isTextual() ? value.asText() : value.toString())
+              .collect(Collectors.joining(" ")));
+    }
+    return rows.stream().sorted().toList();
+  }
+}
