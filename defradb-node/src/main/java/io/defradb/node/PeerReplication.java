@@ -1,5 +1,6 @@
 package io.defradb.node;
 
+import io.defradb.replication.restore.CommitRecovery;
 import io.defradb.acp.Principal;
 import io.defradb.db.Database;
 import io.defradb.document.DocId;
@@ -55,6 +56,7 @@ final class PeerReplication implements Replication {
   private final SubscribedTopics followed;
   private final DocumentSync documentSync;
   private final Replicators replicators;
+  private final CommitRecovery recovery;
   private final HeadReports reports;
   private final ExecutorService workers;
   private final Ping ping;
@@ -65,6 +67,7 @@ final class PeerReplication implements Replication {
       SubscribedTopics followed,
       DocumentSync documentSync,
       Replicators replicators,
+      CommitRecovery recovery,
       HeadReports reports,
       ExecutorService workers,
       RandomGenerator random) {
@@ -73,6 +76,7 @@ final class PeerReplication implements Replication {
     this.followed = followed;
     this.documentSync = documentSync;
     this.replicators = replicators;
+    this.recovery = recovery;
     this.reports = reports;
     this.workers = workers;
     this.ping = new Ping(network.host(), random);
@@ -178,13 +182,15 @@ final class PeerReplication implements Replication {
         () ->
             withPeer(
                 target.peer(),
-                peer ->
-                    replicators.set(
-                        peer,
-                        target.collections(),
-                        target.docIds(),
-                        target.trusted(),
-                        target.filters())));
+                peer -> {
+                  replicators.set(
+                      peer,
+                      target.collections(),
+                      target.docIds(),
+                      target.trusted(),
+                      target.filters());
+                  recovery.resume(peer.id());
+                }));
   }
 
   /**

@@ -1,5 +1,9 @@
 package io.defradb.node;
 
+import io.defradb.replication.restore.CommitRecovery;
+import io.defradb.replication.restore.CommitReturn;
+import io.defradb.replication.restore.SentCommits;
+import io.defradb.replication.restore.SignedHeads;
 import java.util.HashMap;
 import io.defradb.replication.Problem;
 import io.defradb.replication.problem.UnshownDocuments;
@@ -180,6 +184,8 @@ final class PeerServices implements AutoCloseable {
     var unshown = new UnshownDocuments(database, merges, visibleHeads, client, workers);
     var handlers = new HashMap<>(PushLogSender.handlers(receiver, identities.handler()));
     handlers.put(UnshownDocuments.METHOD, unshown::respond);
+    var sentCommits = new SentCommits(database, visibleHeads, client, workers);
+    handlers.put(SentCommits.METHOD, sentCommits::respond);
     RpcServer.register(host, handlers);
     var sender = new PushLogSender(client);
     var heads = new PeerHeads(topics, host.loop());
@@ -250,16 +256,35 @@ final class PeerServices implements AutoCloseable {
             (peer, collection, documents) ->
                 documentSync.fetch(peer, collection, documents, Principal.ANONYMOUS),
             workers);
+    var recovery =
+        new CommitRecovery(
+            database,
+            host,
+            replicators,
+            sentCommits,
+            new SignedHeads(database, heads, bitswap, replicators, policy.did(), workers),
+            new CommitReturn(database, documentSync, replicators, policy.did(), workers),
+            workers);
+    host.listen(recovery);
     var reports = new HeadReports(headSets, headExchange, unshown);
     this.replication =
         new PeerReplication(
-            network, database, followed, documentSync, replicators, reports, workers, random);
+            network,
+            database,
+            followed,
+            documentSync,
+            replicators,
+            recovery,
+            reports,
+            workers,
+            random);
     this.periodicTasks =
         new PeriodicTasks(
             host.loop(),
             workers,
             List.of(
                 receiver::retryPendingCommits,
+                recovery::poll,
                 network::refreshCertificate,
                 followed::updateDocuments,
                 new SubscribedDocumentSync(

@@ -26,6 +26,7 @@ public record Problem(
     FIELD_KIND(Effect.UNSHOWN),
     MERGE_TYPE(Effect.UNSHOWN),
     LOST_WRITE(Effect.WARNING),
+    LOST_COMMIT(Effect.WARNING),
     DELETED_DOCUMENT(Effect.WARNING),
     EQUAL_DOCUMENT(Effect.WARNING),
     UNIQUE_INDEX(Effect.WARNING);
@@ -52,7 +53,7 @@ public record Problem(
     UNDELIVERED,
     /** It does not show the commit's values until its keys or its schema change. */
     UNSHOWN,
-    /** It has merged the commit by the rules, with a result that the author may not expect. */
+    /** It has merged the commits by the rules, with a result that their author may not expect. */
     WARNING
   }
 

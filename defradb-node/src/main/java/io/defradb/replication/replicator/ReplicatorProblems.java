@@ -1,6 +1,5 @@
 package io.defradb.replication.replicator;
 
-import java.util.ArrayList;
 import io.defradb.replication.Problem.Cause;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
@@ -130,12 +129,15 @@ final class ReplicatorProblems {
     return !shown.isEmpty();
   }
 
-  /** Adds a warning that this node has found itself. */
+  /**
+   * Adds a warning that this node has found itself. It is listed under a name of its own, so that a
+   * push of its document does not replace it.
+   */
   synchronized void warn(Problem problem) {
-    List<Problem> all = new ArrayList<>(listed.getOrDefault(problem.docId(), List.of()));
-    all.remove(problem);
-    all.add(problem);
-    store(Set.of(), Set.of(), Map.of(problem.docId(), all));
+    store(
+        Set.of(),
+        Set.of(),
+        Map.of(problem.cause().label() + " " + problem.docId(), List.of(problem)));
     log.add(store.peer(), problem);
   }
 

@@ -119,6 +119,10 @@ final class ReplicatorTask {
     return progress.problems();
   }
 
+  void warn(Problem problem) {
+    problems.warn(problem);
+  }
+
   /** Returns the number of documents that the peer has stored and does not show. */
   int countUnshown() {
     return problems.countUnshown();

@@ -373,6 +373,19 @@ public final class Replicators implements AutoCloseable {
         && !state.isFiltered(log.collectionId());
   }
 
+  /** Returns the targets of the running replicators. */
+  public Set<PeerId> peers() {
+    return isClosed ? Set.of() : new TreeSet<>(tasks.keySet());
+  }
+
+  /** Logs a warning about a document, and lists it in the status of a peer's replicator. */
+  public void warn(PeerId peer, Problem problem) {
+    ReplicatorTask task = tasks.get(peer);
+    if (task != null) {
+      task.warn(problem);
+    }
+  }
+
   /** Returns the replicators in the form that users see, sorted by peer ID. */
   public List<Replicator> list() {
     List<Replicator> list = new ArrayList<>();

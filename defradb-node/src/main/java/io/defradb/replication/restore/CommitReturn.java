@@ -1,0 +1,172 @@
+package io.defradb.replication.restore;
+
+import java.util.ArrayList;
+import io.defradb.replication.Problem.Cause;
+import io.defradb.schema.CollectionVersion;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import io.defradb.db.Database;
+import io.defradb.document.DocId;
+import io.defradb.replication.DocumentHeads;
+import io.defradb.replication.docsync.DocumentSync;
+import java.util.concurrent.Executor;
+import io.defradb.replication.FetchedDocument;
+import java.util.LinkedHashMap;
+import java.util.List;
+import io.defradb.db.log.LogEntry;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import io.defradb.db.log.Origin;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.acp.Principal;
+import io.defradb.replication.Problem;
+import io.defradb.replication.replicator.Replicators;
+import io.defradb.db.Transaction;
+
+/**
+ * Fetches those of the commits that a peer has from this node which this node has lost, and reports
+ * the ones that do not return. Thread-safe.
+ */
+public final class CommitReturn {
+  private static final Logger LOG = LoggerFactory.getLogger("net");
+
+  private final Database database;
+  private final DocumentSync documentSync;
+  private final Replicators replicators;
+  private final LostWrites lostWrites;
+  private final String self;
+  private final Executor workers;
+
+  /** Creates the service. {@code self} is this node's DID, empty if it has none. */
+  public CommitReturn(
+      Database database,
+      DocumentSync documentSync,
+      Replicators replicators,
+      String self,
+      Executor workers) {
+    this.database = database;
+    this.documentSync = documentSync;
+    this.replicators = replicators;
+    this.lostWrites = new LostWrites(database, self);
+    this.self = self;
+    this.workers = workers;
+  }
+
+  /** Fetches the lost commits, and returns whether no later attempt is needed. Reads the store. */
+  CompletionStage<Boolean> fetch(PeerId peer, List<SentCommit> sent) {
+    Map<CollectionVersion, List<SentCommit>> lost = new LinkedHashMap<>();
+    Map<SentCommit, String> unavailable = new LinkedHashMap<>();
+    boolean isComplete = true;
+    try (Transaction transaction = database.begin(true)) {
+      for (SentCommit commit : sent) {
+        LogEntry entry = transaction.commits().entry(commit.cid()).orElse(null);
+        if (entry != null && !hasReturned(entry, peer, commit, transaction)) {
+          continue; // this includes the commits of dropped collections
+        }
+        CollectionVersion collection =
+            transaction.catalog().activeById(commit.collectionId()).orElse(null);
+        if (collection == null) {
+          unavailable.put(
+              commit, "this node lacks its collection. Add the type, and set the replicator again");
+          isComplete = false;
+        } else if (wouldBePublic(collection, commit.docId(), transaction)) {
+          unavailable.put(
+              commit,
+              "the document would have no owner and be public. Let its owner fetch it with POST /p2p/documents/fetch");
+        } else {
+          lost.computeIfAbsent(collection, any -> new ArrayList<>()).add(commit);
+        }
+      }
+    }
+    unavailable.forEach((commit, reason) -> warn(peer, commit, reason));
+    CompletionStage<Boolean> all = CompletableFuture.completedFuture(isComplete);
+    for (Map.Entry<CollectionVersion, List<SentCommit>> next : lost.entrySet()) {
+      all =
+          all.thenComposeAsync(
+              before -> fetch(peer, next.getKey(), next.getValue()).thenApply(now -> before && now),
+              workers);
+    }
+    return all;
+  }
+
+  /** Returns whether a lost commit has come back in another way, such as a subscription. */
+  private boolean hasReturned(
+      LogEntry entry, PeerId peer, SentCommit commit, Transaction transaction) {
+    return entry.origin() instanceof Origin.Remote remote
+        && (remote.peerId().equals(peer.toString()) || self.equals(entry.signer()))
+        && transaction.merger().isApplied(commit.cid());
+  }
+
+  private static boolean wouldBePublic(
+      CollectionVersion collection, @Nullable DocId docId, Transaction transaction) {
+    return collection.policy() != null
+        && (docId == null
+            || (transaction.commits().tip(collection, docId).isEmpty()
+                && transaction.access().owner(collection, docId) == null));
+  }
+
+  private CompletionStage<Boolean> fetch(
+      PeerId peer, CollectionVersion collection, List<SentCommit> lost) {
+    List<DocumentHeads> documents =
+        lost.stream()
+            .map(
+                commit ->
+                    new DocumentHeads(
+                        commit.document(), List.of(commit.cid().toString()), List.of()))
+            .toList();
+    return documentSync
+        .fetch(peer, collection, documents, Principal.ANONYMOUS)
+        .thenApplyAsync(results -> fetched(peer, collection, lost, results), workers);
+  }
+
+  private boolean fetched(
+      PeerId peer,
+      CollectionVersion collection,
+      List<SentCommit> lost,
+      List<FetchedDocument> results) {
+    int applied = 0;
+    for (int i = 0; i < lost.size(); i++) {
+      SentCommit commit = lost.get(i);
+      FetchedDocument result = results.get(i);
+      DocId docId = commit.docId();
+      if (result.state() != FetchedDocument.State.APPLIED) {
+        warn(
+            peer,
+            commit,
+            result.error().isEmpty()
+                ? "this node lacks its key. Start both nodes with --kms pubsub"
+                : result.error());
+        continue;
+      }
+      applied++;
+      if (docId != null) {
+        lostWrites
+            .repeat(collection, docId, commit.cid())
+            .ifPresent(problem -> replicators.warn(peer, problem));
+      }
+    }
+    if (applied > 0) {
+      LOG.atWarn()
+          .addKeyValue("Peer", peer)
+          .addKeyValue("Collection", collection.name())
+          .addKeyValue("Count", applied)
+          .log(
+              "Fetched documents back that this node had sent and lost, as after a restore from an older copy");
+    }
+    return applied == lost.size();
+  }
+
+  private void warn(PeerId peer, SentCommit commit, String reason) {
+    replicators.warn(
+        peer,
+        new Problem(
+            Cause.LOST_COMMIT,
+            commit.collection(),
+            commit.document(),
+            "",
+            commit.cid().toString(),
+            "the peer has a commit that this node has lost and cannot fetch back: " + reason));
+  }
+}
