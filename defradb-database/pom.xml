@@ -56,6 +56,13 @@
       <artifactId>graphql-java</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <!-- Judges the results of filters. -->
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <version>${h2.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

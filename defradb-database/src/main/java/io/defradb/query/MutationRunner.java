@@ -4,7 +4,6 @@ import io.defradb.acp.Principal;
 import io.defradb.db.DocIdList;
 import io.defradb.db.DocumentWriter;
 import io.defradb.db.Transaction;
-import io.defradb.document.DocId;
 import io.defradb.document.JsonWriter;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;
@@ -16,13 +15,13 @@ import io.defradb.query.plan.RootPlan;
 import io.defradb.query.plan.SelectPlan;
 import io.defradb.request.Mutation;
 import io.defradb.request.Selection;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
 /**
- * Runs create, update, upsert and delete mutations and writes the changed documents as the
- * response. All affected documents are determined before the first write.
+ * Runs create, update, upsert and delete mutations and writes exactly the changed documents as the
+ * response, also those that no longer match the filter. All affected documents are determined
+ * before the first write.
  */
 public final class MutationRunner {
   private static final int SAMPLED_ROWS = 1000;
@@ -37,20 +36,19 @@ public final class MutationRunner {
     this.principal = principal;
   }
 
-  /**
-   * The outcome of a mutation.
-   *
-   * @param docIds the documents that it has created, updated or deleted
-   * @param selected the rows of the response
-   */
-  public record Outcome(List<DocId> docIds, PlanNode selected) {}
-
   void run(RootPlan.Change change, JsonWriter out) {
-    newContext().write(new SelectPlan(apply(change).selected(), change.answer().outputs()), out);
+    Mutation mutation = change.mutation();
+    DocIdList changed = apply(change);
+    boolean isDelete = mutation instanceof Mutation.Delete;
+    boolean isSorted = isDelete || mutation instanceof Mutation.Create;
+    var rows =
+        new PlanNode.DocIdLookup(
+            change.collection(), isSorted ? changed.sorted() : changed, isDelete);
+    newContext().write(new SelectPlan(rows, change.answer().outputs()), out);
   }
 
-  /** Changes the documents, without a response. */
-  public Outcome apply(RootPlan.Change change) {
+  /** Changes the documents, and returns those that it has created, updated or deleted. */
+  public DocIdList apply(RootPlan.Change change) {
     Mutation mutation = change.mutation();
     if (mutation instanceof Mutation.Create create) {
       return create(change, create);
@@ -61,11 +59,7 @@ public final class MutationRunner {
     return mutation instanceof Mutation.Upsert upsert ? upsert(change, upsert) : delete(change);
   }
 
-  /** Creates one document per input. Without input, the response has all documents. */
-  private Outcome create(RootPlan.Change change, Mutation.Create create) {
-    if (create.inputs().isEmpty()) {
-      return new Outcome(List.of(), change.matching());
-    }
+  private DocIdList create(RootPlan.Change change, Mutation.Create create) {
     var encryption =
         new DocumentWriter.EncryptionChoice(create.isEncrypted(), create.encryptedFields());
     transaction.checkCapacity(create.inputs().size());
@@ -74,14 +68,10 @@ public final class MutationRunner {
     for (Map<String, Value> input : create.inputs()) {
       docIds.add(writer.create(change.collection(), input, encryption));
     }
-    return lookup(change, docIds.build(), false);
+    return docIds.build();
   }
 
-  /**
-   * Updates the matching documents. The selection runs again afterwards, so documents that no
-   * longer match are left out of the response.
-   */
-  private Outcome update(RootPlan.Change change, Mutation.Update update) {
+  private DocIdList update(RootPlan.Change change, Mutation.Update update) {
     // Without input a commit is written as well, by every node, so that their heads agree.
     Map<String, Value> input = Objects.requireNonNullElse(update.input(), Map.of());
     DocIdList docIds = newContext().docIds(change.matching());
@@ -89,46 +79,41 @@ public final class MutationRunner {
     boolean isChangeAnswered = // old values do not predict the response size
         update.selections().stream()
             .anyMatch(it -> it instanceof Selection.Field field && input.containsKey(field.name()));
-    // Documents that were selected by a filter may no longer match after the update.
-    if (!isChangeAnswered && change.matching() instanceof PlanNode.Scan) {
+    if (!isChangeAnswered) {
       requireShortAnswer(change, docIds.size());
     }
     DocumentWriter writer = transaction.writer(principal);
     docIds.forEach(docId -> writer.update(change.collection(), docId, input));
-    return new Outcome(docIds, change.matching());
+    return docIds;
   }
 
-  /**
-   * Updates the single matching document or creates a new one. The response has only documents that
-   * match afterwards; after a create, only the created one.
-   */
-  private Outcome upsert(RootPlan.Change change, Mutation.Upsert upsert) {
+  /** Updates the single matching document or creates a new one. */
+  private DocIdList upsert(RootPlan.Change change, Mutation.Upsert upsert) {
     // Two matches are enough to reject the request.
-    List<DocId> matching = newContext().docIds(new PlanNode.Limit(change.matching(), 0, 2));
+    DocIdList matching = newContext().docIds(new PlanNode.Limit(change.matching(), 0, 2));
     if (matching.size() > 1) {
       throw new DefraException(
           ErrorCode.INVALID_REQUEST, "cannot upsert multiple matching documents");
     }
     DocumentWriter writer = transaction.writer(principal);
     if (matching.isEmpty()) {
-      DocId created =
-          writer.create(change.collection(), upsert.create(), DocumentWriter.EncryptionChoice.NONE);
-      boolean isReturned = newContext().docIds(change.matching()).contains(created);
-      List<DocId> returned = isReturned ? List.of(created) : List.of();
-      return new Outcome(
-          List.of(created), new PlanNode.DocIdLookup(change.collection(), returned, false));
+      var created = new DocIdList.Builder();
+      created.add(
+          writer.create(
+              change.collection(), upsert.create(), DocumentWriter.EncryptionChoice.NONE));
+      return created.build();
     }
     writer.update(change.collection(), matching.get(0), upsert.update());
-    return new Outcome(matching, change.matching());
+    return matching;
   }
 
-  private Outcome delete(RootPlan.Change change) {
+  private DocIdList delete(RootPlan.Change change) {
     DocIdList docIds = newContext().docIds(change.matching());
     transaction.checkCapacity(docIds.size());
     requireShortAnswer(change, docIds.size());
     DocumentWriter writer = transaction.writer(principal);
     docIds.forEach(docId -> writer.delete(change.collection(), docId));
-    return lookup(change, docIds, true);
+    return docIds;
   }
 
   /**
@@ -142,11 +127,6 @@ public final class MutationRunner {
       newContext().write(new SelectPlan(first, change.answer().outputs()), sample);
       limits.checkResponseSize(sample.length() * rows / SAMPLED_ROWS);
     }
-  }
-
-  private static Outcome lookup(RootPlan.Change change, DocIdList docIds, boolean isDeletedShown) {
-    return new Outcome(
-        docIds, new PlanNode.DocIdLookup(change.collection(), docIds.sorted(), isDeletedShown));
   }
 
   /** Creates a new context for every read, because it caches values that a write makes stale. */

@@ -126,7 +126,7 @@ public final class RequestRunner {
   /**
    * Writes the {@code data} of a subscription event for one commit. It is a list with the document
    * as of {@code cid}, or an empty list if the document does not match the filter or the commit
-   * belongs to a collection. All arguments of {@code select} but the filter are ignored.
+   * belongs to a collection. Only the filter and the DocIDs of {@code select} apply.
    *
    * @param docId the document, or null for a commit of a collection
    */
@@ -137,8 +137,13 @@ public final class RequestRunner {
       Transaction transaction,
       Principal principal,
       JsonWriter out) {
+    List<String> docIds =
+        docId == null || (select.docIds() != null && !select.docIds().contains(docId.text()))
+            ? List.of()
+            : List.of(docId.text());
     boolean isLatest =
         docId == null
+            || docIds.isEmpty()
             || transaction
                 .commits()
                 .heads(docId)
@@ -150,7 +155,7 @@ public final class RequestRunner {
             select.responseName(),
             select.name(),
             select.collection(),
-            docId == null ? List.of() : List.of(docId.text()),
+            docIds,
             isLatest ? null : cid.toString(),
             select.filter(),
             null,

@@ -41,7 +41,7 @@ public record Aggregate(String responseName, String function, List<Target> targe
       return field != null && field.startsWith("_");
     }
 
-    /** Returns the equivalent selection of the list, without members. */
+    /** Returns the equivalent selection of the list, without members, for explanations. */
     public Select selected() {
       return new Select(
           host, host, host, null, null, filter, writtenOrder, null, page, false, List.of());

@@ -184,6 +184,13 @@ public sealed interface Filter {
     /** A condition on array elements with {@code _any}, {@code _all} or {@code _none}. */
     record Elements(String quantifier, Condition element) implements Condition {}
 
+    /** A condition on the value at {@code path} inside an element of a JSON list. */
+    record AtPath(List<String> path, Condition condition) implements Condition {
+      public AtPath {
+        path = List.copyOf(path);
+      }
+    }
+
     /** Several operators on one value, which must all hold. */
     record All(List<Condition> parts) implements Condition {
       public All {

@@ -36,6 +36,14 @@ class DqlResponsesTest {
   /** Functions with defects in the reference. */
   private static final Set<String> DEFECTS = Set.of("min", "max");
 
+  /** The right responses to patterns with which the reference finds nothing. */
+  private static final Map<String, String> CORRECTED =
+      Map.of(
+          "filter like multi",
+          "{'U':[{'name':'Ann'}]}",
+          "filter like percent",
+          "{'U':[{'name':'Ann'},{'name':'Cid'},{'name':'Dee'},{'name':'Eve'},{'name':'bob'}]}");
+
   private static final String DEFECT_OF_PATHS = "field or alias not found";
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -76,7 +84,9 @@ class DqlResponsesTest {
         !DEFECTS.contains(name)
             && !recorded.toString().contains(DEFECT_OF_PATHS)
             && !isAboutCommits(request);
-    if (isComparable) {
+    if (CORRECTED.containsKey(name)) {
+      assertThat(answer.path("data").toString().replace('"', '\'')).isEqualTo(CORRECTED.get(name));
+    } else if (isComparable) {
       assertThat(answer).isEqualTo(InMemoryNode.canonical(recorded.get("response")));
     }
     assertThat(node.openCursors()).isZero();

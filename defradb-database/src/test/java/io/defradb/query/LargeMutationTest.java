@@ -80,16 +80,13 @@ class LargeMutationTest {
         .allSatisfy(document -> assertThat(document).doesNotContainKey("name"));
   }
 
-  /** Documents that no longer match are not returned. */
   @Test
-  void givenAnUpdateOutOfItsFilter_whenAllMatch_thenItsEmptyAnswerIsNotTooLarge() {
+  void givenAnUpdateOutOfItsFilter_whenAllMatch_thenItsResponseIsTooLarge() {
     try (Transaction transaction = fixture.database().begin(false)) {
-      assertThat(
-              run(
-                  "mutation { update_User(filter: {name: {_eq: null}}, input: {name: \"new\"})"
-                      + " { _docID } }",
-                  transaction))
-          .isEqualTo("{\"update_User\":[]}");
+      String update =
+          "mutation { update_User(filter: {name: {_eq: null}}, input: {name: \"new\"}) { _docID } }";
+      assertThatThrownBy(() -> run(update, transaction))
+          .hasMessageStartingWith("response is too large");
     }
   }
 }

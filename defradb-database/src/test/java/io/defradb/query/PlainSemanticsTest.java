@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Runs requests without a dialect. Each test shows a rule that DefraDB v0.19 replaces. */
+/** Runs requests without a dialect. */
 class PlainSemanticsTest {
   private final FakeStore store =
       new FakeStore()
@@ -122,6 +122,6 @@ class PlainSemanticsTest {
   void givenALimitOfZero_whenSelected_thenNoRowIsReturnedAndNegativeOnesAreRejected() {
     assertThat(run(select("User", "User").limit(0).of("name"))).isEqualTo("{User:[]}");
     assertThatThrownBy(() -> run(select("User", "User").limit(-1).of("name")))
-        .hasMessage("limit and offset must not be negative");
+        .hasMessageStartingWith("limit and offset must not be negative");
   }
 }

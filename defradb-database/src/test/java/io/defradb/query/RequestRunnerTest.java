@@ -231,7 +231,7 @@ class RequestRunnerTest {
   }
 
   @Test
-  void givenAnUpdateOutOfItsFilter_whenAnswered_thenTheDocumentIsMissing() {
+  void givenAnUpdateOutOfItsFilter_whenAnswered_thenTheDocumentIsReturned() {
     var update =
         new Mutation.Update(
             "u",
@@ -240,7 +240,7 @@ class RequestRunnerTest {
             where("age", "_eq", number(25)),
             Map.of("age", Value.NULL),
             List.of(Requests.field("name")));
-    assertThat(run(runner, mutation(update))).isEqualTo("{\"u\":[]}");
+    assertThat(run(runner, mutation(update))).isEqualTo("{\"u\":[{\"name\":\"Cid\"}]}");
     assertThat(run(select("User", "User").docIds("c").of("age")))
         .isEqualTo("{\"User\":[{\"age\":null}]}");
   }

@@ -161,8 +161,8 @@ class AliasFiltersTest {
         .isEqualTo("{'data':{'delete_Author':[]}}");
     String shown = none.replace("groupBy", "filter:{title:{_eq:'x'}},docID:[],limit:1,groupBy");
     assertThat(answerUndone("mutation{delete_Author" + shown))
-        .as("groups that are merely not shown")
-        .isEqualTo("{'data':{'delete_Author':[]}}");
+        .as("the alias stands for no groups")
+        .contains("'name':'Ann'", "'name':'Bob'");
   }
 
   @Test
@@ -220,15 +220,20 @@ class AliasFiltersTest {
     }
   }
 
-  @Test
-  void givenARelatedDocumentThatIsMerelyNotShown_whenFilteredByItsAlias_thenItCounts()
-      throws Exception {
-    String request =
-        "mutation{update_Author(filter:{_not:{_alias:{b:{t:{_eq:'Alps'}}}},name:{_eq:'Ann'}},input:{name:'Eve'}){b:books(%s){t:title}"
-            + " c:_count(books:{filter:{title:{_eq:'x'}}})}}";
-    for (String narrowed :
-        new String[] {"filter:{title:{_eq:'Bays'}}", "order:{title:DESC},limit:1", "docID:[]"}) {
-      assertThat(answer(request.formatted(narrowed))).isEqualTo("{'data':{'update_Author':[]}}");
+  @ParameterizedTest
+  @ValueSource(strings = {"filter:{title:{_eq:'Bays'}}", "order:{title:DESC},limit:1", "docID:[]"})
+  void givenARelatedDocumentThatIsNotSelected_whenFiltered_thenItCountsByNameButNotByAlias(
+      String narrowed) throws Exception {
+    for (String operation : new String[] {"{Author(", "mutation{update_Author(input:{},"}) {
+      String request =
+          operation
+              + "filter:{_not:%s,name:{_eq:'Ann'}}){name b:books("
+              + narrowed
+              + "){t:title}}}";
+      assertThat(answerUndone(request.formatted("{_alias:{b:{t:{_eq:'Alps'}}}}")))
+          .contains("'name':'Ann'");
+      assertThat(answerUndone(request.formatted("{books:{title:{_eq:'Alps'}}}")))
+          .endsWith("Author':[]}}");
     }
   }
 
@@ -236,7 +241,7 @@ class AliasFiltersTest {
   void givenGroups_whenFilteredByAnAliasOfARelation_thenItsAliasesAreKnown() throws Exception {
     assertThat(
             answer(
-                "{Author(groupBy:[name],filter:{_alias:{b:{t:{_eq:'Cliffs'}}}}){name"
+                "{Author(groupBy:[_docID,name],filter:{_alias:{b:{t:{_eq:'Cliffs'}}}}){name"
                     + " b:books{t:title}}}"))
         .isEqualTo("{'data':{'Author':[{'b':[{'t':'Cliffs'}],'name':'Bob'}]}}");
   }

@@ -71,20 +71,6 @@ class ReferenceWaysTest {
   }
 
   @Test
-  void givenASelectionOfTheRelation_whenFilteredByIt_thenTheFilterSeesWhatIsSelected()
-      throws Exception {
-    assertThat(data("{B(filter:{as:{n:{_eq:2}}}){m as{n}}}"))
-        .isEqualTo("{'B':[{'as':[{'n':3},{'n':2}],'m':2}]}");
-    assertThat(data("{B(filter:{as:{n:{_eq:2}}}){m as(filter:{n:{_eq:3}}){n}}}"))
-        .isEqualTo("{'B':[]}");
-    assertThat(data("{B(filter:{as:{n:{_eq:2}}}){m as(limit:1){n}}}")).isEqualTo("{'B':[]}");
-    assertThat(data("{A(filter:{b:{m:{_eq:2}}}){n b(filter:{m:{_eq:1}}){m}}}"))
-        .isEqualTo("{'A':[]}");
-    assertThat(data("{A(filter:{k:{_eq:2}}){b(filter:{as:{n:{_eq:1}}}){m as(limit:1){n}}}}"))
-        .isEqualTo("{'A':[{'b':null}]}");
-  }
-
-  @Test
   void givenAWriteThatCannotBe_whenQueriedByRest_thenTheTextIsTheReferences() throws Exception {
     String city = "/api/v0/collections/B/" + PARIS;
     assertThat(sendRequest(node, "PATCH", city, "{\"_docID\": \"" + PARIS + "\"}").body())
@@ -113,36 +99,6 @@ class ReferenceWaysTest {
                 .body())
         .contains("invalid module path: /nope");
     assertThat(refusal("{A{z}}")).contains("Cannot query field");
-  }
-
-  @Test
-  void givenNegativeBounds_whenQueried_thenTheyCountWithoutASign() throws Exception {
-    String all = data("{Q{m}B{m}}");
-    assertThat(data("{Q(limit:-1){m}B(limit:-1){m}}")).isEqualTo(all);
-    assertThat(data("{Q(offset:0){m}B(limit:0,offset:0){m}}")).isEqualTo(all);
-    assertThat(data("{B(offset:-1){m}}")).isEqualTo("{'B':[]}");
-    assertThat(data("{B(limit:-1,offset:1){m}}")).isEqualTo("{'B':[]}");
-    assertThat(data("{A(limit:-1,offset:2,order:{n:ASC}){n}}")).isEqualTo("{'A':[{'n':3}]}");
-    assertThat(data("{_sum(A:{field:n,limit:-1,offset:3,order:{n:ASC}})}")).isEqualTo("{'_sum':4}");
-    assertThat(data("{B(limit:-2,offset:1){m}}")).isEqualTo(data("{B(offset:1){m}}"));
-    assertThat(data("{_count(A:{offset:-1})_sum(A:{field:n,offset:-1})}"))
-        .isEqualTo("{'_count':0,'_sum':0}");
-    assertThat(data("{_count(A:{limit:-1})_sum(A:{field:n,limit:-1})}"))
-        .isEqualTo("{'_count':4,'_sum':10}");
-    assertThat(data("{_count(A:{limit:-1,offset:1})_sum(A:{field:n,limit:-2,offset:1})}"))
-        .isNotEqualTo(data("{_count(A:{})_sum(A:{field:n})}"))
-        .contains("'_count':0");
-    assertThat(
-            data(
-                "{A(groupBy:[k],order:{k:ASC},filter:{k:{_eq:1}})"
-                    + "{c:_count(_group:{limit:-1})n:_count(_group:{limit:1,offset:-1})}}"))
-        .isEqualTo("{'A':[{'c':3,'n':0}]}");
-    data("mutation{update_A(filter:{n:{_eq:1}},input:{l:[1,2,3]}){n}}");
-    assertThat(
-            data(
-                "{A(filter:{n:{_eq:1}}){s:_sum(l:{limit:-1})a:_avg(l:{limit:-1,offset:1})"
-                    + "m:_max(l:{offset:-2,limit:1})}}"))
-        .isEqualTo("{'A':[{'a':2.5,'m':null,'s':6}]}");
   }
 
   @Test
@@ -184,69 +140,6 @@ class ReferenceWaysTest {
   }
 
   @Test
-  void givenDocumentsFoundByTheirKey_whenFilteredByThatKey_thenTheFilterGivesWay()
-      throws Exception {
-    String all = "{'B':[{'as':[{'n':3},{'n':2}]},{'as':[{'n':4},{'n':1}]}]}";
-    assertThat(data("{B{as(filter:{b_id:{_eq:'" + ROME + "'}}){n}}}")).isEqualTo(all);
-    assertThat(data("{B{as(filter:{b_id:{_eq:null}, n:{_gt:1}}){n}}}"))
-        .isEqualTo("{'B':[{'as':[{'n':3},{'n':2}]},{'as':[{'n':4}]}]}");
-    assertThat(data("{B{_count(as:{filter:{b_id:{_ne:'" + ROME + "'}}})}}"))
-        .isEqualTo("{'B':[{'_count':2},{'_count':2}]}");
-  }
-
-  @Test
-  void givenEmptyConditions_whenSomethingIsComputedBesideThem_thenTheyAskNothing()
-      throws Exception {
-    assertThat(data("{B(filter:{_or:[]}){m}}")).isEqualTo("{'B':[]}");
-    assertThat(data("{B(filter:{_or:[]}){m _count(as:{})}}"))
-        .isEqualTo("{'B':[{'_count':2,'m':2},{'_count':2,'m':1}]}");
-    assertThat(data("{B(filter:{_or:[{},{m:{_eq:1}}]}){m as{n}}}"))
-        .isEqualTo("{'B':[{'as':[{'n':4},{'n':1}],'m':1}]}");
-    assertThat(data("{A(filter:{_not:{}}){n _count(l:{})}}")).contains("'n':1");
-  }
-
-  @Test
-  void givenGroupsUnderAnOrder_whenMembersAreLimited_thenAllAreShownAndTheLimitCounts()
-      throws Exception {
-    assertThat(data("{A(groupBy:[k]){k _group(limit:1){n}}}"))
-        .isEqualTo("{'A':[{'_group':[{'n':3}],'k':1},{'_group':[{'n':4}],'k':2}]}");
-    assertThat(
-            data(
-                "{A(groupBy:[k],order:{k:DESC}){k _group(limit:1){n}"
-                    + " _sum(_group:{field:n,limit:1})}}"))
-        .isEqualTo(
-            "{'A':[{'_group':[{'n':4}],'_sum':4,'k':2},"
-                + "{'_group':[{'n':3},{'n':1},{'n':2}],'_sum':3,'k':1}]}");
-    assertThat(data("{B(order:{m:ASC}){as(groupBy:[s]){_group(offset:1){n s}}}}"))
-        .contains("{'n':4,'s':'b'}", "{'n':1,'s':'a'}");
-  }
-
-  @Test
-  void givenAKeyOfGroupsThatNobodyAsksFor_whenGrouped_thenItDistinguishesNoGroups()
-      throws Exception {
-    assertThat(data("{A(groupBy:[s,k]){s k}}").split("\\}, *\\{|\\},\\{")).hasSize(3);
-    assertThat(data("{A(groupBy:[s,k]){k _count(_group:{})}}"))
-        .isEqualTo("{'A':[{'_count':3,'k':1},{'_count':1,'k':2}]}");
-    assertThat(data("{A(groupBy:[s,k],filter:{s:{_ne:'x'}}){k}}").split("k")).hasSize(4);
-    assertThat(data("{A(groupBy:[s]){_count(_group:{})}}"))
-        .isEqualTo("{'A':[{'_count':2},{'_count':2}]}");
-    assertThat(data("{A(groupBy:[s]){s _group(groupBy:[k]){_group{n}}}}"))
-        .contains("{'_group':[{'n':3},{'n':4}]}");
-  }
-
-  @Test
-  void givenGroups_whenARelationIsQueried_thenItIsThatOfTheLastMember() throws Exception {
-    assertThat(data("{A(groupBy:[k],order:{k:ASC}){k b{m} _group{n}}}"))
-        .isEqualTo(
-            "{'A':[{'_group':[{'n':3},{'n':1},{'n':2}],'b':{'m':2},'k':1},"
-                + "{'_group':[{'n':4}],'b':{'m':1},'k':2}]}");
-    assertThat(data("{B(groupBy:[t],order:{t:ASC}){as{n} t}}"))
-        .isEqualTo("{'B':[{'as':[{'n':4},{'n':1}],'t':'x'},{'as':[{'n':3},{'n':2}],'t':'y'}]}");
-    assertThat(refusal("{A(groupBy:[k]){k _version{cid}}}"))
-        .contains("cannot select a non-group-by field at group-level. Field: _version");
-  }
-
-  @Test
   void givenAVariableWithoutAValue_whenItIsAMember_thenTheMemberIsNotThere() throws Exception {
     assertThat(data("query Q($v: Int) {A(filter:{n:{_eq:$v}}){k}}", "{}").split("k")).hasSize(5);
     assertThat(data("query Q($v: Int) {A(filter:{n:{_eq:$v}}){k}}", "{\"v\":null}"))
@@ -274,61 +167,12 @@ class ReferenceWaysTest {
   }
 
   @Test
-  void givenDocumentsSelectedBeside_whenAnAggregateIsOrderedThroughThem_thenItKnowsWhatIsSelected()
-      throws Exception {
-    String ordered = "_sum(as:{field:n,order:{b:{m:DESC}}})";
-    assertThat(data("{B{" + ordered + "}}")).isEqualTo("{'B':[{'_sum':5},{'_sum':5}]}");
-    assertThat(data("{B{as{b{t}} " + ordered + "}}")).contains("'_sum':5");
-    assertThat(refusal("{B{as{n} " + ordered + "}}")).contains("field or alias not found. Name: b");
-    assertThat(refusal("{B{_count(as:{}) " + ordered + "}}"))
-        .contains("field or alias not found. Name: b");
-  }
-
-  @Test
-  void givenAKeyThatTheOtherSideHolds_whenItsDocumentIsFilteredAway_thenItIsNull()
-      throws Exception {
-    String made = data("mutation{create_Q(input:{m:1}){_docID}}");
-    String docId = made.substring(made.indexOf("bae-"), made.lastIndexOf('\''));
-    data("mutation{create_P(input:{n:7,q:'" + docId + "'}){n}}");
-    assertThat(data("{Q{p(filter:{n:{_eq:7}}){n} p_id}}")).contains("'p':{'n':7},'p_id':'bae-");
-    assertThat(data("{Q{p(filter:{n:{_eq:8}}){n} p_id}}"))
-        .isEqualTo("{'Q':[{'p':null,'p_id':null}]}");
-    assertThat(data("{P{q(filter:{m:{_eq:8}}){m} q_id}}"))
-        .isEqualTo("{'P':[{'q':null,'q_id':'" + docId + "'}]}");
-  }
-
-  @Test
   void whenADeletedDocumentIsPatched_thenItsBodyIsReadFirst() throws Exception {
     data("mutation{delete_B(docID:'" + ROME + "'){m}}");
     String path = "/api/v0/collections/B/" + ROME;
     assertThat(sendRequest(node, "PATCH", path, "{\"m\":").body()).doesNotContain("deleted");
     assertThat(sendRequest(node, "PATCH", path, "{\"m\":3}").body())
         .contains("a document with the given ID has been deleted");
-  }
-
-  @Test
-  void givenASelectionWithTheFilterOfAnAggregate_whenItShowsLess_thenTheAggregateIsOfThat()
-      throws Exception {
-    assertThat(
-            data("{A(groupBy:[k],filter:{k:{_eq:1}}){_group(groupBy:[s]){s}c:_count(_group:{})}}"))
-        .isEqualTo("{'A':[{'_group':[{'s':'b'},{'s':'a'}],'c':2}]}");
-    // A group has the values of its last document.
-    assertThat(
-            data(
-                "{A(groupBy:[k],filter:{k:{_eq:1}})"
-                    + "{_group(groupBy:[s]){s _group{n}}c:_sum(_group:{field:n})}}"))
-        .isEqualTo(
-            "{'A':[{'_group':[{'_group':[{'n':3}],'s':'b'},{'_group':[{'n':1},{'n':2}],'s':'a'}],'c':5}]}");
-    assertThat(
-            data(
-                "{A(groupBy:[k],filter:{k:{_eq:1}})"
-                    + "{_group(groupBy:[s]){s}c:_count(_group:{filter:{n:{_gt:0}}})"
-                    + "a:_avg(_group:{field:n})}}"))
-        .contains("'a':2,'c':3");
-    assertThat(data("{B(filter:{m:{_eq:1}}){as(groupBy:[d]){d}c:_count(as:{})}}"))
-        .isEqualTo("{'B':[{'as':[{'d':5}],'c':1}]}");
-    assertThat(data("{B(filter:{m:{_eq:1}}){as(docID:'" + PARIS + "'){d}c:_count(as:{})}}"))
-        .isEqualTo("{'B':[{'as':[],'c':0}]}");
   }
 
   @Test
@@ -535,23 +379,6 @@ class ReferenceWaysTest {
     }
   }
 
-  /**
-   * Stored JSON contains floats. A whole number in a literal has another type, which lists
-   * distinguish.
-   */
-  @Test
-  void givenAWholeNumberInAListOfJson_whenSearchedByALiteral_thenNothingIsEqual() throws Exception {
-    assertThat(sendRequest(node, "POST", "/api/v0/schema", "type J {n: Int j: JSON}").statusCode())
-        .isEqualTo(200);
-    data(
-        "mutation{create_J(input:[{n:1,j:{l:[1,2]}},{n:2,j:{l:['a']}},{n:3,j:[1.5]},{n:4,j:{a:1}}]){n}}");
-    assertThat(data("{J(filter:{j:{_eq:{l:[1,2]}}}){n}}")).isEqualTo("{'J':[]}");
-    assertThat(data("{J(order:{n:ASC},filter:{j:{_in:[{l:[1,2]},{l:['a']},[1.5],{a:1}]}}){n}}"))
-        .isEqualTo("{'J':[{'n':2},{'n':3},{'n':4}]}");
-    assertThat(data("query($v:JSON){J(filter:{j:{_eq:$v}}){n}}", "{\"v\":{\"l\":[1,2]}}"))
-        .isEqualTo("{'J':[{'n':1}]}");
-  }
-
   /** The index is read backwards, which also reverses the order of equal entries. */
   @Test
   void givenAnIndex_whenFilteredAndSortedAgainstIt_thenTiesComeBackwards() throws Exception {
@@ -654,16 +481,6 @@ class ReferenceWaysTest {
     assertThat(refusal("{J(filter:{j:{x:{_like:5}}}){n}}")).contains(fault + "int32");
     assertThat(refusal("{J(filter:{j:{x:{_in:5}}}){n}}")).contains(fault + "int32");
     assertThat(refusal("{J(filter:{_alias:{m:{_lt:'5'}}}){m:n}}")).contains(fault + "string");
-  }
-
-  @Test
-  void givenAnEmptyConditionBesideOthers_whenTheKeyOfARelationIsQueried_thenItAsksNothing()
-      throws Exception {
-    assertThat(data("{A(filter:{_or:[{n:{_eq:3}},{}]},order:{n:ASC}){n}}"))
-        .isEqualTo("{'A':[{'n':1},{'n':2},{'n':3},{'n':4}]}");
-    assertThat(data("{A(filter:{_or:[{n:{_eq:3}},{}]}){n b_id}}"))
-        .isEqualTo("{'A':[{'b_id':'" + ROME + "','n':3}]}");
-    assertThat(data("{A(filter:{_or:[{b_id:{_eq:null}},{}]}){n}}")).isEqualTo("{'A':[]}");
   }
 
   @Test

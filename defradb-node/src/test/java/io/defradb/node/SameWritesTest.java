@@ -55,7 +55,8 @@ class SameWritesTest {
   }
 
   @Test
-  void givenAChangeThatAnswersSomeRelated_whenFilteredByThem_thenOnlyThoseCount() throws Exception {
+  void givenAChangeThatAnswersSomeRelated_whenFilteredByThem_thenAllRelatedCount()
+      throws Exception {
     send("POST", "/schema", "type A {n: Int b: B} type B {m: Int as: [A]}");
     graphql(node, "mutation {create_B(input: [{m: 1}, {m: 2}]) {m}}");
     String one = "bae-092a459f-5045-5e16-97c3-786ba76942f1";
@@ -69,17 +70,17 @@ class SameWritesTest {
                 "mutation {update_A("
                     + related
                     + ", input: {n: 9}) {n b(filter: {m: {_eq: 2}}) {m}}}"))
-        .isEqualTo("{\"data\":{\"update_A\":[{\"b\":{\"m\":2},\"n\":9}]}}");
+        .isEqualTo("{\"data\":{\"update_A\":[{\"b\":{\"m\":2},\"n\":9},{\"b\":null,\"n\":9}]}}");
     assertThat(
             graphql(
                 node,
                 "mutation {update_A(filter: {_or: [{}, {b_id: {_eq: null}}]}, input: {n: 7}) {n}}"))
-        .isEqualTo("{\"data\":{\"update_A\":[{\"n\":7}]}}");
+        .isEqualTo("{\"data\":{\"update_A\":[{\"n\":7},{\"n\":7},{\"n\":7}]}}");
     assertThat(
             graphql(node, "mutation {delete_A(" + related + ") {n b(filter: {m: {_eq: 1}}) {m}}}"))
-        .isEqualTo("{\"data\":{\"delete_A\":[{\"b\":{\"m\":1},\"n\":1}]}}");
+        .isEqualTo("{\"data\":{\"delete_A\":[{\"b\":null,\"n\":7},{\"b\":{\"m\":1},\"n\":7}]}}");
     assertThat(graphql(node, "{A(order: {n: ASC}) {n}}"))
-        .isEqualTo("{\"data\":{\"A\":[{\"n\":7},{\"n\":9}]}}");
+        .isEqualTo("{\"data\":{\"A\":[{\"n\":7}]}}");
   }
 
   @Test

@@ -61,9 +61,9 @@ class SimilarityTest {
   }
 
   @Test
-  void givenSeveralVectors_whenCompared_thenTheLastCounts() throws Exception {
+  void givenSeveralVectors_whenCompared_thenTheyAreRejected() throws Exception {
     assertThat(answer("{S(filter:{n:{_eq:1}}){s:_similarity(v:{vector:[1,2]},w:{vector:[1,1]})}}"))
-        .isEqualTo("{data:{S:[{s:3}]}}");
+        .contains("_similarity compares one field");
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.defradb.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Timeout;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -73,5 +74,26 @@ class SubscriptionEventsTest {
       assertThat(events.next()).startsWith("{\"data\":{\"Plain\":[");
       assertThat(events.next()).isEqualTo("{\"data\":{\"Plain\":[{\"n\":2}]}}");
     }
+  }
+
+  @Test
+  void givenADocId_whenSubscribed_thenOtherDocumentsAreNotSent() throws Exception {
+    String created = TestNodes.graphql(node, "mutation {create_Plain(input: {n: 1}) {_docID}}");
+    String docId = created.substring(created.indexOf("bae-"), created.lastIndexOf('"'));
+    try (var events = new EventReader(node, "subscription {Plain(docID: \"" + docId + "\") {n}}")) {
+      TestNodes.graphql(node, "mutation {create_Plain(input: {n: 5}) {n}}");
+      TestNodes.graphql(node, "mutation {update_Plain(filter: {n: {_eq: 1}}, input: {n: 2}) {n}}");
+      assertThat(events.next()).isEqualTo("{\"data\":{\"Plain\":[]}}");
+      assertThat(events.next()).isEqualTo("{\"data\":{\"Plain\":[{\"n\":2}]}}");
+    }
+  }
+
+  @Test
+  @Timeout(120)
+  void givenWhatEventsCannotRespect_whenSubscribed_thenItIsRejected() throws Exception {
+    assertThat(TestNodes.graphql(node, "subscription {Plain {n} Tree {n}}"))
+        .contains("a subscription selects one collection");
+    assertThat(TestNodes.graphql(node, "subscription {Plain(groupBy: [n]) {n}}"))
+        .contains("leave out cid, groupBy and offset");
   }
 }

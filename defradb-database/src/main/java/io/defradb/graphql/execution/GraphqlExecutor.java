@@ -10,7 +10,6 @@ import io.defradb.graphql.ParsedRequest;
 import io.defradb.query.RequestRunner;
 import io.defradb.query.plan.RootPlan;
 import io.defradb.request.Request;
-import io.defradb.request.RootField;
 import io.defradb.request.Select;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -96,12 +95,22 @@ public record GraphqlExecutor(GraphqlParser graphqlParser, RequestRunner runner)
     return true;
   }
 
-  /** Returns the first field of a subscription; others are ignored. */
+  /** Returns the selection of a subscription, and rejects what its events could not respect. */
   private static Select selected(Request subscription) {
-    RootField field = subscription.fields().get(0);
-    if (field instanceof Select select) {
-      return select;
+    if (subscription.fields().size() > 1) {
+      throw new DefraException(
+          ErrorCode.INVALID_REQUEST,
+          "a subscription selects one collection: open one subscription for each");
     }
-    throw new DefraException(ErrorCode.INVALID_REQUEST, "a subscription selects a collection");
+    if (!(subscription.fields().get(0) instanceof Select select)) {
+      throw new DefraException(ErrorCode.INVALID_REQUEST, "a subscription selects a collection");
+    }
+    Long offset = select.page().offset();
+    if (select.cid() != null || select.groupBy() != null || (offset != null && offset != 0)) {
+      throw new DefraException(
+          ErrorCode.INVALID_REQUEST,
+          "a subscription sends single documents as they change: leave out cid, groupBy and offset");
+    }
+    return select;
   }
 }

@@ -95,19 +95,25 @@ final class AggregateParser {
         : List.of(new Order(List.of(host), OrderParser.isDescending(order)));
   }
 
-  /** Parses a similarity. If it has several vectors, the last one counts. */
+  /** Parses a similarity, which must have exactly one vector. */
   Similarity similarity(String responseName, Arguments arguments) {
-    Similarity last = null;
+    var named = new ArrayList<Similarity>();
     for (Map.Entry<String, InputValue> argument : arguments.values().entrySet()) {
       InputValue vector = argument.getValue().members().get("vector");
       if (vector != null) {
-        last = new Similarity(responseName, argument.getKey(), numbers(vector));
+        named.add(new Similarity(responseName, argument.getKey(), numbers(vector)));
       }
     }
-    if (last == null) {
+    if (named.isEmpty()) {
       throw nothingNamed();
     }
-    return last;
+    if (named.size() > 1) {
+      throw RequestErrors.of(
+          "_similarity compares one field: select it once for each field, with aliases",
+          "Name",
+          responseName);
+    }
+    return named.get(0);
   }
 
   private static List<Double> numbers(InputValue vector) {

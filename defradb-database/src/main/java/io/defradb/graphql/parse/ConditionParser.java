@@ -80,7 +80,7 @@ final class ConditionParser {
     return new Condition.Compare(operator, value);
   }
 
-  /** Parses conditions on a JSON value or an alias, which no type has validated. */
+  /** Parses conditions on an alias, which no type has validated. */
   static Condition untyped(InputValue inputValue) {
     if (!inputValue.isObject()) {
       return equal(inputValue);
@@ -94,7 +94,7 @@ final class ConditionParser {
     return inputValue.isNull() ? Condition.UNSET : new Condition.Compare("_eq", inputValue.value());
   }
 
-  static Condition untyped(String name, InputValue operand) {
+  private static Condition untyped(String name, InputValue operand) {
     if (QUANTIFIERS.contains(name)) {
       return new Condition.Elements(name, untyped(operand));
     }
@@ -162,11 +162,41 @@ final class ConditionParser {
       default:
         break;
     }
+    if (QUANTIFIERS.contains(key)) {
+      Condition element = json(field, List.of(), inputValue).fold(new OnElement());
+      return new Filter.OnField(field, path, new Condition.Elements(key, element));
+    }
     if (key.startsWith("_")) {
       return new Filter.OnField(field, path, untyped(key, inputValue));
     }
     var deeper = new ArrayList<>(path);
     deeper.add(key);
     return json(field, deeper, inputValue);
+  }
+
+  /** Converts a filter on a JSON value to a condition on one element of a JSON list. */
+  private static final class OnElement implements Filter.Fold<Condition> {
+    @Override
+    public Condition and(List<Condition> parts) {
+      return all(parts);
+    }
+
+    @Override
+    public Condition or(List<Condition> parts) {
+      return new Condition.Any(parts);
+    }
+
+    @Override
+    public Condition not(Condition part) {
+      return new Condition.None(part);
+    }
+
+    @Override
+    public Condition leaf(Filter leaf) {
+      var field = (Filter.OnField) leaf;
+      return field.path().isEmpty()
+          ? field.condition()
+          : new Condition.AtPath(field.path(), field.condition());
+    }
   }
 }

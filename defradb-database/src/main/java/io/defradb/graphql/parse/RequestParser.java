@@ -64,8 +64,8 @@ public final class RequestParser {
     return switch (operation.kind()) {
       case QUERY -> new Request(Request.Operation.QUERY, fields, explain(operation));
       case MUTATION -> new Request(Request.Operation.MUTATION, fields, explain(operation));
-      // Only the first field of a subscription is executed.
-      case SUBSCRIPTION -> new Request(Request.Operation.SUBSCRIPTION, fields.subList(0, 1), null);
+
+      case SUBSCRIPTION -> new Request(Request.Operation.SUBSCRIPTION, fields, null);
     };
   }
 

@@ -24,12 +24,19 @@ public final class FieldTests {
    */
   public static ValueTest of(FieldKind kind, Condition condition, ComparisonRules rules) {
     if (condition instanceof Condition.Compare compare) {
-      return comparison(kind, rules.tested(compare), rules);
+      return comparison(kind, compare, rules);
     }
     if (condition instanceof Condition.Elements elements) {
       FieldKind elementKind = kind.element() == null ? kind : kind.element();
       return FilterOperators.quantifier(elements.quantifier())
           .over(of(elementKind, elements.element(), rules));
+    }
+    if (condition instanceof Condition.AtPath inside) {
+      ValueTest test = of(kind, inside.condition(), rules);
+      return value -> {
+        Value below = at(value, inside.path());
+        return below != null && test.matches(below);
+      };
     }
     if (condition instanceof Condition.All all) {
       return conjunction(each(kind, all.parts(), rules));

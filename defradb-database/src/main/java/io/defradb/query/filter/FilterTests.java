@@ -68,6 +68,8 @@ public final class FilterTests {
       FieldTests.of(kind, condition, rules).matches(Value.NULL);
     } else if (condition instanceof Condition.Elements elements) {
       requireTestable(kind.element() == null ? kind : kind.element(), elements.element(), rules);
+    } else if (condition instanceof Condition.AtPath inside) {
+      requireTestable(kind, inside.condition(), rules);
     } else if (condition instanceof Condition.All all) {
       all.parts().forEach(part -> requireTestable(kind, part, rules));
     } else if (condition instanceof Condition.Any any) {

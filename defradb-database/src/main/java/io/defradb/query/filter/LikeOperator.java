@@ -2,16 +2,13 @@ package io.defradb.query.filter;
 
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
-import java.util.Locale;
+import java.util.function.Predicate;
 
 /**
  * Implements the query filter operators {@code _like} and {@code _ilike} (case-insensitive), which
- * match strings against a wildcard pattern similar to SQL's LIKE. {@code %} matches any text at
- * either end, or once in the middle; all other characters are literal, {@code _} too. A lone {@code
- * %} matches only {@code %}.
+ * match strings against a {@link LikePattern}.
  */
 final class LikeOperator implements FilterOperator {
-  private static final char WILDCARD = '%';
 
   private final String name;
   private final String description;
@@ -50,47 +47,19 @@ final class LikeOperator implements FilterOperator {
 
   @Override
   public ValueTest prepare(FieldKind kind, Value operand) {
-    TextTest test = textTest(fold(((Value.Text) operand).value()));
-    return value -> value instanceof Value.Text it && test.matches(fold(it.value()));
+    String written = ((Value.Text) operand).value();
+    Predicate<String> test = isCaseIgnored ? inAnyCase(written) : new LikePattern(written)::matches;
+    return value -> value instanceof Value.Text it && test.test(it.value());
   }
 
-  private String fold(String text) {
-    return isCaseIgnored ? text.toLowerCase(Locale.ROOT) : text;
-  }
-
-  private static TextTest textTest(String pattern) {
-    int length = pattern.length();
-    if (length < 2) {
-      return pattern::equals;
-    }
-    boolean isOpenBefore = pattern.charAt(0) == WILDCARD;
-    boolean isOpenAfter = pattern.charAt(length - 1) == WILDCARD;
-    if (isOpenBefore && isOpenAfter) {
-      String part = pattern.substring(1, length - 1);
-      return text -> text.contains(part);
-    }
-    if (isOpenBefore) {
-      String end = pattern.substring(1);
-      return text -> text.endsWith(end);
-    }
-    if (isOpenAfter) {
-      String start = pattern.substring(0, length - 1);
-      return text -> text.startsWith(start);
-    }
-    int middle = pattern.indexOf(WILDCARD);
-    if (middle < 0 || middle != pattern.lastIndexOf(WILDCARD)) {
-      return pattern::equals;
-    }
-    String start = pattern.substring(0, middle);
-    String end = pattern.substring(middle + 1);
+  /** Returns a test that accepts what matches by the default or by the Turkic rules of case. */
+  private static Predicate<String> inAnyCase(String written) {
+    var usual = new LikePattern(CaseFolding.DEFAULT.fold(written));
+    var turkic = new LikePattern(CaseFolding.TURKIC.fold(written));
+    boolean isPatternTurkic = CaseFolding.hasDotlessI(written);
     return text ->
-        text.length() >= start.length() + end.length()
-            && text.startsWith(start)
-            && text.endsWith(end);
-  }
-
-  @FunctionalInterface
-  private interface TextTest {
-    boolean matches(String text);
+        usual.matches(CaseFolding.DEFAULT.fold(text))
+            || ((isPatternTurkic || CaseFolding.hasDotlessI(text))
+                && turkic.matches(CaseFolding.TURKIC.fold(text)));
   }
 }

@@ -1,5 +1,7 @@
 package io.defradb.query.plan;
 
+import io.defradb.error.ErrorCode;
+import io.defradb.error.DefraException;
 import io.defradb.document.Value;
 import io.defradb.query.filter.FieldTests;
 import io.defradb.query.filter.ValueTest;
@@ -42,7 +44,7 @@ final class AggregatePlanner {
       CollectionVersion collection = context.collection(target.host());
       boolean isView = collection.isView();
       if (aggregate.function().equals(COUNT) && target.filter() == null && !isView) {
-        RowRange range = range(target, PagedList.ROWS);
+        RowRange range = range(target);
         targets.add(new AggregateTarget.WholeCollection(collection, range.offset(), range.limit()));
       } else {
         targets.add(rows(aggregate, target, selects.leaf(collection, null, false), collection));
@@ -72,10 +74,7 @@ final class AggregatePlanner {
       if (target.host().equals(LINKS)) {
         targets.add(new AggregateTarget.Links());
       } else if (target.host().equals(Select.GROUP)) {
-        PlanNode rows =
-            new Pipeline(new PlanNode.GroupMembers())
-                .limit(range(target, PagedList.GROUPED_COMMITS))
-                .rows();
+        PlanNode rows = new Pipeline(new PlanNode.GroupMembers()).limit(range(target)).rows();
         targets.add(new AggregateTarget.Rows(rows, commitValue(target.field())));
       } else {
         throw FieldResolver.notFound(target.host());
@@ -84,8 +83,8 @@ final class AggregatePlanner {
     return new Expression.Aggregated(context.nextSlot(), aggregate.function(), targets);
   }
 
-  private RowRange range(Aggregate.Target target, PagedList list) {
-    return context.semantics().range(target.page(), list);
+  private RowRange range(Aggregate.Target target) {
+    return context.semantics().range(target.page());
   }
 
   private static @Nullable Expression commitValue(@Nullable String field) {
@@ -100,23 +99,17 @@ final class AggregatePlanner {
       Aggregate.Target target,
       List<Selection> siblings) {
     String host = target.host();
-    Optional<Select> selected =
-        context.semantics().aggregatedSelection(aggregate, target, siblings);
     if (target.isOfAggregates()) {
       Optional<AggregateTarget> inner = ofInnerAggregate(collection, target, siblings);
       if (inner.isPresent()) {
         return inner.get();
       }
     }
-    if (selected.isPresent()) {
-      return ofSibling(collection, selected.get(), target);
-    }
     if (host.equals(Select.GROUP)) {
       return rows(aggregate, target, new PlanNode.GroupMembers(), collection);
     }
     if (host.equals(VERSION)) {
-      PlanNode rows =
-          new Pipeline(new PlanNode.DocumentCommits()).limit(range(target, PagedList.ROWS)).rows();
+      PlanNode rows = new Pipeline(new PlanNode.DocumentCommits()).limit(range(target)).rows();
       return new AggregateTarget.Rows(rows, commitValue(target.field()));
     }
     Optional<Relation> relation = context.relations().find(collection, host);
@@ -124,17 +117,6 @@ final class AggregatePlanner {
       return rows(aggregate, target, new PlanNode.Related(relation.get()), relation.get().target());
     }
     return elements(collection, aggregate, target);
-  }
-
-  private AggregateTarget ofSibling(
-      CollectionVersion collection, Select select, Aggregate.Target target) {
-    CollectionVersion of =
-        select.name().equals(Select.GROUP)
-            ? collection
-            : context.relations().of(collection, select.name()).target();
-    return new AggregateTarget.Rows(
-        selects.sibling(collection, select).rows(),
-        target.field() == null ? null : selects.fields().of(of, target.field()));
   }
 
   /** Plans the group members that one target uses, before its limit. */
@@ -186,11 +168,26 @@ final class AggregatePlanner {
         if (inner instanceof Aggregate aggregate
             && (aggregate.function().equals(target.field())
                 || aggregate.responseName().equals(target.field()))) {
-          return innerValue(selects.sibling(collection, select), aggregate.responseName());
+          requireSameRows(target, select);
+          return innerValue(selects.nested(collection, select), aggregate.responseName());
         }
       }
     }
     return Optional.empty();
+  }
+
+  /** Rejects arguments of a target that would have no effect, because it uses a sibling's rows. */
+  private static void requireSameRows(Aggregate.Target target, Select sibling) {
+    if ((target.filter() != null && !target.filter().equals(sibling.filter()))
+        || (target.page().isGiven()
+            && !(target.page().equals(sibling.page()) && target.order().equals(sibling.order())))) {
+      throw new DefraException(
+          ErrorCode.INVALID_REQUEST,
+          "an aggregate of aggregates uses the rows of the selection beside it: put the filter,"
+              + " limit and offset there",
+          "Selection",
+          sibling.responseName());
+    }
   }
 
   private static Optional<AggregateTarget> innerValue(SelectPlan plan, String name) {
@@ -222,7 +219,7 @@ final class AggregatePlanner {
               ? AggregateTarget.Elements.Sorting.DESCENDING
               : AggregateTarget.Elements.Sorting.ASCENDING;
     }
-    RowRange range = range(target, PagedList.ELEMENTS);
+    RowRange range = range(target);
     return new AggregateTarget.Elements(
         collection.place(target.host()),
         test,

@@ -78,11 +78,9 @@ final class CommitPlanner {
       }
       pipeline.group(keys, new GroupRequirements(true, List.of()), List.of());
     }
-    PagedList list =
-        leaf instanceof PlanNode.GroupMembers ? PagedList.GROUPED_COMMITS : PagedList.ROWS;
     pipeline
         .sort(sortKeys(select.order(), aliases))
-        .limit(context.semantics().range(select.page(), list));
+        .limit(context.semantics().range(select.page()));
     return new SelectPlan(context.rewrite(pipeline.rows()), outputs(select.selections(), aliases));
   }
 

@@ -1,12 +1,10 @@
 package io.defradb.query.plan;
 
-import io.defradb.request.Aggregate;
 import io.defradb.request.CommitSelect;
 import io.defradb.request.Filter;
 import io.defradb.request.Select;
 import io.defradb.request.Selection;
 import io.defradb.schema.CollectionVersion;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,12 +42,8 @@ final class ConditionPlanner {
 
   /** Finds the rows of a selected relation that a filter tests. */
   interface SelectedRelated {
-    /**
-     * Returns the rows, or empty for all documents of the relation.
-     *
-     * @param isByAlias whether the filter names a computed value
-     */
-    Optional<PlanNode> of(CollectionVersion collection, Select select, boolean isByAlias);
+    /** Returns the rows, or empty for all documents of the relation. */
+    Optional<PlanNode> of(CollectionVersion collection, Select select, Filter.OnRelation filter);
   }
 
   /**
@@ -107,16 +101,14 @@ final class ConditionPlanner {
     Relation relation = context.relations().of(collection, filter.name());
     Optional<Select> beside =
         relation.isEmbedded() ? Optional.empty() : selectionOf(filter, selections);
-    List<Selection> nested = beside.map(ConditionPlanner::selectedInside).orElse(List.of());
-    Map<String, Expression> aliases =
-        aliases(relation.target(), filter, beside.map(Select::selections).orElse(List.of()));
+    List<Selection> nested = beside.map(Select::selections).orElse(List.of());
+    Map<String, Expression> aliases = aliases(relation.target(), filter, nested);
     RowCondition condition = of(relation.target(), filter.filter(), aliases, nested);
     var all = new PlanNode.Scan(relation.target(), context.isDeletedShown());
     PlanNode matching = new PlanNode.Filter(all, condition);
     boolean isMetByNone = !relation.isMany() && RowCondition.holdsForNothing(condition);
     return beside
-        .flatMap(
-            it -> selectedRelated.of(collection, it, FilterSplit.isNamingAlias(filter.filter())))
+        .flatMap(it -> selectedRelated.of(collection, it, filter))
         .<RowCondition>map(it -> new RowCondition.HasSelectedRelated(it, condition, isMetByNone))
         .orElseGet(
             () ->
@@ -132,7 +124,7 @@ final class ConditionPlanner {
     List<Selection> nested = members.selections();
     RowCondition condition =
         of(collection, filter.filter(), aliases(collection, filter, nested), nested);
-    PlanNode rows = selectedRelated.of(collection, members, true).orElseThrow();
+    PlanNode rows = selectedRelated.of(collection, members, filter).orElseThrow();
     return new RowCondition.HasSelectedRelated(rows, condition, false);
   }
 
@@ -140,17 +132,6 @@ final class ConditionPlanner {
   private Map<String, Expression> aliases(
       CollectionVersion target, Filter.OnRelation filter, List<Selection> nested) {
     return FilterSplit.isNamingAlias(filter.filter()) ? aliasesOf.apply(target, nested) : Map.of();
-  }
-
-  /** Returns the selections of {@code select}, followed by those that its aggregates imply. */
-  private static List<Selection> selectedInside(Select select) {
-    var selected = new ArrayList<>(select.selections());
-    for (Selection selection : select.selections()) {
-      if (selection instanceof Aggregate aggregate) {
-        aggregate.targets().forEach(it -> selected.add(it.selected()));
-      }
-    }
-    return selected;
   }
 
   /** Returns the selection with the given alias, or else the first one of the relation. */

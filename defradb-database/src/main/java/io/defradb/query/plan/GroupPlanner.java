@@ -37,43 +37,32 @@ final class GroupPlanner {
    */
   private record Members(int slot, Map<String, Expression> aliases) {}
 
-  /**
-   * Adds the grouping of {@code select} to a pipeline.
-   *
-   * @param inside the context of the selections inside {@code select}
-   */
+  /** Adds the grouping of {@code select} to a pipeline. */
   void group(
       Pipeline pipeline,
       CollectionVersion collection,
       Select select,
-      SelectionContext inside,
       Map<String, Expression> aliases) {
     List<String> groupBy = select.groupBy() == null ? List.of() : select.groupBy();
     var keys = new ArrayList<Expression>();
     for (String name : groupBy) {
-      Expression key = selects.fields().groupKey(collection, name);
-      if (key instanceof Expression.RelatedId || inside.isGrouping(name)) {
-        keys.add(key);
-      }
+      keys.add(selects.fields().groupKey(collection, name));
     }
     List<PlanNode.GroupSelection> groupSelections =
         context.semantics().areGroupsSelectedTogether()
-            ? groupSelections(collection, select.selections(), groupBy, inside)
+            ? groupSelections(collection, select.selections(), groupBy)
             : List.of();
     pipeline.group(keys, GroupRequirements.of(select.selections(), aliases), groupSelections);
   }
 
   private List<PlanNode.GroupSelection> groupSelections(
-      CollectionVersion collection,
-      List<Selection> selections,
-      List<String> groupBy,
-      SelectionContext inside) {
+      CollectionVersion collection, List<Selection> selections, List<String> groupBy) {
     var groupSelections = new ArrayList<PlanNode.GroupSelection>();
     boolean isFirst = true;
     for (Selection selection : selections) {
       if (selection instanceof Select inner && Grouping.isGroup(inner)) {
         if (!isPlain(inner)) {
-          PlanNode rows = ofAll(collection, inner, groupBy, inside);
+          PlanNode rows = ofAll(collection, inner, groupBy);
           groupSelections.add(
               new PlanNode.GroupSelection(members(collection, inner).slot(), rows, isFirst));
         }
@@ -97,8 +86,7 @@ final class GroupPlanner {
   }
 
   /** Plans the rows of {@code inner} over the members of all enclosing groups together. */
-  private PlanNode ofAll(
-      CollectionVersion collection, Select inner, List<String> groupBy, SelectionContext inside) {
+  private PlanNode ofAll(CollectionVersion collection, Select inner, List<String> groupBy) {
     Select whole = inner;
     if (inner.groupBy() != null) {
       var keys = new LinkedHashSet<>(inner.groupBy());
@@ -110,7 +98,6 @@ final class GroupPlanner {
             selects.restricted(new PlanNode.GroupMembers(), inner.docIds()),
             collection,
             whole,
-            inside.inside(context.semantics(), collection, inner),
             members(collection, inner).aliases());
     return context.rewrite(rows.rows());
   }
@@ -146,10 +133,10 @@ final class GroupPlanner {
   }
 
   /** Plans the rows that one group returns for {@code select}, a selection of its members. */
-  SelectPlan members(CollectionVersion collection, Select select, SelectionContext outer) {
+  SelectPlan selection(CollectionVersion collection, Select select) {
     if (!context.semantics().areGroupsSelectedTogether()) {
       PlanNode all = selects.restricted(new PlanNode.GroupMembers(), select.docIds());
-      return selects.over(all, collection, select, outer, PagedList.GROUPED_DOCUMENTS);
+      return selects.over(all, collection, select);
     }
     Members groupMembers = members(collection, select);
     var pipeline =
@@ -157,17 +144,9 @@ final class GroupPlanner {
             isPlain(select)
                 ? new PlanNode.GroupMembers()
                 : new PlanNode.GroupSelectionRows(groupMembers.slot()));
-    if (!outer.areGroupsUnlimited()) { // a limit applies to each group
-      pipeline.limit(context.semantics().range(select.page(), PagedList.GROUPED_DOCUMENTS));
-    }
+    pipeline.limit(context.semantics().range(select.page())); // a limit applies to each group
     return new SelectPlan(
         pipeline.rows(),
-        selects
-            .outputs()
-            .of(
-                collection,
-                select.selections(),
-                groupMembers.aliases(),
-                outer.inside(context.semantics(), collection, select)));
+        selects.outputs().of(collection, select.selections(), groupMembers.aliases()));
   }
 }

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Validates that a {@code groupBy} query selects only what a group can return, and that other
- * queries do not use {@code _group}. It allows the keys, computed values, and related documents,
- * which are those of the group's last member.
+ * queries do not use {@code _group}. It allows the keys, the documents that keys refer to, and the
+ * members of the group with their aggregates.
  */
 public final class Grouping {
   private Grouping() {}
@@ -52,8 +52,24 @@ public final class Grouping {
     if (selection instanceof Selection.Field field && !isKey(field.name(), groupBy)) {
       throw noKey(field.name());
     }
+    if (selection instanceof Select select) {
+      requireOfGroup(select.name(), groupBy);
+    }
+    if (selection instanceof Aggregate aggregate) {
+      aggregate.targets().forEach(it -> requireOfGroup(it.host(), groupBy));
+    }
     if (selection instanceof CommitSelect commits && !isGroup(commits)) {
       throw noKey("_version");
+    }
+  }
+
+  /** Rejects a relation or list that can differ among the members of a group. */
+  private static void requireOfGroup(String name, List<String> groupBy) {
+    if (!name.equals(Select.GROUP)
+        && !groupBy.contains(name)
+        && !groupBy.contains(name + Relations.KEY_SUFFIX)
+        && !groupBy.contains(FieldResolver.DOC_ID)) {
+      throw noKey(name);
     }
   }
 

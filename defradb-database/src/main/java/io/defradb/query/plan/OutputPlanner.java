@@ -1,6 +1,5 @@
 package io.defradb.query.plan;
 
-import io.defradb.document.FieldKind;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.request.CommitSelect;
@@ -26,29 +25,22 @@ final class OutputPlanner {
 
   /** Returns the members for {@code selections}, in response order. */
   List<Output> of(
-      CollectionVersion collection,
-      List<Selection> selections,
-      Map<String, Expression> aliases,
-      SelectionContext inside) {
+      CollectionVersion collection, List<Selection> selections, Map<String, Expression> aliases) {
     var outputs = new Outputs();
     for (Selection selection : selections) {
       if (outputs.has(selection.responseName())) {
         continue;
       }
-      outputs.add(output(collection, selection, aliases, inside, selections));
+      outputs.add(output(collection, selection, aliases));
     }
     return outputs.sorted();
   }
 
   private Output output(
-      CollectionVersion collection,
-      Selection selection,
-      Map<String, Expression> aliases,
-      SelectionContext inside,
-      List<Selection> siblings) {
+      CollectionVersion collection, Selection selection, Map<String, Expression> aliases) {
     String name = selection.responseName();
     if (selection instanceof Selection.Field field) {
-      return field(name, selectedKey(selects.fields().of(collection, field.name()), siblings));
+      return field(name, selects.fields().of(collection, field.name()));
     }
     if (selection instanceof TypeName typeName) {
       return new Output.FixedText(name, typeName.typeName());
@@ -57,7 +49,7 @@ final class OutputPlanner {
       return new Output.Objects(name, selects.commits().version(version));
     }
     if (selection instanceof Select select) {
-      return objects(name, collection, select, inside);
+      return objects(name, collection, select);
     }
     Expression expression = aliases.get(name);
     if (expression == null) {
@@ -66,38 +58,8 @@ final class OutputPlanner {
     return new Output.Computed(name, expression);
   }
 
-  /**
-   * Returns the relation key to print. If the other side stores the key and unselected documents
-   * are ignored, it is the key of the document that a sibling selection returns.
-   */
-  private Expression selectedKey(Expression key, List<Selection> siblings) {
-    if (!(key instanceof Expression.RelatedId related)
-        || !context.semantics().areUnselectedIgnored()) {
-      return key;
-    }
-    for (Selection sibling : siblings) {
-      if (sibling instanceof Select select && select.name().equals(related.relation().name())) {
-        RowCondition condition =
-            selects.condition(
-                related.relation().target(),
-                context.semantics().filterOfRelated(related.relation(), select.filter()),
-                Map.of(),
-                select.selections());
-        return condition == null
-            ? key
-            : new Expression.FirstRelatedValue(
-                related.relation(),
-                condition,
-                List.of(),
-                new Expression.Field(Expression.Field.DOC_ID, FieldKind.ID));
-      }
-    }
-    return key;
-  }
-
-  private Output objects(
-      String name, CollectionVersion collection, Select select, SelectionContext inside) {
-    SelectPlan plan = selects.nested(collection, select, inside);
+  private Output objects(String name, CollectionVersion collection, Select select) {
+    SelectPlan plan = selects.nested(collection, select);
     boolean isSingle =
         !select.name().equals(Select.GROUP)
             && !context.relations().of(collection, select.name()).isMany();

@@ -62,7 +62,10 @@ public sealed interface RowCondition {
       case ANY -> ((Any) condition).parts().stream().anyMatch(RowCondition::holdsForNothing);
       case NOT -> !holdsForNothing(((Not) condition).part());
       case VALUE -> ((OnValue) condition).test().matches(Value.NULL);
-      case RELATED -> holdsForNothing(((HasRelated) condition).condition());
+      case RELATED -> {
+        var related = (HasRelated) condition;
+        yield !related.relation().isMany() && holdsForNothing(related.condition());
+      }
       case SHOWN -> holdsForNothing(((HasSelectedRelated) condition).condition());
     };
   }

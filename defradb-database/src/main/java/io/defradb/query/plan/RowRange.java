@@ -8,7 +8,6 @@ package io.defradb.query.plan;
  */
 public record RowRange(long offset, long limit) {
   public static final RowRange ALL = new RowRange(0, Long.MAX_VALUE);
-  public static final RowRange NONE = new RowRange(0, 0);
 
   /** Returns whether no row is left out. */
   public boolean isAll() {

@@ -13,7 +13,6 @@ import io.defradb.request.Selection;
 import io.defradb.request.Similarity;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -34,12 +33,6 @@ final class SelectPlanner {
   private final PlanContext context;
   private final FieldResolver fieldResolver;
   private final ConditionPlanner conditions;
-
-  /**
-   * Tests all related documents, whatever a sibling selects of them, but resolves their aliases.
-   */
-  private final ConditionPlanner wholeConditions;
-
   private final AggregatePlanner aggregates;
   private final GroupPlanner groups;
   private final CommitPlanner commits;
@@ -49,7 +42,7 @@ final class SelectPlanner {
   private final SortKeys sortKeys;
 
   /** The plans of nested selections. Outputs, aggregates and filters share them, at every level. */
-  private final Map<Select, Map<SelectionContext, SelectPlan>> nested = new IdentityHashMap<>();
+  private final Map<Select, SelectPlan> nested = new IdentityHashMap<>();
 
   /**
    * The planned aliases of each list of selections. They must be shared, because groups store an
@@ -62,11 +55,13 @@ final class SelectPlanner {
     this.context = context;
     this.fieldResolver = new FieldResolver(context.relations());
     this.semantics = context.semantics();
-    this.wholeConditions = conditions(this::wholeShown);
     this.conditions =
-        semantics.areUnselectedIgnored()
-            ? conditions((collection, select, isByAlias) -> selectedRelated(collection, select))
-            : wholeConditions;
+        new ConditionPlanner(
+            context,
+            fieldResolver,
+            this::testedRows,
+            this::aliases,
+            (selected, filter) -> commits().anyOf(selected, filter));
     this.sortKeys = new SortKeys(context, fieldResolver, conditions, this::aliases);
     this.aggregates = new AggregatePlanner(context, this);
     this.groups = new GroupPlanner(context, this);
@@ -77,15 +72,6 @@ final class SelectPlanner {
             context.relations(),
             fieldResolver,
             (collection, filter) -> conditions.of(collection, filter, Map.of()));
-  }
-
-  private ConditionPlanner conditions(ConditionPlanner.SelectedRelated selectedRelated) {
-    return new ConditionPlanner(
-        context,
-        fieldResolver,
-        selectedRelated,
-        this::aliases,
-        (commits, filter) -> commits().anyOf(commits, filter));
   }
 
   FieldResolver fields() {
@@ -144,43 +130,21 @@ final class SelectPlanner {
 
   /** Plans {@code select} over a leaf that already applies its docIDs and its cid. */
   SelectPlan over(PlanNode leaf, CollectionVersion collection, Select select) {
-    return over(leaf, collection, select, SelectionContext.TOP, PagedList.ROWS);
-  }
-
-  /**
-   * Plans {@code select} over a leaf that already applies its docIDs.
-   *
-   * @param list the kind of list that the leaf reads
-   */
-  SelectPlan over(
-      PlanNode leaf,
-      CollectionVersion collection,
-      Select select,
-      SelectionContext outer,
-      PagedList list) {
     Grouping.check(select.groupBy(), select.selections());
     Map<String, Expression> aliases = aliases(collection, select.selections());
-    SelectionContext inside = outer.inside(semantics, collection, select);
-    Pipeline all = unlimited(leaf, collection, select, inside, aliases);
+
+    Pipeline all = unlimited(leaf, collection, select, aliases);
     return new SelectPlan(
-        context.rewrite(all.limit(semantics.range(select.page(), list)).rows()),
-        outputs.of(collection, select.selections(), aliases, inside));
+        context.rewrite(all.limit(semantics.range(select.page())).rows()),
+        outputs.of(collection, select.selections(), aliases));
   }
 
-  /**
-   * Plans all steps before the limit.
-   *
-   * @param inside the context of the selections inside {@code select}
-   */
+  /** Plans all steps before the limit. */
   Pipeline unlimited(
-      PlanNode leaf,
-      CollectionVersion collection,
-      Select select,
-      SelectionContext inside,
-      Map<String, Expression> aliases) {
+      PlanNode leaf, CollectionVersion collection, Select select, Map<String, Expression> aliases) {
+
     Set<String> similarities = similarities(select.selections());
-    FilterSplit filter =
-        FilterSplit.of(semantics.filter(collection, select, context.relations()), similarities);
+    FilterSplit filter = FilterSplit.of(select.filter(), similarities);
     var pipeline = new Pipeline(leaf);
     List<PlanNode.SortKey> keysOfOrder =
         sortKeys.of(collection, select.selections(), select.order(), aliases);
@@ -201,21 +165,15 @@ final class SelectPlanner {
               ? rowOrder.ofGroups(collection, select.filter(), select.order())
               : List.of();
       pipeline
-          .filter(wholeCondition(collection, filter.ofDocuments(), aliases, select.selections()))
+          .filter(condition(collection, filter.ofDocuments(), aliases, select.selections()))
           .filter(compared(similarities, filter.ofSimilarities(), aliases))
           .sort(keysOfGroups);
-      groups.group(pipeline, collection, select, inside, aliases);
+      groups.group(pipeline, collection, select, aliases);
       pipeline
-          .filter(condition(collection, filter.ofComputed(), aliases, members(select.selections())))
+          .filter(condition(collection, filter.ofComputed(), aliases, select.selections()))
           .sort(keysOfOrder);
     }
     return pipeline;
-  }
-
-  private static List<Selection> members(List<Selection> selections) {
-    return selections.stream()
-        .filter(it -> it instanceof Select select && select.name().equals(Select.GROUP))
-        .toList();
   }
 
   private static Set<String> similarities(List<Selection> selections) {
@@ -288,53 +246,38 @@ final class SelectPlanner {
   }
 
   /** Returns the plan of a nested selection: related documents or the members of a group. */
-  SelectPlan nested(CollectionVersion collection, Select select, SelectionContext outer) {
-    Map<SelectionContext, SelectPlan> plans = nested.computeIfAbsent(select, it -> new HashMap<>());
-    SelectPlan plan = plans.get(outer);
+  SelectPlan nested(CollectionVersion collection, Select select) {
+    SelectPlan plan = nested.get(select);
     if (plan == null) {
-      plan = planned(collection, select, outer);
-      plans.put(outer, plan);
+      plan = planned(collection, select);
+      nested.put(select, plan);
     }
     return plan;
   }
 
-  private SelectPlan planned(CollectionVersion collection, Select select, SelectionContext outer) {
+  private SelectPlan planned(CollectionVersion collection, Select select) {
     if (select.name().equals(Select.GROUP)) {
-      return groups.members(collection, select, outer);
+      return groups.selection(collection, select);
     }
     Relation relation = context.relations().of(collection, select.name());
     return over(
-        restricted(new PlanNode.Related(relation), select.docIds()),
-        relation.target(),
-        select.withFilter(semantics.filterOfRelated(relation, select.filter())),
-        outer.related(),
-        PagedList.ROWS);
-  }
-
-  /** Returns the rows that {@code select} returns of a relation; empty if these are all. */
-  private Optional<PlanNode> selectedRelated(CollectionVersion collection, Select select) {
-    boolean isWhole =
-        !select.name().equals(Select.GROUP)
-            && select.filter() == null
-            && select.docIds() == null
-            && select.groupBy() == null
-            && !select.page().isGiven();
-    return isWhole
-        ? Optional.empty()
-        : Optional.of(nested(collection, select, SelectionContext.TOP).rows());
+        restricted(new PlanNode.Related(relation), select.docIds()), relation.target(), select);
   }
 
   /**
-   * Returns the rows that a filter on groups tests. A filter by alias needs groups over all
-   * documents, because their computed values are not fields of a document.
+   * Returns the rows that a filter tests if it concerns a selected list; empty for all related
+   * documents. An alias and {@code _group} stand for the rows of the selection. The name of a
+   * relation stands for all its documents, which are grouped if the filter tests values of groups.
    */
-  private Optional<PlanNode> wholeShown(
-      CollectionVersion collection, Select select, boolean isByAlias) {
-    if (select.name().equals(Select.GROUP)) {
-      return selectedRelated(collection, select);
+  private Optional<PlanNode> testedRows(
+      CollectionVersion collection, Select select, Filter.OnRelation filter) {
+    boolean isRestricted =
+        select.filter() != null || select.docIds() != null || select.page().isGiven();
+    if (select.name().equals(Select.GROUP) || (filter.alias() != null && isRestricted)) {
+      return Optional.of(nested(collection, select).rows());
     }
-    return isByAlias && select.groupBy() != null
-        ? Optional.of(nested(collection, select.whole(), SelectionContext.TOP).rows())
+    return select.groupBy() != null && FilterSplit.isNamingAlias(filter.filter())
+        ? Optional.of(nested(collection, select.whole()).rows())
         : Optional.empty();
   }
 
@@ -356,8 +299,6 @@ final class SelectPlanner {
 
   /** Plans the rows of one aggregate's target, without outputs. */
   PlanNode rows(PlanNode leaf, CollectionVersion collection, Aggregate.Target target) {
-    PagedList list =
-        leaf instanceof PlanNode.GroupMembers ? PagedList.GROUPED_DOCUMENTS : PagedList.ROWS;
     // The order of ties matters only if a limit or offset leaves out rows.
     List<PlanNode.SortKey> ties =
         target.page().isGiven()
@@ -365,40 +306,24 @@ final class SelectPlanner {
             : List.of();
     return context.rewrite(
         new Pipeline(leaf)
-            .filter(condition(collection, filterOf(leaf, target), Map.of()))
+            .filter(condition(collection, target.filter(), Map.of()))
             .sort(joined(sortKeys.of(collection, List.of(), target.order(), Map.of()), ties))
-            .limit(semantics.range(target.page(), list))
+            .limit(semantics.range(target.page()))
             .rows());
   }
 
-  private @Nullable Filter filterOf(PlanNode leaf, Aggregate.Target target) {
-    return leaf instanceof PlanNode.Related related
-        ? semantics.filterOfRelated(related.relation(), target.filter())
-        : target.filter();
-  }
-
-  /**
-   * Plans the documents that a mutation changes: those that {@code select} returns and that pass
-   * the filter as written. By the semantics of a dialect a query can return more documents: all for
-   * {@code _or: []}, or for {@code _not} those whose related documents are left out of the
-   * response. A mutation must not change these.
-   */
+  /** Plans the documents that a mutation changes: those that {@code select} returns as a query. */
   PlanNode matching(CollectionVersion collection, Select select) {
-    SelectionContext inside = SelectionContext.TOP.inside(semantics, collection, select);
     Map<String, Expression> aliases = aliases(collection, select.selections());
     PlanNode leaf = leaf(collection, select.docIds(), false);
-    return context.rewrite(
-        unlimited(leaf, collection, select, inside, aliases)
-            .filter(wholeCondition(collection, select.filter(), aliases, select.selections()))
-            .rows());
+    return context.rewrite(unlimited(leaf, collection, select, aliases).rows());
   }
 
   /** Plans the response of a mutation for the documents in {@code rows}. */
   SelectPlan answer(PlanNode rows, CollectionVersion collection, Mutation mutation) {
     Grouping.check(null, mutation.selections());
     Map<String, Expression> aliases = aliases(collection, mutation.selections());
-    List<Output> shownOutputs =
-        outputs.of(collection, mutation.selections(), aliases, SelectionContext.TOP);
+    List<Output> shownOutputs = outputs.of(collection, mutation.selections(), aliases);
     RowRange commits = semantics.returnedCommits(mutation);
     List<Output> limitedOutputs = new ArrayList<>(shownOutputs.size());
     for (Output output : shownOutputs) {
@@ -423,16 +348,8 @@ final class SelectPlanner {
   /** Compiles the filter of {@code select}; without one, the condition always holds. */
   RowCondition condition(CollectionVersion collection, Select select) {
     Map<String, Expression> aliases = aliases(collection, select.selections());
-    RowCondition condition =
-        select.groupBy() == null
-            ? condition(collection, select.filter(), aliases, select.selections())
-            : wholeCondition(collection, select.filter(), aliases, select.selections());
+    RowCondition condition = condition(collection, select.filter(), aliases, select.selections());
     return condition == null ? RowCondition.ANYTHING : condition;
-  }
-
-  /** Returns the plan of a sibling selection in {@code collection}. */
-  SelectPlan sibling(CollectionVersion collection, Select select) {
-    return nested(collection, select, SelectionContext.TOP);
   }
 
   private @Nullable RowCondition condition(
@@ -445,20 +362,12 @@ final class SelectPlanner {
    *
    * @param selections the selections next to the filter
    */
-  @Nullable RowCondition condition(
+  private @Nullable RowCondition condition(
       CollectionVersion collection,
       @Nullable Filter filter,
       Map<String, Expression> aliases,
       List<Selection> selections) {
     return filter == null ? null : conditions.of(collection, filter, aliases, selections);
-  }
-
-  private @Nullable RowCondition wholeCondition(
-      CollectionVersion collection,
-      @Nullable Filter filter,
-      Map<String, Expression> aliases,
-      List<Selection> selections) {
-    return filter == null ? null : wholeConditions.of(collection, filter, aliases, selections);
   }
 
   /** Returns the selections with a single value, by response name. */

@@ -95,15 +95,16 @@ final class SortKeys {
             inside,
             names.subList(1, names.size()),
             aliasesOf.apply(relation.target(), inside));
-    RowCondition condition = selected.map(it -> selectionCondition(relation, it)).orElse(null);
+    RowCondition condition =
+        selected.filter(it -> isAlias).map(it -> selectionCondition(relation, it)).orElse(null);
     return condition == null
         ? new Expression.RelatedValue(relation, inner)
         : new Expression.FirstRelatedValue(relation, condition, List.of(), inner);
   }
 
-  /** Returns the condition for documents whose values count, if unselected ones are ignored. */
+  /** Returns the condition for the documents that the alias of a selection stands for. */
   private @Nullable RowCondition selectionCondition(Relation relation, Select selected) {
-    return selected.filter() == null || !context.semantics().areUnselectedIgnored()
+    return selected.filter() == null
         ? null
         : conditions.of(relation.target(), selected.filter(), Map.of(), selected.selections());
   }

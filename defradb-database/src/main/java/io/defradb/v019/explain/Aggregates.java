@@ -7,7 +7,7 @@ import io.defradb.request.Filter.Condition;
 import io.defradb.request.Page;
 import io.defradb.request.Select;
 import io.defradb.request.Selection;
-import io.defradb.v019.query.UnsignedPages;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -114,7 +114,9 @@ final class Aggregates {
     return a.name().equals(b.name())
         && WrittenFilter.of(a.filter()).equals(WrittenFilter.of(b.filter()))
         && Objects.equals(a.writtenOrder(), b.writtenOrder())
-        && UnsignedPages.areAlike(a.page(), b.page());
+        && a.page().isGiven() == b.page().isGiven()
+        && LimitStep.limit(a.page()) == LimitStep.limit(b.page())
+        && LimitStep.offset(a.page()) == LimitStep.offset(b.page());
   }
 
   /** Returns the selections of group members, including those that aggregates imply. */

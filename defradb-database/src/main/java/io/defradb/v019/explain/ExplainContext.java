@@ -214,7 +214,7 @@ final class ExplainContext implements AutoCloseable {
   /** Runs a mutation and returns the documents that it has created, updated or deleted. */
   List<DocId> change(Mutation mutation) {
     var change = (RootPlan.Change) plan(Request.Operation.MUTATION, mutation);
-    List<DocId> changed = new MutationRunner(limits, transaction, principal).apply(change).docIds();
+    List<DocId> changed = new MutationRunner(limits, transaction, principal).apply(change);
     keyed.clear();
     entries.clear();
     execution = newLastingExecution();

@@ -5,7 +5,7 @@ import io.defradb.document.Value;
 import io.defradb.request.Page;
 import io.defradb.request.Select;
 import io.defradb.schema.CollectionVersion;
-import io.defradb.v019.query.UnsignedPages;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -137,13 +137,13 @@ final class GroupStep extends UnaryStep {
     List<String> inside = member.groupBy();
     Function<StoredDocument, Value> key = inside == null ? null : context.key(of, inside);
     Page page = member.page();
-    boolean isUnlimited = UnsignedPages.taken(page) == 0 && !UnsignedPages.isOfNone(page);
+    long limit = LimitStep.limit(page);
     for (List<StoredDocument> group : documents) {
       Stream<StoredDocument> rows = group.stream().filter(test);
       long matching = key == null ? rows.count() : rows.map(key).distinct().count();
-      long after = Math.max(matching - UnsignedPages.skipped(page), 0);
+      long after = Math.max(matching - LimitStep.offset(page), 0);
       hiddenBefore += matching - after;
-      hiddenAfter += isUnlimited ? 0 : Math.max(after - UnsignedPages.taken(page), 0);
+      hiddenAfter += limit == 0 ? 0 : Math.max(after - limit, 0);
     }
   }
 

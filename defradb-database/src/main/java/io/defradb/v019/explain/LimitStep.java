@@ -2,7 +2,7 @@ package io.defradb.v019.explain;
 
 import io.defradb.document.Value;
 import io.defradb.request.Page;
-import io.defradb.v019.query.UnsignedPages;
+import java.util.Objects;
 
 /**
  * Imitates the Go implementation's {@code limitNode}, the query plan operator for pagination, only
@@ -16,14 +16,24 @@ final class LimitStep extends UnaryStep {
 
   LimitStep(Step source, Page page) {
     super("limitNode", written(page), source);
-    this.offset = UnsignedPages.skipped(page);
-    this.limit = UnsignedPages.taken(page);
+    this.offset = offset(page);
+    this.limit = limit(page);
+  }
+
+  /** Returns the number of rows to skip. */
+  static long offset(Page page) {
+    return Objects.requireNonNullElse(page.offset(), 0L);
+  }
+
+  /** Returns the maximum number of rows; 0 for all. */
+  static long limit(Page page) {
+    return Objects.requireNonNullElse(page.limit(), 0L);
   }
 
   private static Value written(Page page) {
-    boolean isUnlimited = page.limit() == null || page.limit() == 0;
+
     ExplainJsonBuilder written = ExplainJsonBuilder.of(page);
-    return (isUnlimited ? written.with("limit", Value.NULL) : written).done();
+    return (limit(page) == 0 ? written.with("limit", Value.NULL) : written).done();
   }
 
   @Override

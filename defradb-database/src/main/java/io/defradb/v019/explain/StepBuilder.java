@@ -19,7 +19,7 @@ import io.defradb.request.Selection;
 import io.defradb.request.Similarity;
 import io.defradb.request.TopAggregate;
 import io.defradb.schema.CollectionVersion;
-import io.defradb.v019.query.EffectiveFilter;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -88,11 +88,7 @@ final class WrittenFilter implements Filter.Fold<WrittenFilter.Written> {
       return written(related.name(), new Value.Fields(inside.object()));
     }
     if (leaf instanceof Filter.OnField field) {
-      Value value = of(field.condition());
-      for (int i = field.path().size() - 1; i >= 0; i--) {
-        value = ExplainJsonBuilder.of(field.path().get(i), value);
-      }
-      return written(field.name(), value);
+      return written(field.name(), below(field.path(), field.condition()));
     }
     Filter.OnAlias alias = (Filter.OnAlias) leaf;
     String name = Objects.requireNonNullElse(nameOf(alias.alias(), selections), alias.alias());
@@ -133,11 +129,23 @@ final class WrittenFilter implements Filter.Fold<WrittenFilter.Written> {
     return new Value.Fields(members);
   }
 
+  /** Returns the condition inside one object for each key of the path. */
+  private static Value below(List<String> path, Condition condition) {
+    Value value = of(condition);
+    for (int i = path.size() - 1; i >= 0; i--) {
+      value = ExplainJsonBuilder.of(path.get(i), value);
+    }
+    return value;
+  }
+
   private static void add(Condition condition, TreeMap<String, Value> members) {
     if (condition instanceof Condition.Compare compare) {
       members.put(compare.operator(), compare.operand());
     } else if (condition instanceof Condition.Elements elements) {
       members.put(elements.quantifier(), of(elements.element()));
+    } else if (condition instanceof Condition.AtPath inside) {
+      List<String> path = inside.path();
+      merge(members, path.get(0), below(path.subList(1, path.size()), inside.condition()));
     } else if (condition instanceof Condition.All all) {
       all.parts().forEach(it -> add(it, members));
     } else if (condition instanceof Condition.Any any) {

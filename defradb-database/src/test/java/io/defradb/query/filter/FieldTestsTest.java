@@ -3,6 +3,7 @@ package io.defradb.query.filter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Timeout;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.request.Filter.Condition;
@@ -58,10 +59,29 @@ class FieldTestsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "Ann,A%,true", "Dee,%e,true", "Cid,%i%,true", "Dee,D%e,true", "De,De%De,false", "Ann,Ann,true",
-    "Ann,A_n,false", "Anna n,%n%n%,false", "%,%,true", "Ann,%,false", "Ann,'',false", "Ann,a%,false"
+    "Ann,A%,true",
+    "Dee,%e,true",
+    "Cid,%i%,true",
+    "Dee,D%e,true",
+    "De,De%De,false",
+    "Ann,Ann,true",
+    "Ann,A_n,false",
+    "Anna n,%n%n%,true",
+    "%,%,true",
+    "Ann,%,true",
+    "'',%,true",
+    "Ann,%%,true",
+    "red big car,r%big%r,true",
+    "red big car,%big%red%,false",
+    "aba,a%b%ba,false",
+    "50% off,%0[%%]%,true",
+    "500 off,%0[%%]%,false",
+    "[a],[%],true",
+    "C:\\tmp,C:\\%,true",
+    "Ann,'',false",
+    "Ann,a%,false"
   })
-  void givenAPattern_whenLiked_thenPercentIsAWildcardAtTheEndsOrOnceInside(
+  void givenAPattern_whenLiked_thenPercentIsAWildcardAnywhere(
       String value, String pattern, boolean isMatch) {
     Value text = new Value.Text(value);
     Value operand = new Value.Text(pattern);
@@ -73,6 +93,41 @@ class FieldTestsTest {
   void givenAnyCase_whenLikedWithoutCase_thenItMatches() {
     assertThat(matches(FieldKind.STRING, new Value.Text("Ann"), "_ilike", new Value.Text("aN%")))
         .isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ΟΔΟΣΤΡΩΜΑ,ΟΔΟΣ%,true",
+    "οδος,ΟΔΟΣ,true",
+    "ΟΔΟΣ,%σ,true",
+    "Straße,STRASSE,true",
+    "STRAẞE,%straße,true",
+    "İstanbul,istanbul,true",
+    "istanbul,İST%,true",
+    "İzmir,i\u0307z%,true",
+    "DİYARBAKIR,diyarbakır,true",
+    "Işık,IŞIK,true",
+    "INDIA,india,true",
+    "kır,kir,false",
+    "𐐀𐐁,𐐨%,true",
+    "ﬁsh,FISH,true",
+    "Привет,%ИВЕ%,true",
+    "é,E,false"
+  })
+  void givenAnyScript_whenLikedWithoutCase_thenOnlyCaseIsIgnored(
+      String value, String pattern, boolean isMatch) {
+    Value text = new Value.Text(value);
+    Value operand = new Value.Text(pattern);
+    assertThat(matches(FieldKind.STRING, text, "_ilike", operand)).isEqualTo(isMatch);
+    assertThat(matches(FieldKind.STRING, text, "_nilike", operand)).isEqualTo(!isMatch);
+  }
+
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void givenManyWildcards_whenAlmostMatched_thenTheTestEnds() {
+    Value text = new Value.Text("a".repeat(100_000));
+    Value pattern = new Value.Text("%a".repeat(1000) + "%b%");
+    assertThat(matches(FieldKind.STRING, text, "_like", pattern)).isFalse();
   }
 
   @Test

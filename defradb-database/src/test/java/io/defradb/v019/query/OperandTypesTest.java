@@ -21,11 +21,11 @@ class OperandTypesTest {
   }
 
   @Test
-  void givenAnIntegerInAList_whenComparedWithStoredJson_thenItEqualsNothing() {
-    assertThat(matches(STORED, "_eq", WITH_INTEGER)).isFalse();
-    assertThat(matches(STORED, "_ne", WITH_INTEGER)).isTrue();
-    assertThat(matches(STORED, "_in", new Value.Items(List.of(WITH_INTEGER)))).isFalse();
-    assertThat(matches(STORED, "_nin", new Value.Items(List.of(WITH_INTEGER)))).isTrue();
+  void givenAnIntegerInAList_whenComparedWithStoredJson_thenItEqualsTheSameNumber() {
+    assertThat(matches(STORED, "_eq", WITH_INTEGER)).isTrue();
+    assertThat(matches(STORED, "_ne", WITH_INTEGER)).isFalse();
+    assertThat(matches(STORED, "_in", new Value.Items(List.of(WITH_INTEGER)))).isTrue();
+    assertThat(matches(STORED, "_nin", new Value.Items(List.of(WITH_INTEGER)))).isFalse();
     assertThat(matches(STORED, "_eq", STORED)).isTrue();
     assertThat(matches(STORED, "_in", new Value.Items(List.of(WITH_INTEGER, STORED)))).isTrue();
   }

@@ -1,6 +1,5 @@
-package io.defradb.v019.query;
+package io.defradb.v019.explain;
 
-import io.defradb.query.plan.Relation;
 import io.defradb.query.plan.Relations;
 import io.defradb.request.Aggregate;
 import io.defradb.request.Filter;
@@ -12,20 +11,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drops the parts of a query's filter that the Go implementation of DefraDB (v0.19) ignores, so
- * that queries return the same documents. That version splits a filter for every join and every
- * computed field next to it and drops parts that are then empty: {@code _or: []} then matches
- * everything.
+ * Drops the parts of a query's filter that the Go implementation of DefraDB (v0.19) leaves out of
+ * its plan, only for {@code @explain} output. That version splits a filter for every join and every
+ * computed field next to it and drops parts that are then empty.
  */
-public final class EffectiveFilter {
+final class EffectiveFilter {
   private final Relations relations;
 
-  public EffectiveFilter(Relations relations) {
+  EffectiveFilter(Relations relations) {
     this.relations = relations;
   }
 
   /** Returns the effective filter of {@code select}, a selection of {@code collection}. */
-  public @Nullable Filter of(CollectionVersion collection, Select select) {
+  @Nullable Filter of(CollectionVersion collection, Select select) {
     Filter filter = select.filter();
     if (filter == null) {
       return null;
@@ -37,18 +35,6 @@ public final class EffectiveFilter {
                 ? !isComplex(filter)
                 : select.selections().stream().anyMatch(Aggregate.class::isInstance));
     return isTakenApart ? filter.without(leaf -> false) : filter;
-  }
-
-  /**
-   * Returns the effective filter on documents that are looked up by the key they store. Conditions
-   * on that key are removed: the lookup replaces them.
-   */
-  static @Nullable Filter ofRelated(Relation relation, @Nullable Filter filter) {
-    if (filter == null || relation.isPrimary() || relation.isEmbedded() || isComplex(filter)) {
-      return filter;
-    }
-    String key = relation.target().fields().get(relation.keyIndex()).name();
-    return filter.without(leaf -> leaf instanceof Filter.OnField field && field.name().equals(key));
   }
 
   private boolean isJoined(CollectionVersion collection, Select select, Filter filter) {
