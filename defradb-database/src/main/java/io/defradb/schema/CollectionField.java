@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  *     relation name
  * @param defaultValue value of new documents that do not set the field; null for none
  * @param sizeRequired exact length of a list; 0 for any
+ * @param isPairable whether a single field that leads back becomes the other side of this relation
+ *     when it is added later, even if that field does not name the relation
  */
 public record CollectionField(
     String name,
@@ -29,10 +31,65 @@ public record CollectionField(
     boolean isInSchema,
     boolean isPatched,
     @Nullable Value defaultValue,
-    int sizeRequired) {
+    int sizeRequired,
+    boolean isPairable) {
+
+  /** Creates a field that is not pairable. */
+  public CollectionField(
+      String name,
+      SchemaFieldKind kind,
+      CrdtType crdt,
+      @Nullable String relationName,
+      boolean isPrimary,
+      boolean isInSchema,
+      boolean isPatched,
+      @Nullable Value defaultValue,
+      int sizeRequired) {
+    this(
+        name,
+        kind,
+        crdt,
+        relationName,
+        isPrimary,
+        isInSchema,
+        isPatched,
+        defaultValue,
+        sizeRequired,
+        false);
+  }
 
   /** Returns whether documents of this collection store a value for the field. */
   public boolean isStored() {
     return isInSchema && !kind.isRelation() && !name.equals("_docID");
+  }
+
+  /** Returns a copy that is part of the named relation, which descriptions then show. */
+  public CollectionField inRelation(String newRelationName) {
+    return new CollectionField(
+        name,
+        kind,
+        crdt,
+        newRelationName,
+        isPrimary,
+        isInSchema,
+        false,
+        defaultValue,
+        sizeRequired,
+        isPairable);
+  }
+
+  /** Returns a pairable copy of a relation, with the given target. */
+  public CollectionField pairable(SchemaFieldKind target) {
+    return new CollectionField(
+        name,
+        target,
+        crdt,
+        relationName,
+        isPrimary,
+        isInSchema,
+        isPatched,
+        defaultValue,
+        sizeRequired,
+        true);
   }
 }

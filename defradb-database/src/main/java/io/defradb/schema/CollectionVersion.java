@@ -1,5 +1,7 @@
 package io.defradb.schema;
 
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -144,6 +146,29 @@ public record CollectionVersion(
     return schema.versionId().isEmpty();
   }
 
+  /**
+   * Returns whether this is a later version of a collection that was removed and added again. Only
+   * the log needs it, and no document has values of its fields.
+   */
+  public boolean isLeftOver() {
+    return !isActive && sources.isEmpty() && !versionId.equals(collectionId);
+  }
+
+  /**
+   * Rejects a change of documents if this is a view.
+   *
+   * @throws DefraException INVALID_ARGUMENT
+   */
+  public void requireNoView() {
+    if (isView()) {
+      throw new DefraException(
+          ErrorCode.INVALID_ARGUMENT,
+          "a view cannot be written: write to the collection that it reads",
+          "View",
+          name);
+    }
+  }
+
   /** Returns the lens from the source to this version; null for none. */
   public @Nullable String transformJson() {
     return sources.isEmpty() ? null : sources.get(0).transformJson();
@@ -157,6 +182,24 @@ public record CollectionVersion(
       }
     }
     return Optional.empty();
+  }
+
+  /** Returns a copy with other fields, which get their numbers when it is stored. */
+  public CollectionVersion withFields(List<CollectionField> newFields, Schema newSchema) {
+    return new CollectionVersion(
+        name,
+        versionId,
+        collectionId,
+        sources,
+        newFields,
+        indexes,
+        policy,
+        isActive,
+        isMaterialized,
+        isBranchable,
+        isEmbeddedOnly,
+        vectorEmbeddings,
+        newSchema);
   }
 
   /** Returns a copy with other indexes. */

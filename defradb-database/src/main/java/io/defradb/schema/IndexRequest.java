@@ -33,6 +33,13 @@ public record IndexRequest(
    * @throws DefraException INVALID_INDEX for invalid names and fields
    */
   public IndexDescription describe(CollectionVersion collection, int id) {
+    if (collection.isView()) {
+      throw new DefraException(
+          ErrorCode.INVALID_INDEX,
+          "a view cannot have an index: index the collection that it reads",
+          "View",
+          collection.name());
+    }
     if (!name.isEmpty() && !isName(name)) {
       // Clients expect "!" in place of every invalid name.
       throw new DefraException(ErrorCode.INVALID_INDEX, "index with invalid name", "Name", "!");

@@ -78,8 +78,7 @@ class TypeExtensionsTest {
             + "| @default cannot be added to an existing type. Place: Farm.x",
         "extend type Farm @branchable {x: Int}"
             + "| @branchable cannot be added to an existing type. Place: Farm",
-        "extend type Farm {farms: [Farm]}| a list of related documents cannot be added to an"
-            + " existing type. Name: Farm.farms",
+        "extend type Farm {farms: [Farm]}| Place: Farm.farms, Remedy: the active version of Farm needs a field of the type Farm",
         "extend interface Farm {x: Int} | Only a type can be extended, found Name \"interface\"",
         "enum Crop {WHEAT} | enum is not supported: give its fields the type String. Name: Crop",
         "union Any = Farm | union is not supported: relate to each of its types by a field of its"

@@ -1,5 +1,7 @@
 package io.defradb.node;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import static io.defradb.node.TestNodes.graphql;
 import static io.defradb.node.TestNodes.sendRequest;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -117,13 +119,17 @@ class ViewsTest {
     for (String view : List.of("Live", "Kept")) {
       assertThat(data("{" + view + "(docID:'bae-x'){title}}")).isEqualTo("{'" + view + "':[]}");
       String path = "/api/v0/collections/" + view;
+      String rejected =
+          "{\"error\":\"a view cannot be written: write to the collection that it reads. View: "
+              + view
+              + "\"}";
       assertThat(
               sendRequest(node, "PATCH", path, "{\"filter\":{},\"updater\":\"{}\"}").body().strip())
-          .isEqualTo(
-              "{\"error\":\"unexpected type. Property: data[_docID], Expected: string,"
-                  + " Actual: \\u003cnil\\u003e\"}");
+          .isEqualTo(rejected);
       assertThat(sendRequest(node, "DELETE", path, "{\"filter\":{}}").body().strip())
-          .isEqualTo("{\"error\":\"document not found or not authorized to access\"}");
+          .isEqualTo(rejected);
+      assertThat(sendRequest(node, "POST", path, "{\"title\":\"x\"}").body())
+          .contains("a view cannot be written");
     }
   }
 
@@ -218,15 +224,16 @@ class ViewsTest {
   }
 
   @Test
-  void givenAViewPatchedToGoThroughItself_whenQueried_thenItIsRefused() throws Exception {
+  void givenAView_whenPatchedToGoThroughItself_thenItIsRefused() throws Exception {
     HttpResponse<String> added =
         tryAdd("Book {title}", "type Loop @materialized(if: false) {title: String}");
     String id = JSON.readTree(added.body()).findValue("VersionID").asText();
     String patch =
         "[{\"op\":\"replace\",\"path\":\"/" + id + "/Sources/0/Query/Name\",\"value\":\"Loop\"}]";
     String body = JSON.writeValueAsString(patch);
-    assertThat(sendRequest(node, "PATCH", "/api/v0/collections", body).statusCode()).isEqualTo(200);
-    assertThat(graphql(node, "{Loop{title}}")).contains("views are nested too deeply. Name: Loop");
+    assertThat(sendRequest(node, "PATCH", "/api/v0/collections", body).body())
+        .contains("a view cannot read itself");
+    assertThat(data("{_count(Loop:{})}")).isEqualTo("{'_count':3}");
   }
 
   @Test
@@ -236,6 +243,61 @@ class ViewsTest {
     assertThat(tryAdd("commits {cid}", "type V {cid: String}").body())
         .contains("the query provided is not valid as a View");
     assertThat(tryAdd("Zed {title}", "type V {").body()).contains("Syntax Error GraphQL");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "Book {title} | type V {name: String} | Place: V.name, Selected: [title]",
+        "Book {label: title} | type V {title: String} | Place: V.title, Selected: [label]",
+        "Book {title} | type V {title: Int} | Place: V.title, Declared: Int, Returned: String",
+        "Book {pages} | type V {pages: String} | Declared: String, Returned: Int",
+        "Book {pages} | type V {pages: [Int]} | Declared: [Int], Returned: Int",
+        "Book {scores} | type V {scores: [Int!]} | Declared: [Int!], Returned: [Float64!]",
+        "Book {n: _sum(scores: {})} | type V {n: Int} | Declared: Int, Returned: Float64",
+        "Author {n: _avg(books: {field: pages})} | type V {n: Int} | Declared: Int, Returned: Float64",
+        "Book {author {name}} | type V {author: String} | Declared: String, Returned: an object",
+        "Author {books {title}} | type V {books: I} interface I {title: String} | Declared: I, Returned: a list of objects",
+        "Author {books {title}} | type V {books: [I]} interface I {pages: Int} | Place: V.books.pages",
+        "Author {books {title}} | type V {books: [Book]} | Remedy: declare the objects inside a view with an interface",
+        "Book(groupBy: [pages]) {title} | type V {title: String} | cannot select a non-group-by field",
+        "Book {title} Author {name} | type V {title: String} | a view reads one collection",
+        "Book {title} | type V {title: String @index} | a view cannot have an index",
+        "Book {pages} | type V {pages: Int @default(int: 1)} | @default has no effect in a view",
+      })
+  void givenAViewThatDoesNotFitItsQuery_whenAdded_thenItIsRefused(
+      String query, String sdl, String message) throws Exception {
+    assertThat(tryAdd(query, sdl).body()).contains(message);
+    assertThat(graphql(node, "{V{__typename}}")).contains("Cannot query field");
+  }
+
+  @Test
+  void givenKindsThatHoldEveryValue_whenAViewDeclaresThem_thenItIsAccepted() throws Exception {
+    add(
+        "Author(filter: {name: {_eq: 'Bob'}}) {id: _docID sum: _sum(books: {field: pages}) n: _count(books: {}) books {title}}",
+        "type V @materialized(if: false) {id: String sum: Int n: Float books: JSON}");
+
+    assertThat(data("{V{sum n books}}"))
+        .isEqualTo("{'V':[{'books':[{'title':'B1'}],'n':1,'sum':30}]}");
+  }
+
+  @Test
+  void givenAChainOfStoredViews_whenAllAreRefreshedOnce_thenEachIsCurrent() throws Exception {
+    String source = "Book";
+    for (int i = 5; i > 0; i--) {
+      add(
+          source + " {title}",
+          "type C%d @materialized(if: %s) {title: String}".formatted(i, i != 3));
+      source = "C" + i;
+    }
+
+    assertThat(sendRequest(node, "POST", "/api/v0/view/refresh", "").statusCode()).isEqualTo(200);
+
+    assertThat(data("{_count(C1:{})}")).isEqualTo("{'_count':3}");
+    assertThat(sendRequest(node, "POST", "/api/v0/view/refresh?name=C9", "").body())
+        .contains("collection not found. Name: C9");
   }
 
   @Test

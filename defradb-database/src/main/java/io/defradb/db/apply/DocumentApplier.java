@@ -48,6 +48,7 @@ public final class DocumentApplier {
    *
    * @param collection the version that defines the known fields
    * @param record {@code null} for a new document
+   * @throws DefraException INVALID_ARGUMENT if the collection is a view
    */
   public DocumentApplier(
       ApplyContext target,
@@ -55,6 +56,7 @@ public final class DocumentApplier {
       DocId docId,
       byte[] key,
       @Nullable DocumentRecord record) {
+    collection.requireNoView();
     this.target = target;
     this.collection = collection;
     this.docId = docId;

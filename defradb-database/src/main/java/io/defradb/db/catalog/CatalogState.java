@@ -1,5 +1,8 @@
 package io.defradb.db.catalog;
 
+import io.defradb.schema.RelationCompletion;
+import io.defradb.schema.RelationSides;
+import java.util.Optional;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -44,7 +47,7 @@ public record CatalogState(
 
   static CatalogState of(
       long generation,
-      Map<String, CollectionVersion> versions,
+      Map<String, CollectionVersion> stored,
       Map<String, Integer> versionNumbers,
       Map<String, Integer> shortIds,
       int lastShortId,
@@ -53,12 +56,10 @@ public record CatalogState(
     versionNumbers.forEach((id, number) -> versionsByNumber.put(number, id));
     Map<Integer, String> collections = new HashMap<>();
     shortIds.forEach((id, number) -> collections.put(number, id));
-    Map<String, CollectionVersion> active = new TreeMap<>();
-    for (CollectionVersion version : versions.values()) {
-      if (version.isActive()) {
-        active.put(version.name(), version);
-      }
-    }
+    Map<String, CollectionVersion> targets = activeByName(stored.values());
+    Map<String, CollectionVersion> versions = new HashMap<>(stored);
+    versions.replaceAll((id, version) -> RelationCompletion.complete(version, targets));
+    Map<String, CollectionVersion> active = activeByName(versions.values());
     Map<String, CollectionVersion> activeById = new HashMap<>();
     active.values().forEach(version -> activeById.put(version.collectionId(), version));
     return new CatalogState(
@@ -77,6 +78,17 @@ public record CatalogState(
                 Collectors.groupingBy(
                     CollectionVersion::collectionId, Collectors.toUnmodifiableList())),
         migrated(versions.values()));
+  }
+
+  private static Map<String, CollectionVersion> activeByName(
+      Collection<CollectionVersion> versions) {
+    Map<String, CollectionVersion> active = new TreeMap<>();
+    for (CollectionVersion version : versions) {
+      if (version.isActive()) {
+        active.put(version.name(), version);
+      }
+    }
+    return active;
   }
 
   private static Set<String> migrated(Collection<CollectionVersion> versions) {
@@ -120,6 +132,18 @@ public record CatalogState(
   /** Returns every version of a collection; empty for an unknown one. */
   public List<CollectionVersion> versionsOf(String collectionId) {
     return versionsByCollection.getOrDefault(collectionId, List.of());
+  }
+
+  /** Returns whether a field of the active version stores the key of a one-to-one relation. */
+  boolean isOneToOne(String collectionId, String fieldName) {
+    CollectionVersion host = activeById.get(collectionId);
+    return host != null
+        && host.field(fieldName)
+            .filter(
+                it ->
+                    RelationSides.isOneToOne(
+                        host, it, id -> Optional.ofNullable(activeById.get(id))))
+            .isPresent();
   }
 
   /** Returns the version with the local number, or {@code null} if there is none. */

@@ -1,5 +1,6 @@
 package io.defradb.db.catalog;
 
+import io.defradb.schema.CollectionField;
 import io.defradb.db.Catalog;
 import io.defradb.db.index.IndexBuilder;
 import io.defradb.db.keys.ColumnFamilies;
@@ -156,11 +157,30 @@ public final class TransactionCatalog implements Catalog {
     overlay.requireWritable();
     overlay.atomically(
         () -> {
+          CatalogState before = state;
           List<CollectionVersion> all = new ArrayList<>(former(versions));
           versions.forEach(version -> all.add(withBuiltIndexes(version)));
           store(all);
+          buildNewOneToOneKeys(before);
           versions.forEach(version -> noteChanged(version.versionId()));
         });
+  }
+
+  /** Indexes and checks the existing links of relations that have become one-to-one. */
+  private void buildNewOneToOneKeys(CatalogState before) {
+    for (CollectionVersion version : state.active()) {
+      String id = version.collectionId();
+      for (CollectionField field : version.fields()) {
+        if (field.isPrimary()
+            && before.shortIds().containsKey(id)
+            && state.isOneToOne(id, field.name())
+            && !before.isOneToOne(id, field.name())) {
+          indexes.buildOneToOne(overlay, shortId(id), version, field.name());
+          // Conflict with concurrent transactions that set links without this rule.
+          overlay.noteWrite(ColumnFamilies.SYSTEM, CatalogStore.collectionKey(id));
+        }
+      }
+    }
   }
 
   @Override

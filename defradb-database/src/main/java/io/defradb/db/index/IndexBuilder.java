@@ -1,5 +1,8 @@
 package io.defradb.db.index;
 
+import io.defradb.error.ErrorCode;
+import io.defradb.schema.RelationSides;
+import io.defradb.document.ValueCbor;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.RecordView;
@@ -41,6 +44,41 @@ public final class IndexBuilder {
         if (!record.isDeleted()) {
           overlay.spillIfFull();
           add(overlay, collection, version, index, documents.key(), values(record, numbers));
+        }
+      }
+    }
+  }
+
+  /**
+   * Builds the built-in index on the key of a relation, which writes use to keep it one-to-one.
+   *
+   * @throws DefraException UNIQUE_VIOLATION if two documents link to the same one
+   */
+  public void buildOneToOne(
+      Overlay overlay, int collection, CollectionVersion version, String relation) {
+    int number = StoredFields.number(version, RelationSides.keyName(relation));
+    int index = SystemIndexes.relationIndex(number);
+    overlay.noteRead(ColumnFamilies.STATE, DocumentKey.prefix(collection));
+    drop(overlay, collection, index);
+    try (Cursor documents = overlay.cursor(ColumnFamilies.STATE, DocumentKey.range(collection))) {
+      while (documents.next()) {
+        var record = new RecordView(documents.value());
+        Bytes key = record.isDeleted() ? ValueCbor.NULL : record.value(number);
+        if (!key.equals(ValueCbor.NULL)) {
+          overlay.spillIfFull();
+          DocId docId = DocumentKey.docId(documents.key());
+          if (indexes.hidden().claim(overlay, collection, number, key, docId) != null) {
+            throw new DefraException(
+                ErrorCode.UNIQUE_VIOLATION,
+                "a relation cannot be one-to-one while several documents link to the same one:"
+                    + " change their links, or make the other side a list",
+                "Field",
+                version.name() + "." + relation);
+          }
+          overlay.put(
+              ColumnFamilies.INDEX,
+              indexes.keys().entry(collection, index, List.of(key), docId),
+              DocumentIndexes.EMPTY);
         }
       }
     }
@@ -92,8 +130,12 @@ public final class IndexBuilder {
   }
 
   public void drop(Overlay overlay, int collection, IndexDescription index) {
+    drop(overlay, collection, index.id());
+  }
+
+  private void drop(Overlay overlay, int collection, int indexId) {
     try (Cursor entries =
-        overlay.cursor(ColumnFamilies.INDEX, indexes.keys().all(collection, index.id()))) {
+        overlay.cursor(ColumnFamilies.INDEX, indexes.keys().all(collection, indexId))) {
       while (entries.next()) {
         overlay.spillIfFull();
         overlay.delete(ColumnFamilies.INDEX, entries.key());

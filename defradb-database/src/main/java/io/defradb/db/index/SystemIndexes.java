@@ -40,6 +40,11 @@ public final class SystemIndexes {
     return field.relationName() != null && field.name().endsWith("_id");
   }
 
+  /** Returns the ID of the index on the relation key with this field number. */
+  static int relationIndex(int fieldNumber) {
+    return RELATIONS + fieldNumber;
+  }
+
   /**
    * Updates the entries of one document. Call it at most once for a deletion.
    *
@@ -61,7 +66,7 @@ public final class SystemIndexes {
         Bytes old = before == null ? ValueCbor.NULL : before.getOrDefault(name, ValueCbor.NULL);
         Bytes now = after == null ? ValueCbor.NULL : after.getOrDefault(name, ValueCbor.NULL);
         if (!old.equals(now)) {
-          int index = RELATIONS + version.fieldNumber(place);
+          int index = relationIndex(version.fieldNumber(place));
           if (!old.equals(ValueCbor.NULL)) {
             overlay.delete(
                 ColumnFamilies.INDEX, keys.entry(collection, index, List.of(old), docId));
@@ -107,7 +112,7 @@ public final class SystemIndexes {
   public @Nullable DocId claim(
       Overlay overlay, int collection, int number, Bytes value, DocId except) {
     List<Bytes> values = List.of(value);
-    int index = RELATIONS + number;
+    int index = relationIndex(number);
     try (Cursor entries =
         overlay.cursor(ColumnFamilies.INDEX, keys.equal(collection, index, values))) {
       while (entries.next()) {

@@ -1,6 +1,6 @@
 package io.defradb.db.write;
 
-import io.defradb.db.Catalog;
+import io.defradb.schema.RelationSides;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.index.SystemIndexes;
 import io.defradb.document.DocId;
@@ -17,7 +17,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 
 /**
  * Validates the foreign keys of a document that is being written, including the uniqueness of
@@ -41,32 +40,12 @@ final class RelationRules {
       if (SystemIndexes.isRelationKey(field.field())) {
         CollectionField relation =
             collection.field(name.substring(0, name.length() - "_id".length())).orElse(null);
-        if (relation != null && isOneToOne(into.catalog(), collection, relation)) {
+        if (relation != null
+            && RelationSides.isOneToOne(collection, relation, into.catalog()::activeById)) {
           requireFree(into, collection, docId, field, target);
         }
       }
     }
-  }
-
-  /** Returns whether the other side of the relation is a single document, too. */
-  private static boolean isOneToOne(
-      Catalog catalog, CollectionVersion collection, CollectionField relation) {
-    CollectionVersion target =
-        relation.kind().target(collection.collectionId()).flatMap(catalog::activeById).orElse(null);
-    if (target == null) {
-      return false;
-    }
-    boolean isSelf = target.collectionId().equals(collection.collectionId());
-    Optional<CollectionField> other =
-        target.fields().stream()
-            .filter(field -> field.kind().isRelation())
-            .filter(field -> !isSelf || !field.name().equals(relation.name()))
-            .filter(
-                field ->
-                    relation.relationName() != null
-                        && relation.relationName().equals(field.relationName()))
-            .findFirst();
-    return other.isPresent() && !other.get().kind().isArray();
   }
 
   private static void requireFree(

@@ -1,5 +1,7 @@
 package io.defradb.graphql.collection;
 
+import io.defradb.schema.change.AddedRelations;
+import io.defradb.graphql.view.ViewValidator;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.defradb.acp.Principal;
 import io.defradb.db.Catalog;
@@ -21,7 +23,6 @@ import io.defradb.schema.draft.NewCollections;
 import io.defradb.schema.rule.SchemaValidator;
 import io.defradb.v019.schema.CollectionPatch;
 import io.defradb.v019.schema.SchemaPatch;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -51,24 +52,27 @@ public final class CollectionEditor {
   public List<CollectionVersion> add(Transaction transaction, String sdl) {
     SdlTypes types = reader.readAll(sdl);
     Catalog catalog = transaction.catalog();
-    List<CollectionVersion> versions = new ArrayList<>();
+
     catalog.atomically(
         () -> {
-          versions.addAll(add(transaction, types.added()));
-          extend(transaction, types.extensions());
-          for (CollectionDraft extension : types.extensions()) {
-            versions.add(catalog.requireByName(extension.name()));
+          add(transaction, types.added(), types.extensions());
+          if (!types.extensions().isEmpty()) {
+            extend(transaction, types.added(), types.extensions());
           }
         });
-    return versions;
+    return Stream.concat(types.added().stream(), types.extensions().stream())
+        .map(draft -> catalog.requireByName(draft.name()))
+        .toList();
   }
 
-  private void extend(Transaction transaction, List<CollectionDraft> extensions) {
+  private void extend(
+      Transaction transaction, List<CollectionDraft> added, List<CollectionDraft> extensions) {
     Catalog catalog = transaction.catalog();
     ArrayNode patch = TypeExtension.patch(extensions, catalog);
     if (!patch.isEmpty()) {
       patchSchemas(transaction, patch.toString(), null, true);
     }
+    put(catalog, new AddedRelations(all(catalog)).apply(added, extensions, rules(transaction)));
     for (CollectionDraft extension : extensions) {
       for (IndexRequest index : extension.indexes()) {
         createIndex(transaction, catalog.requireByName(extension.name()), index);
@@ -87,7 +91,11 @@ public final class CollectionEditor {
       Function<Catalog, CollectionVersion.Source.Query> source) {
     List<CollectionDraft> drafts = reader.read(sdl);
     CollectionVersion.Source.Query query = source.apply(transaction.catalog());
-    return add(transaction, drafts.stream().map(draft -> draft.withSource(query)).toList());
+    List<CollectionDraft> views = drafts.stream().map(draft -> draft.withSource(query)).toList();
+    views.forEach(ViewValidator::checkDirectives);
+    Catalog catalog = transaction.catalog();
+    checkingViews(catalog, () -> add(transaction, views, List.of()));
+    return views.stream().map(view -> catalog.requireByName(view.name())).toList();
   }
 
   /**
@@ -151,16 +159,18 @@ public final class CollectionEditor {
     return new SchemaValidator(transaction.access());
   }
 
-  private static List<CollectionVersion> add(
-      Transaction transaction, List<CollectionDraft> drafts) {
+  private static void add(
+      Transaction transaction, List<CollectionDraft> drafts, List<CollectionDraft> extensions) {
     Catalog catalog = transaction.catalog();
     List<CollectionVersion> made =
-        new NewCollections(rules(transaction)).make(drafts, sorted(catalog.active()));
+        new NewCollections(rules(transaction)).make(drafts, extensions, sorted(catalog.active()));
     List<CollectionVersion> known = catalog.all();
     ReservedNames.check(made, all(catalog));
     made.forEach(version -> requirePolicy(version, known));
     made.forEach(version -> requireEmbeddings(version, known));
-    return made.isEmpty() ? made : catalog.add(made);
+    if (!made.isEmpty()) {
+      catalog.add(made);
+    }
   }
 
   /**
@@ -289,8 +299,18 @@ public final class CollectionEditor {
   private static void put(Catalog catalog, List<CollectionVersion> changes) {
     if (!changes.isEmpty()) {
       ReservedNames.check(changes, all(catalog));
-      catalog.put(changes);
+      checkingViews(catalog, () -> catalog.put(changes));
     }
+  }
+
+  /** Makes a change, and undoes it if it adds an invalid view or breaks an existing one. */
+  private static void checkingViews(Catalog catalog, Runnable change) {
+    var views = new ViewValidator(catalog);
+    catalog.atomically(
+        () -> {
+          change.run();
+          views.check();
+        });
   }
 
   /**

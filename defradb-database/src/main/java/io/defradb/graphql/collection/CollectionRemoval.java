@@ -1,7 +1,8 @@
 package io.defradb.graphql.collection;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.defradb.graphql.view.ViewSources;
+import java.util.Map;
+import java.util.stream.Stream;
 import io.defradb.acp.DocumentAccess.Permission;
 import io.defradb.acp.Principal;
 import io.defradb.db.Catalog;
@@ -10,21 +11,18 @@ import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Checks a request to drop collections from the database: determines which collections it affects
  * and whether it is allowed. Use one object per removal.
  */
 final class CollectionRemoval {
-  private static final ObjectMapper MAPPER = new ObjectMapper();
 
   private final Transaction transaction;
   private final Catalog catalog;
@@ -64,7 +62,8 @@ final class CollectionRemoval {
         if (part.isEmbeddedOnly()) {
           List<String> hosts =
               catalog.active().stream()
-                  .filter(host -> reference(host, Set.of(part.collectionId())) != null)
+                  .filter(
+                      host -> references(host, Set.of(part.collectionId())).findAny().isPresent())
                   .map(CollectionVersion::collectionId)
                   .filter(host -> !host.equals(part.collectionId()))
                   .toList();
@@ -83,25 +82,38 @@ final class CollectionRemoval {
    * @throws DefraException INVALID_ARGUMENT, FORBIDDEN
    */
   Set<String> check(Principal principal, boolean isForced) {
-    for (CollectionVersion other : catalog.active()) {
-      if (!collectionIds.contains(other.collectionId())) {
-        CollectionField field = reference(other, collectionIds);
-        if (field != null) {
-          throw refused(
-              "cannot remove a collection while another field references it, name both",
-              "Field",
-              other.name() + "." + field.name());
-        }
-        if (other.query().isPresent() && names.contains(source(other.query().get()))) {
-          throw refused(
-              "cannot remove a collection while a view reads it, name both", "View", other.name());
-        }
-      }
-    }
+    requireUnused();
     for (CollectionVersion version : removed()) {
       checkDocuments(version, principal, isForced);
     }
     return collectionIds;
+  }
+
+  /** Rejects the removal with the names of all remaining fields and views that need it. */
+  private void requireUnused() {
+    List<CollectionVersion> others =
+        catalog.active().stream().filter(it -> !collectionIds.contains(it.collectionId())).toList();
+    String fields =
+        others.stream()
+            .flatMap(it -> references(it, collectionIds))
+            .collect(Collectors.joining(", "));
+    String views =
+        ViewSources.of(others).sourceByView().entrySet().stream()
+            .filter(view -> names.contains(view.getValue()))
+            .map(Map.Entry::getKey)
+            .sorted()
+            .collect(Collectors.joining(", "));
+    if (!fields.isEmpty()) {
+      DefraException referenced =
+          refused(
+              "cannot remove a collection while another field references it, name both",
+              "Field",
+              fields);
+      throw views.isEmpty() ? referenced : referenced.with("View", views);
+    }
+    if (!views.isEmpty()) {
+      throw refused("cannot remove a collection while a view reads it, name both", "View", views);
+    }
   }
 
   /** Returns one version of each collection, the active one if it exists. */
@@ -116,21 +128,14 @@ final class CollectionRemoval {
         .values();
   }
 
-  private static @Nullable CollectionField reference(CollectionVersion host, Set<String> targets) {
-    for (CollectionField field : host.fields()) {
-      if (field.kind().target(host.collectionId()).filter(targets::contains).isPresent()) {
-        return field;
-      }
-    }
-    return null;
-  }
-
-  private static String source(CollectionVersion.Source.Query query) {
-    try {
-      return MAPPER.readTree(query.queryJson()).path("Name").asText();
-    } catch (JsonProcessingException e) {
-      throw new DefraException(ErrorCode.CORRUPT, "a view's stored query is not valid JSON", e);
-    }
+  /**
+   * Returns the fields of {@code host} that lead to one of the collections, as {@code Type.field}.
+   */
+  private static Stream<String> references(CollectionVersion host, Set<String> targets) {
+    return host.fields().stream()
+        .filter(
+            field -> field.kind().target(host.collectionId()).filter(targets::contains).isPresent())
+        .map(field -> host.name() + "." + field.name());
   }
 
   private void checkDocuments(CollectionVersion collection, Principal principal, boolean isForced) {

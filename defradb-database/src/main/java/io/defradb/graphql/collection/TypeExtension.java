@@ -1,5 +1,8 @@
 package io.defradb.graphql.collection;
 
+import io.defradb.schema.change.AddedRelations;
+import io.defradb.schema.change.SchemaChange;
+import java.util.HashSet;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.defradb.db.Catalog;
@@ -17,15 +20,19 @@ final class TypeExtension {
   private TypeExtension() {}
 
   /**
-   * Returns the patch; it is empty if only indexes are added.
+   * Returns the patch; it is empty if only indexes and secondary sides of relations are added.
    *
    * @throws DefraException INVALID_SCHEMA for a type that cannot be extended
    */
   static ArrayNode patch(List<CollectionDraft> extensions, Catalog catalog) {
+    var relations = new AddedRelations(catalog.active());
     ArrayNode patch = JsonNodeFactory.instance.arrayNode();
     for (CollectionDraft extension : extensions) {
       requireExtendable(extension, catalog);
       for (CollectionDraft.Field field : extension.fields()) {
+        if (relations.isSecondary(extension.name(), field, extensions)) {
+          continue;
+        }
         patch
             .addObject()
             .put("op", "add")
@@ -45,13 +52,13 @@ final class TypeExtension {
       throw fault("the type to extend does not exist", extension.name());
     }
     if (extended.isView()) {
-      throw fault("a view cannot be extended", extension.name());
+      throw fault("a view cannot be extended: drop it and add it again", extension.name());
     }
+    var names = new HashSet<String>();
     for (CollectionDraft.Field field : extension.fields()) {
-      if (field.kind().isRelation() && field.kind().isArray()) {
-        throw fault(
-            "a list of related documents cannot be added to an existing type",
-            extension.name() + "." + field.name());
+      SchemaChange.requireNewName(extended, field.name());
+      if (!names.add(field.name())) {
+        throw fault("duplicate field", field.name()).with("Collection", extension.name());
       }
     }
   }

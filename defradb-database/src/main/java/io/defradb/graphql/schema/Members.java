@@ -15,11 +15,10 @@ import org.jspecify.annotations.Nullable;
 final class Members {
   private static final String KEY_SUFFIX = "_id";
 
-  private final Map<String, CollectionVersion> byName;
   private final Map<String, CollectionVersion> byId;
 
-  Members(Map<String, CollectionVersion> byName, Map<String, CollectionVersion> byId) {
-    this.byName = byName;
+  Members(Map<String, CollectionVersion> byId) {
+
     this.byId = byId;
   }
 
@@ -60,9 +59,7 @@ final class Members {
   }
 
   private @Nullable CollectionVersion target(CollectionVersion from, SchemaFieldKind kind) {
-    return kind instanceof SchemaFieldKind.Named named
-        ? byName.get(named.name())
-        : kind.target(from.collectionId()).map(byId::get).orElse(null);
+    return kind.target(from.collectionId()).map(byId::get).orElse(null);
   }
 
   static boolean isNumeric(FieldKind kind) {

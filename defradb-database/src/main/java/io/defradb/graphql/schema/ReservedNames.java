@@ -137,7 +137,7 @@ public final class ReservedNames {
 
     Map<String, String> owners = new HashMap<>();
     TypeSystem.own().forEach(type -> owners.put(type.name(), ""));
-    var members = new Members(byName, byId);
+    var members = new Members(byId);
     for (CollectionVersion version : byName.values()) {
       for (TypeDef type : CollectionTypes.of(version, members.of(version).values())) {
         String owner = owners.putIfAbsent(type.name(), version.name());

@@ -45,7 +45,7 @@ public final class TypeSystem {
     }
     own(!active.isEmpty()).forEach(this::add);
     BaseTypes.directives().forEach(it -> directives.put(it.name(), it));
-    var reader = new Members(collections, byId);
+    var reader = new Members(byId);
     for (CollectionVersion collection : active) {
       Map<String, Member> own = reader.of(collection);
       own.keySet().removeIf(isMemberShown.negate());

@@ -1,5 +1,6 @@
 package io.defradb.graphql.sdl;
 
+import java.util.Set;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.graphql.schema.TypeDef;
@@ -18,6 +19,10 @@ import java.util.List;
  */
 final class DirectiveCheck {
   private static final int REPORTED_MAX = 100;
+
+  /** Directives with one value, so that a repetition would be ignored. */
+  private static final Set<String> SINGLE =
+      Set.of("constraints", "crdt", "default", "policy", "relation");
 
   private final TypeSystem own;
   private final LiteralCheck literals;
@@ -43,27 +48,38 @@ final class DirectiveCheck {
   }
 
   private void type(SdlDocument.Type type) {
-    all(type.directives(), type.isInterface() ? "INTERFACE" : "OBJECT");
+    all(type.directives(), type.isInterface() ? "INTERFACE" : "OBJECT", type.name());
     for (SdlDocument.Field field : type.fields()) {
-      all(field.directives(), "FIELD_DEFINITION");
+      all(field.directives(), "FIELD_DEFINITION", field.place(type.name()));
     }
   }
 
-  private void all(List<Node.Directive> directives, String location) {
+  private void all(List<Node.Directive> directives, String location, String place) {
+    var seen = new HashSet<String>();
     for (Node.Directive directive : directives) {
       TypeDef.Directive known = own.directive(directive.name());
       if (known == null) {
-        report("Unknown directive \"" + directive.name() + "\".");
+        report("Unknown directive \"" + directive.name() + "\". Place: " + place);
         continue;
       }
       if (!known.places().contains(location)) {
-        report("Directive \"" + directive.name() + "\" may not be used on " + location + ".");
+        report(
+            "Directive \""
+                + directive.name()
+                + "\" may not be used on "
+                + location
+                + ". Place: "
+                + place);
       }
-      arguments(directive, known);
+      if (!seen.add(directive.name()) && SINGLE.contains(directive.name())) {
+        report(
+            "Directive \"" + directive.name() + "\" can be used only once here. Place: " + place);
+      }
+      arguments(directive, known, place);
     }
   }
 
-  private void arguments(Node.Directive directive, TypeDef.Directive known) {
+  private void arguments(Node.Directive directive, TypeDef.Directive known, String place) {
     var names = new HashSet<String>();
     for (Node.Argument argument : directive.arguments()) {
       TypeDef.Input input = known.arguments().get(argument.name());
@@ -76,7 +92,9 @@ final class DirectiveCheck {
                 + "\" on directive \"@"
                 + directive.name()
                 + "\"."
-                + Suggestions.didYouMean(argument.name(), known.arguments().keySet()));
+                + Suggestions.didYouMean(argument.name(), known.arguments().keySet())
+                + " Place: "
+                + place);
       } else if (!invalid.isEmpty()) {
         report(
             "Argument \""

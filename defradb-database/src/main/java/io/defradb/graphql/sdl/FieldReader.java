@@ -1,5 +1,7 @@
 package io.defradb.graphql.sdl;
 
+import org.jspecify.annotations.Nullable;
+import io.defradb.schema.RelationSides;
 import io.defradb.crdt.CrdtType;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
@@ -12,7 +14,6 @@ import io.defradb.graphql.syntax.TypeRef;
 import io.defradb.schema.SchemaFieldKind;
 import io.defradb.schema.draft.CollectionDraft;
 import io.defradb.schema.rule.FieldRules;
-import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -24,30 +25,72 @@ final class FieldReader {
 
   static CollectionDraft.Field read(String typeName, SdlDocument.Field field) {
     SchemaFieldKind kind = kind(typeName, field);
-    CrdtType crdt = crdt(field, kind);
+    CrdtType crdt = crdt(typeName, field, kind);
+    checkDirectives(typeName, field, kind);
     Value defaultValue = null;
     int size = 0;
     for (Node.Directive directive : field.directives()) {
       if (directive.name().equals("default")) {
         defaultValue = DefaultDirectiveReader.read(field, directive);
       } else if (directive.name().equals("constraints")) {
-        size = size(kind, directive);
+        size = size(typeName, field, kind, directive);
       }
     }
-    boolean isPrimary =
-        field.directives().stream().anyMatch(directive -> directive.name().equals("primary"));
+    String given = givenRelationName(field);
     String relationName =
-        kind instanceof SchemaFieldKind.Named named
-            ? relationName(field, typeName, named.name())
-            : null;
+        given == null && kind instanceof SchemaFieldKind.Named named
+            ? RelationSides.defaultName(typeName, named.name())
+            : given;
     return new CollectionDraft.Field(
-        field.name(), kind, crdt, relationName, isPrimary, defaultValue, size);
+        field.name(),
+        kind,
+        crdt,
+        relationName,
+        given != null,
+        has(field, "primary"),
+        defaultValue,
+        size);
+  }
+
+  private static boolean has(SdlDocument.Field field, String directive) {
+    return field.directives().stream().anyMatch(it -> it.name().equals(directive));
+  }
+
+  /** Rejects directives that would have no effect on a field of this kind. */
+  private static void checkDirectives(
+      String typeName, SdlDocument.Field field, SchemaFieldKind kind) {
+    if (has(field, "relation") && !kind.isRelation()) {
+      throw error("@relation is for relations only", typeName, field, "remove it");
+    }
+    if (has(field, "primary") && !kind.isRelation()) {
+      throw error(
+          "@primary is for relations only",
+          typeName,
+          field,
+          "for unique values, use @index(unique: true)");
+    }
+    if (has(field, "primary") && kind.isArray()) {
+      throw error(
+          "a list cannot be the primary side of a relation",
+          typeName,
+          field,
+          "remove @primary, the single side stores the link");
+    }
+  }
+
+  private static DefraException error(
+      String text, String typeName, SdlDocument.Field field, String remedy) {
+    return new DefraException(
+        ErrorCode.INVALID_SCHEMA, text, "Place", field.place(typeName), "Remedy", remedy);
   }
 
   private static SchemaFieldKind kind(String typeName, SdlDocument.Field field) {
     if (field.type() instanceof TypeRef.NonNull) {
-      throw new DefraException(
-          ErrorCode.INVALID_SCHEMA, "NonNull fields are not currently supported");
+      throw error(
+          "NonNull fields are not currently supported",
+          typeName,
+          field,
+          "remove the ! after the type, every field is optional");
     }
     if (field.type() instanceof TypeRef.ListOf list) {
       return list(typeName, field, list.element());
@@ -65,12 +108,14 @@ final class FieldReader {
     if (inner instanceof TypeRef.ListOf) {
       // Nested lists are rejected, because other nodes crash on them.
       throw new DefraException(
-          ErrorCode.INVALID_SCHEMA,
-          "no type found for given name",
-          "Field",
-          field.name(),
-          "Kind",
-          field.type());
+              ErrorCode.INVALID_SCHEMA,
+              "no type found for given name",
+              "Field",
+              field.name(),
+              "Kind",
+              field.type())
+          .with("Place", field.place(typeName))
+          .with("Remedy", "use JSON for a list of lists");
     }
     String name = inner.baseName();
     if (name.isEmpty()) {
@@ -82,7 +127,9 @@ final class FieldReader {
     }
     if (element instanceof TypeRef.NonNull) {
       throw new DefraException(
-          ErrorCode.INVALID_SCHEMA, "NonNull variants for type are not supported", "Type", name);
+              ErrorCode.INVALID_SCHEMA, "NonNull variants for type are not supported", "Type", name)
+          .with("Place", field.place(typeName))
+          .with("Remedy", "remove the ! inside the list");
     }
     return new SchemaFieldKind.Named(name, true);
   }
@@ -97,13 +144,14 @@ final class FieldReader {
         field.name());
   }
 
-  private static CrdtType crdt(SdlDocument.Field field, SchemaFieldKind kind) {
+  private static CrdtType crdt(String typeName, SdlDocument.Field field, SchemaFieldKind kind) {
     for (Node.Directive directive : field.directives()) {
       if (directive.name().equals("crdt")
           && directive.argument("type") instanceof Literal.EnumValue name) {
         CrdtType crdt = CRDTS.getOrDefault(name.name(), CrdtType.LWW);
         if (!FieldRules.canHold(crdt, kind)) {
-          throw new DefraException(ErrorCode.INVALID_SCHEMA, FieldRules.mismatch(crdt, kind));
+          throw error(
+              FieldRules.mismatch(crdt, kind), typeName, field, "use Int or Float for a counter");
         }
         return crdt;
       }
@@ -114,25 +162,39 @@ final class FieldReader {
   private static final Map<String, CrdtType> CRDTS =
       Map.of("lww", CrdtType.LWW, "pncounter", CrdtType.PN_COUNTER, "pcounter", CrdtType.P_COUNTER);
 
-  private static int size(SchemaFieldKind kind, Node.Directive directive) {
+  private static int size(
+      String typeName, SdlDocument.Field field, SchemaFieldKind kind, Node.Directive directive) {
     Literal size = directive.argument("size");
     if (size == null) {
       return 0;
     }
     if (!kind.isArray()) {
       throw new DefraException(
-          ErrorCode.INVALID_SCHEMA,
-          "size constraint can only be applied to array fields",
-          "Actual",
-          kind.text());
+              ErrorCode.INVALID_SCHEMA,
+              "size constraint can only be applied to array fields",
+              "Actual",
+              kind.text())
+          .with("Place", field.place(typeName));
     }
-    // The number of related documents cannot be limited.
-    return size instanceof Literal.Int number && !kind.isRelation()
-        ? Integer.parseInt(number.digits())
-        : 0;
+    if (kind.isRelation()) {
+      throw error(
+          "the number of related documents cannot be limited",
+          typeName,
+          field,
+          "remove @constraints");
+    }
+    int length = size instanceof Literal.Int number ? Integer.parseInt(number.digits()) : 0;
+    if (length < 0) {
+      throw error(
+          "the size of a list cannot be negative",
+          typeName,
+          field,
+          "give its length, or 0 for any");
+    }
+    return length;
   }
 
-  private static String relationName(SdlDocument.Field field, String host, String target) {
+  private static @Nullable String givenRelationName(SdlDocument.Field field) {
     for (Node.Directive directive : field.directives()) {
       Literal name = directive.name().equals("relation") ? directive.argument("name") : null;
       if (name != null) {
@@ -144,8 +206,6 @@ final class FieldReader {
         return text.value();
       }
     }
-    String a = host.toLowerCase(Locale.ROOT);
-    String b = target.toLowerCase(Locale.ROOT);
-    return a.compareTo(b) < 0 ? a + "_" + b : b + "_" + a;
+    return null;
   }
 }

@@ -19,7 +19,7 @@ final class TypeExtensions {
    * Directives that are valid for new fields of an existing type. All others define what applies
    * when a document is created.
    */
-  private static final Set<String> ALLOWED_LATER = Set.of("crdt", "index");
+  private static final Set<String> ALLOWED_LATER = Set.of("crdt", "index", "primary", "relation");
 
   private TypeExtensions() {}
 

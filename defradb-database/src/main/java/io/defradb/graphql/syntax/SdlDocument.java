@@ -30,10 +30,16 @@ public record SdlDocument(List<Type> types, List<Type> extensions, List<Declarat
    * A field definition.
    *
    * @param type the type; its base name is empty if the text has none
+   * @param line the line of its name in the text, from 1
    */
-  public record Field(String name, TypeRef type, List<Node.Directive> directives) {
+  public record Field(String name, TypeRef type, List<Node.Directive> directives, int line) {
     public Field {
       directives = List.copyOf(directives);
+    }
+
+    /** Returns the field as errors name it: {@code Book.title (line 3)}. */
+    public String place(String typeName) {
+      return typeName + "." + name + " (line " + line + ")";
     }
   }
 

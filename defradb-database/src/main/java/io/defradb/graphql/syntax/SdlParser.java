@@ -18,9 +18,17 @@ public final class SdlParser extends SyntaxParser {
   private final List<SdlDocument.Type> extensions = new ArrayList<>();
   private final List<SdlDocument.Declaration> declarations = new ArrayList<>();
 
+  private final String source;
+
+  /** The position in the text up to which {@link #line} has been counted. */
+  private int counted;
+
+  private int line = 1;
+
   private SdlParser(String source) {
     super(
         source, SourceKind.SDL, new SyntaxLimits(Integer.MAX_VALUE, Integer.MAX_VALUE, DEPTH_MAX));
+    this.source = source;
   }
 
   /**
@@ -117,10 +125,13 @@ public final class SdlParser extends SyntaxParser {
 
   private SdlDocument.Field field() {
     skipDescription();
+    for (; counted < token().start(); counted++) {
+      line += source.startsWith("\n", counted) ? 1 : 0;
+    }
     String name = name();
     argumentDefinitions();
     expect(Token.Kind.COLON);
-    return new SdlDocument.Field(name, type(), directives(true));
+    return new SdlDocument.Field(name, type(), directives(true), line);
   }
 
   private void argumentDefinitions() {

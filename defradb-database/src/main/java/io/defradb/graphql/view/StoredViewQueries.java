@@ -1,5 +1,6 @@
 package io.defradb.graphql.view;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.db.Catalog;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -37,7 +38,7 @@ public final class StoredViewQueries implements ViewQueries {
   /**
    * Parses the query of a new view.
    *
-   * @param query a selection of a collection, without enclosing braces; only the first one counts
+   * @param query a selection of a collection, without enclosing braces
    * @param transformJson a lens, or null for none
    * @throws DefraException INVALID_REQUEST
    */
@@ -58,6 +59,13 @@ public final class StoredViewQueries implements ViewQueries {
           "Reason",
           "Internal error, cast failed");
     }
+    if (fields.size() > 1) {
+      throw new DefraException(
+          ErrorCode.INVALID_REQUEST,
+          INVALID,
+          "Reason",
+          "a view reads one collection, add a view for each");
+    }
     GraphqlLimits limits = GraphqlLimits.DEFAULT;
     Document document = OperationParser.parse(text, limits.syntax());
     var writer = new QueryJson(new FieldCollector(document, limits.fieldsMax()));
@@ -72,16 +80,16 @@ public final class StoredViewQueries implements ViewQueries {
             .map(CollectionVersion.Source.Query::queryJson)
             .orElseThrow(
                 () -> new DefraException(ErrorCode.INVALID_REQUEST, INVALID, "Name", view.name()));
-    Request request = parser.parse(text(json), null, Map.of(), catalog).asked();
+    Request request = parser.parse(QueryText.of(tree(json)), null, Map.of(), catalog).asked();
     if (request.fields().get(0) instanceof Select select) {
       return select;
     }
     throw new DefraException(ErrorCode.INVALID_REQUEST, INVALID, "Name", view.name());
   }
 
-  private static String text(String json) {
+  static JsonNode tree(String json) {
     try {
-      return QueryText.of(JsonTrees.parse(json.getBytes(StandardCharsets.UTF_8)));
+      return JsonTrees.parse(json.getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
       throw new DefraException(ErrorCode.CORRUPT, "a view's stored query is not valid JSON", e);
     }

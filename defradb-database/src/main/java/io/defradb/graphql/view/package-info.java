@@ -1,7 +1,7 @@
 /**
  * Converts the GraphQL queries that define database views to the JSON stored in collection
- * descriptions, and back to requests. {@code StoredViewQueries} is the entry point. This package
- * executes nothing.
+ * descriptions, and back to requests. {@code StoredViewQueries} is the entry point, and {@code
+ * ViewValidator} checks views against their queries. This package executes nothing.
  */
 @NullMarked
 package io.defradb.graphql.view;

@@ -1,5 +1,6 @@
 package io.defradb.query.plan;
 
+import io.defradb.schema.RelationSides;
 import io.defradb.db.Catalog;
 import io.defradb.document.FieldKind;
 import io.defradb.error.DefraException;
@@ -10,7 +11,6 @@ import io.defradb.schema.IndexDescription;
 import io.defradb.schema.SchemaFieldKind;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +55,8 @@ public final class Relations {
   }
 
   private Optional<Relation> resolve(CollectionVersion from, CollectionField field) {
-    CollectionVersion target = target(from, field.kind());
+    CollectionVersion target =
+        field.kind().target(from.collectionId()).flatMap(catalog::activeById).orElse(null);
     if (target == null) {
       return Optional.empty();
     }
@@ -69,43 +70,19 @@ public final class Relations {
           ? Optional.empty()
           : Optional.of(new Relation(field.name(), target, true, false, key, null, false));
     }
-    for (CollectionField other : target.fields()) {
-      if (isOtherSide(from, field, target, other)) {
-        String keyName = other.name() + KEY_SUFFIX;
-        return Optional.of(
-            new Relation(
-                field.name(),
-                target,
-                false,
-                field.kind().isArray(),
-                target.place(keyName),
-                indexOn(target, keyName),
-                false));
-      }
-    }
-    return Optional.empty();
-  }
-
-  private static boolean isOtherSide(
-      CollectionVersion from,
-      CollectionField field,
-      CollectionVersion target,
-      CollectionField other) {
-    boolean isItself =
-        from.collectionId().equals(target.collectionId()) && other.name().equals(field.name());
-    return !isItself
-        && other.isPrimary()
-        && other.kind().isRelation()
-        && Objects.equals(other.relationName(), field.relationName())
-        && target.place(other.name() + KEY_SUFFIX) >= 0;
-  }
-
-  private @Nullable CollectionVersion target(CollectionVersion from, SchemaFieldKind kind) {
-    Optional<CollectionVersion> target =
-        kind instanceof SchemaFieldKind.Named named
-            ? catalog.activeByName(named.name())
-            : kind.target(from.collectionId()).flatMap(catalog::activeById);
-    return target.orElse(null);
+    return RelationSides.otherSide(from, field, target)
+        .map(other -> other.name() + KEY_SUFFIX)
+        .filter(keyName -> target.place(keyName) >= 0)
+        .map(
+            keyName ->
+                new Relation(
+                    field.name(),
+                    target,
+                    false,
+                    field.kind().isArray(),
+                    target.place(keyName),
+                    indexOn(target, keyName),
+                    false));
   }
 
   /** Returns an index that starts with the field and has one entry per document. */

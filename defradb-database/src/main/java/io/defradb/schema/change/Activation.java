@@ -1,8 +1,6 @@
 package io.defradb.schema.change;
 
 import io.defradb.schema.CollectionVersion;
-import io.defradb.schema.rule.Definition;
-import io.defradb.schema.rule.SchemaValidator;
 import java.util.List;
 
 /**
@@ -20,8 +18,12 @@ public final class Activation {
    */
   public static List<CollectionVersion> activate(List<CollectionVersion> all, String versionId) {
     var versions = new VersionSet(all);
+    versions
+        .find(versionId)
+        .filter(CollectionVersion::isLeftOver)
+        .ifPresent(version -> versions.requireSameKinds(version, version.fields()));
     versions.activate(versionId);
-    SchemaValidator.checkActivation(versions.all().stream().map(Definition::of).toList());
+    versions.checkActivation(all);
     return versions.changes();
   }
 }

@@ -55,8 +55,8 @@ public final class DescribedVersions {
         versions.activate(chosen.versionId());
       }
     }
-    rules.checkNew(active(versions.all().stream().toList()), active(all));
-    SchemaValidator.checkActivation(versions.all().stream().map(Definition::of).toList());
+    rules.checkNew(active(versions.all().stream().toList()), active(all), Set.of());
+    versions.checkActivation(all);
     return versions.changes();
   }
 

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * a field. Safe for use by many threads.
  *
  * <p>All active schemas are hashed again. A schema becomes a new version if its fields differ, and
- * whenever it has a relation. The version ID is part of every block, so this must not change.
+ * whenever it has a relation. The version ID is part of every block, so this must not change. Views
+ * get no new versions.
  */
 public final class SchemaChange {
   private static final SchemaFieldKind ID = new SchemaFieldKind.Scalar(FieldKind.ID);
@@ -56,7 +57,9 @@ public final class SchemaChange {
     active.forEach(version -> existing.put(version.schema().name(), version.schema()));
 
     var versions = new VersionSet(all);
-    for (Schema schema : identified(existing, proposed)) {
+    requireUnchangedViews(active, proposed);
+    var lists = new ProposedLists(proposed);
+    for (Schema schema : identified(existing, lists.schemasWithoutLists())) {
       if (schema.name().isEmpty()) {
         throw new DefraException(ErrorCode.INVALID_SCHEMA, "schema name can't be empty");
       }
@@ -73,7 +76,11 @@ public final class SchemaChange {
             "Name",
             schema.name());
       }
+      if (from.isView()) {
+        continue;
+      }
       CollectionVersion to = next(from, schema, migrationJson);
+      checkAddedFields(from, to, versions);
       check(to, active);
       if (!schema.root().equals(from.collectionId())) {
         throw new DefraException(
@@ -86,14 +93,57 @@ public final class SchemaChange {
       if (known != null && migrationJson == null) {
         to = withLens(to, known.transformJson());
       }
-      if (known == null || known.isAwaited() || !known.sources().equals(to.sources())) {
+      if (known == null || !isUpToDate(known, to)) {
         versions.put(to);
       }
       if (isMadeActive) {
         versions.activate(to.versionId());
       }
     }
+    lists.addTo(new AddedRelations(versions), rules);
     return versions.changes();
+  }
+
+  private static void requireUnchangedViews(List<CollectionVersion> active, List<Schema> proposed) {
+    for (CollectionVersion version : active) {
+      if (version.isView() && !proposed.contains(version.schema())) {
+        throw new DefraException(
+            ErrorCode.INVALID_SCHEMA,
+            "a view cannot be patched: drop it and add it again",
+            "View",
+            version.name());
+      }
+    }
+  }
+
+  private static void checkAddedFields(
+      CollectionVersion from, CollectionVersion to, VersionSet versions) {
+    to.schema().fields().stream()
+        .filter(field -> from.schema().field(field.name()).isEmpty())
+        .forEach(field -> requireNewName(from, field.name()));
+    versions.requireSameKinds(to, to.fields().subList(from.fields().size(), to.fields().size()));
+  }
+
+  /** Rejects the name of an existing field, which can be a secondary side outside of the schema. */
+  public static void requireNewName(CollectionVersion collection, String fieldName) {
+    if (collection.place(fieldName) >= 0) {
+      throw new DefraException(
+              ErrorCode.INVALID_SCHEMA,
+              "duplicate field",
+              "Name",
+              fieldName,
+              "Collection",
+              collection.name())
+          .with("Remedy", "the field already exists, leave it out or choose another name");
+    }
+  }
+
+  /**
+   * Returns whether a version that the same patch made before is equal to the new one. Indexes and
+   * secondary sides may have been added to its source since then.
+   */
+  private static boolean isUpToDate(CollectionVersion known, CollectionVersion to) {
+    return known.withFieldNumbers(List.of()).equals(to);
   }
 
   /** Returns the version with a lens that was set before the version existed. */

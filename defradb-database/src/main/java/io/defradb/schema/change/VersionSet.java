@@ -1,5 +1,8 @@
 package io.defradb.schema.change;
 
+import io.defradb.schema.CollectionField;
+import io.defradb.schema.rule.Definition;
+import io.defradb.schema.rule.SchemaValidator;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionVersion;
@@ -29,6 +32,45 @@ final class VersionSet {
 
   Collection<CollectionVersion> all() {
     return byId.values();
+  }
+
+  Optional<CollectionVersion> activeByName(String name) {
+    return all().stream().filter(it -> it.isActive() && it.name().equals(name)).findFirst();
+  }
+
+  /** Returns the versions of the same collection that its documents can have. */
+  List<CollectionVersion> versionsOf(CollectionVersion collection) {
+    return all().stream()
+        .filter(it -> it.collectionId().equals(collection.collectionId()))
+        .filter(it -> !it.isAwaited() && !it.isLeftOver())
+        .toList();
+  }
+
+  /**
+   * Rejects fields that another version of the collection defines differently. All versions read
+   * the same stored value for a name.
+   */
+  void requireSameKinds(CollectionVersion collection, List<CollectionField> fields) {
+    for (CollectionVersion version : versionsOf(collection)) {
+      for (CollectionField field : fields) {
+        CollectionField other = version.field(field.name()).orElse(field);
+        if (!other.kind().equals(field.kind()) || other.crdt() != field.crdt()) {
+          throw new DefraException(
+              ErrorCode.INVALID_SCHEMA,
+              "another version has this field with another kind or merge type: choose another name",
+              "Place",
+              collection.name() + "." + field.name(),
+              "VersionID",
+              version.versionId());
+        }
+      }
+    }
+  }
+
+  /** Validates the choice of active versions. */
+  void checkActivation(List<CollectionVersion> before) {
+    SchemaValidator.checkActivation(
+        all().stream().map(Definition::of).toList(), before.stream().map(Definition::of).toList());
   }
 
   void put(CollectionVersion version) {

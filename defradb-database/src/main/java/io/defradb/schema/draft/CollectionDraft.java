@@ -1,5 +1,6 @@
 package io.defradb.schema.draft;
 
+import java.util.Objects;
 import io.defradb.crdt.CrdtType;
 import io.defradb.document.Value;
 import io.defradb.schema.CollectionVersion;
@@ -38,6 +39,7 @@ public record CollectionDraft(
    *
    * @param kind {@code Scalar} or {@code Named}
    * @param relationName name of a relation, as given or derived from both type names
+   * @param isRelationNamed whether {@code @relation} gives the name
    * @param isMarkedPrimary whether the field has {@code @primary}
    */
   public record Field(
@@ -45,9 +47,27 @@ public record CollectionDraft(
       SchemaFieldKind kind,
       CrdtType crdt,
       @Nullable String relationName,
+      boolean isRelationNamed,
       boolean isMarkedPrimary,
       @Nullable Value defaultValue,
-      int sizeRequired) {}
+      int sizeRequired) {
+
+    /** Returns whether this is a relation to the named type. */
+    public boolean leadsTo(String typeName) {
+      return kind instanceof SchemaFieldKind.Named named && named.name().equals(typeName);
+    }
+  }
+
+  /** Returns whether this type marks the other side of a field of {@code host} as primary. */
+  public boolean hasPrimarySideOf(String host, Field field) {
+    return field.leadsTo(name)
+        && fields.stream()
+            .anyMatch(
+                other ->
+                    other.isMarkedPrimary()
+                        && other.leadsTo(host)
+                        && Objects.equals(other.relationName(), field.relationName()));
+  }
 
   /** Returns a copy that is a view over {@code query}. */
   public CollectionDraft withSource(CollectionVersion.Source.Query query) {

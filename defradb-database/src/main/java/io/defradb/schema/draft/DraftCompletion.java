@@ -29,6 +29,8 @@ final class DraftCompletion {
   private static final SchemaFieldKind ID = new SchemaFieldKind.Scalar(FieldKind.ID);
 
   private final List<CollectionDraft> drafts;
+  private final List<CollectionDraft> extensions;
+  private final Set<String> earlierTypes;
   private final Map<String, CollectionDraft> byName = new HashMap<>();
   private final Map<String, List<Entry>> sortedByName = new HashMap<>();
 
@@ -39,8 +41,11 @@ final class DraftCompletion {
     }
   }
 
-  DraftCompletion(List<CollectionDraft> drafts) {
+  DraftCompletion(
+      List<CollectionDraft> drafts, List<CollectionDraft> extensions, Set<String> earlierTypes) {
     this.drafts = drafts;
+    this.extensions = extensions;
+    this.earlierTypes = earlierTypes;
     for (CollectionDraft draft : drafts) {
       if (byName.putIfAbsent(draft.name(), draft) == null) {
         sortedByName.put(draft.name(), sortedEntries(draft));
@@ -111,7 +116,13 @@ final class DraftCompletion {
     CollectionDraft.Field field = Objects.requireNonNull(entry.field());
     SchemaFieldKind.Named kind = (SchemaFieldKind.Named) field.kind();
     CollectionDraft target = byName.get(kind.name());
-    if (kind.isArray() || target == null) {
+    if (kind.isArray()) {
+      return;
+    }
+    if (target == null) {
+      if (earlierTypes.contains(kind.name())) {
+        completeRelationToEarlierType(draft, field, fields);
+      }
       return;
     }
     CollectionDraft.Field other = otherSide(draft, field, target);
@@ -123,6 +134,23 @@ final class DraftCompletion {
     String key = field.name() + KEY_SUFFIX;
     if (index >= 0 && !target.isEmbeddedOnly() && indexOf(fields, key) < 0) {
       fields.add(index + 1, new SchemaField(key, ID, CrdtType.LWW));
+    }
+  }
+
+  /**
+   * Makes the field primary unless an extension has that side. The key of a field with {@code
+   * @primary} is not hashed, as on other nodes; {@link io.defradb.schema.RelationCompletion} adds it.
+   */
+  private void completeRelationToEarlierType(
+      CollectionDraft draft, CollectionDraft.Field field, List<SchemaField> fields) {
+    if (!field.isMarkedPrimary()
+        && draft.source() == null
+        && extensions.stream().noneMatch(it -> it.hasPrimarySideOf(draft.name(), field))) {
+      fields.add(new SchemaField(field.name(), field.kind(), field.crdt()));
+      String key = field.name() + KEY_SUFFIX;
+      if (indexOf(fields, key) < 0) {
+        fields.add(new SchemaField(key, ID, CrdtType.LWW));
+      }
     }
   }
 

@@ -1,5 +1,9 @@
 package io.defradb.schema.draft;
 
+import io.defradb.schema.RelationCompletion;
+import java.util.Map;
+import java.util.HashMap;
+import java.util.stream.Collectors;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexRequest;
 import io.defradb.schema.SchemaIds;
@@ -19,22 +23,37 @@ public final class NewCollections {
     this.rules = rules;
   }
 
+  /** Returns the collections of a text that extends no existing type. */
+  public List<CollectionVersion> make(
+      List<CollectionDraft> drafts, List<CollectionVersion> active) {
+    return make(drafts, List.of(), active);
+  }
+
   /**
    * Returns the collections that the drafts of one SDL text describe.
    *
+   * @param extensions the text's additions to existing types, which can be other sides of the new
+   *     relations; the caller applies and validates them
    * @param active the existing active versions
    * @return active versions with IDs and indexes, in the order of the drafts
    * @throws io.defradb.error.DefraException INVALID_SCHEMA, INVALID_INDEX
    */
   public List<CollectionVersion> make(
-      List<CollectionDraft> drafts, List<CollectionVersion> active) {
-    var completion = new DraftCompletion(drafts);
-    List<CollectionVersion> made = completion.collections(SchemaIds.assign(completion.schemas()));
+      List<CollectionDraft> drafts,
+      List<CollectionDraft> extensions,
+      List<CollectionVersion> active) {
+    Map<String, CollectionVersion> earlier = new HashMap<>();
+    active.forEach(version -> earlier.put(version.name(), version));
+    var completion = new DraftCompletion(drafts, extensions, earlier.keySet());
+    List<CollectionVersion> made =
+        completion.collections(SchemaIds.assign(completion.schemas())).stream()
+            .map(version -> RelationCompletion.complete(version, earlier))
+            .toList();
     List<Definition> before = active.stream().map(Definition::of).toList();
     var after = new ArrayList<>(made.stream().map(Definition::of).toList());
     after.addAll(before);
-    rules.checkNew(after, before);
-
+    rules.checkNew(
+        after, before, extensions.stream().map(CollectionDraft::name).collect(Collectors.toSet()));
     var indexed = new ArrayList<CollectionVersion>(made.size());
     for (int i = 0; i < made.size(); i++) {
       CollectionVersion collection = made.get(i);

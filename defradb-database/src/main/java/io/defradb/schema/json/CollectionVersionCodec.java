@@ -136,6 +136,9 @@ public final class CollectionVersionCodec {
       tree.set("default", StoredValue.write(field.defaultValue()));
     }
     tree.put("size", field.sizeRequired());
+    if (field.isPairable()) {
+      tree.put("pairable", true);
+    }
     return tree;
   }
 
@@ -150,7 +153,8 @@ public final class CollectionVersionCodec {
         need(tree, "shared").asBoolean(),
         need(tree, "patched").asBoolean(),
         defaultValue == null ? null : StoredValue.read(defaultValue),
-        need(tree, "size").asInt());
+        need(tree, "size").asInt(),
+        tree.path("pairable").asBoolean());
   }
 
   private static CrdtType crdt(JsonNode number) {

@@ -94,11 +94,20 @@ final class CollectionRules {
             .collect(Collectors.toSet());
     for (Definition definition : after.collections()) {
       for (CollectionDescription.Field field : definition.version().fields()) {
-        if (definition.version().isActive()
-            && definition.kind(field.name()) instanceof SchemaFieldKind.CollectionRef ref
-            && !active.contains(ref.root())) {
-          validationErrors.add("no type found for given name", "Type", ref.root());
-          return;
+        SchemaFieldKind kind = definition.kind(field.name());
+        if (kind != null && definition.version().isActive()) {
+          kind.target(definition.version().collectionId())
+              .filter(target -> !active.contains(target))
+              .ifPresent(
+                  target ->
+                      validationErrors.add(
+                          "no type found for given name",
+                          "Type",
+                          target,
+                          "Place",
+                          definition.place(field.name()),
+                          "Remedy",
+                          "keep a version of the related collection active"));
         }
       }
     }

@@ -15,9 +15,6 @@ import org.jspecify.annotations.Nullable;
  * empty schema, and a schema on its own has an empty description.
  */
 public record Definition(CollectionDescription version, Schema schema) {
-  private static final CollectionDescription NO_DESCRIPTION =
-      new CollectionDescription(
-          "", "", "", List.of(), List.of(), List.of(), null, false, false, false, false, List.of());
   private static final Schema NO_SCHEMA = new Schema("", "", "", List.of());
 
   public static Definition of(CollectionVersion version) {
@@ -25,12 +22,26 @@ public record Definition(CollectionDescription version, Schema schema) {
   }
 
   static Definition of(Schema schema) {
-    return new Definition(NO_DESCRIPTION, schema);
+    return new Definition(CollectionDescription.NONE, schema);
   }
 
   /** Returns the definition of a description that a patch adds, which has no schema. */
   public static Definition added(CollectionDescription description) {
     return new Definition(description, NO_SCHEMA);
+  }
+
+  /** Returns a field as errors name it: {@code Type.field}. */
+  String place(String fieldName) {
+    return schema.name() + "." + fieldName;
+  }
+
+  boolean isViewOrEmbedded() {
+    return version.isView() || version.isEmbeddedOnly();
+  }
+
+  boolean isList(String fieldName) {
+    SchemaFieldKind kind = kind(fieldName);
+    return kind != null && kind.isArray();
   }
 
   boolean hasField(String name) {

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The set of all current or all proposed collection definitions that schema validation rules
- * inspect, with lookups by name and ID. Among equal names the last one counts.
+ * inspect, with lookups by name and ID. Among equal names the last one counts. A relation leads to
+ * the active version of its target.
  */
 final class Definitions {
   private final Map<String, Definition> firstByName = new HashMap<>();
@@ -28,7 +29,10 @@ final class Definitions {
     for (Definition definition : all) {
       firstByName.putIfAbsent(definition.version().name(), definition);
       byName.put(definition.version().name(), definition);
-      byRoot.put(definition.schema().root(), definition);
+      byRoot.merge(
+          definition.schema().root(),
+          definition,
+          (one, next) -> one.version().isActive() ? one : next);
       schemasByName.put(definition.schema().name(), definition.schema());
       if (!definition.version().versionId().isEmpty()) {
         byVersionId.put(definition.version().versionId(), definition);
@@ -76,17 +80,21 @@ final class Definitions {
     return null;
   }
 
-  /**
-   * Returns the other side of a relation: a relation field of {@code target} other than this side.
-   */
-  static CollectionDescription.@Nullable Field otherSide(
-      Definition target, @Nullable String relationName, String hostName, String fieldName) {
-    for (CollectionDescription.Field field : target.version().fields()) {
-      if (Objects.equals(field.relationName(), relationName)
-          && field.kind() != null
-          && field.kind().isRelation()
-          && !(target.version().name().equals(hostName) && fieldName.equals(field.name()))) {
-        return field;
+  /** Returns whether a field of {@code from} is a relation to {@code to}. */
+  boolean leadsTo(Definition from, CollectionDescription.Field field, Definition to) {
+    Definition found = field.kind() == null ? null : target(from, field.kind());
+    return found != null && found.version().name().equals(to.version().name());
+  }
+
+  /** Returns the field of {@code target} that leads back to a relation field of {@code host}. */
+  CollectionDescription.@Nullable Field otherSide(
+      Definition host, CollectionDescription.Field field, Definition target) {
+    boolean isSelf = target.version().name().equals(host.version().name());
+    for (CollectionDescription.Field other : target.version().fields()) {
+      if (Objects.equals(other.relationName(), field.relationName())
+          && leadsTo(target, other, host)
+          && !(isSelf && other.name().equals(field.name()))) {
+        return other;
       }
     }
     return null;

@@ -83,11 +83,22 @@ public final class FieldRules {
       for (SchemaField field : schema.fields()) {
         if (field.kind() instanceof SchemaFieldKind.Unknown) {
           validationErrors.add("no type found for given name", "Type", field.kind().text());
-        } else if (!NAME.matcher(field.name()).matches()) {
-          validationErrors.add(
-              "Names must match /^[_a-zA-Z][_a-zA-Z0-9]*$/ but \"" + field.name() + "\" does not.");
+        } else {
+          checkName(field.name(), validationErrors);
         }
       }
+    }
+    for (Definition definition : after.collections()) {
+      definition.version().fields().stream()
+          .filter(field -> !definition.isInSchema(field.name()))
+          .forEach(field -> checkName(field.name(), validationErrors));
+    }
+  }
+
+  private static void checkName(String name, ValidationErrors validationErrors) {
+    if (!NAME.matcher(name).matches()) {
+      validationErrors.add(
+          "Names must match /^[_a-zA-Z][_a-zA-Z0-9]*$/ but \"" + name + "\" does not.");
     }
   }
 }

@@ -1,5 +1,8 @@
 package io.defradb.schema.rule;
 
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import java.util.Set;
 import io.defradb.document.FieldKind;
 import io.defradb.schema.CollectionDescription;
 import io.defradb.schema.Schema;
@@ -22,74 +25,138 @@ final class RelationRules {
       Definitions after, Definitions before, ValidationErrors validationErrors) {
     for (Definition definition : after.collections()) {
       for (CollectionDescription.Field field : definition.version().fields()) {
-        checkTarget(after, definition, field.name(), field.kind(), validationErrors);
+        SchemaFieldKind kind = field.kind();
+        if (kind != null && kind.isRelation() && after.target(definition, kind) == null) {
+          validationErrors.add(
+              unknownType(field.name(), kind)
+                  .with("Place", definition.place(field.name()))
+                  .with("Remedy", insteadOf(kind)));
+        }
       }
     }
     for (Schema schema : after.schemas()) {
       for (SchemaField field : schema.fields()) {
-        Definition host = Definition.of(schema);
-        checkTarget(after, host, field.name(), field.kind(), validationErrors);
+        if (field.kind().isRelation()
+            && after.target(Definition.of(schema), field.kind()) == null) {
+          validationErrors.add(unknownType(field.name(), field.kind()));
+        }
       }
     }
   }
 
-  private static void checkTarget(
-      Definitions after,
-      Definition host,
-      String fieldName,
-      @Nullable SchemaFieldKind kind,
-      ValidationErrors validationErrors) {
-    if (kind != null && kind.isRelation() && after.target(host, kind) == null) {
-      validationErrors.add("no type found for given name", "Field", fieldName, "Kind", kind.text());
-    }
+  private static DefraException unknownType(String fieldName, SchemaFieldKind kind) {
+    return new DefraException(
+        ErrorCode.INVALID_SCHEMA,
+        "no type found for given name",
+        "Field",
+        fieldName,
+        "Kind",
+        kind.text());
   }
 
-  /** A side without a key needs another side with one, except for embedded types. */
-  static void secondaryPairsUp(
+  private static String insteadOf(SchemaFieldKind unknown) {
+    return unknown instanceof SchemaFieldKind.Named named && FieldKind.bySdl(named.name()) != null
+        ? "there are no lists of " + named.name() + ", use [String] or JSON"
+        : "add that type, or use Boolean, Int, Float, String, DateTime, Blob, JSON or ID";
+  }
+
+  /** A collection cannot link to a view, whose rows have no DocIDs. */
+  static void targetIsNoView(
       Definitions after, Definitions before, ValidationErrors validationErrors) {
     for (Definition definition : after.collections()) {
       for (CollectionDescription.Field field : definition.version().fields()) {
-        SchemaFieldKind kind = field.kind();
-        if (kind == null || !kind.isRelation() || definition.isInSchema(field.name())) {
-          continue;
-        }
-        Definition target = after.target(definition, kind);
-        if (target == null || target.version().isEmbeddedOnly() || field.relationName() == null) {
-          continue;
-        }
-        CollectionDescription.Field other =
-            Definitions.otherSide(
-                target, field.relationName(), definition.version().name(), field.name());
-        // If the other side has no field at all, clients expect the error twice.
-        int missing = other == null ? 2 : target.isInSchema(other.name()) ? 0 : 1;
-        for (int i = 0; i < missing; i++) {
+        SchemaFieldKind kind = definition.kind(field.name());
+        Definition target = kind == null ? null : after.target(definition, kind);
+        if (target != null && target.isViewOrEmbedded() && !definition.isViewOrEmbedded()) {
           validationErrors.add(
-              "relation missing field",
-              "Object",
-              target.version().name(),
-              "RelationName",
-              field.relationName());
+              "a relation cannot lead to a view: relate to the collection that the view reads",
+              "Place",
+              definition.place(field.name()),
+              "View",
+              target.version().name());
         }
       }
     }
   }
 
   /**
+   * Returns the rule that a side without a key needs another side with one, except for embedded
+   * types.
+   *
+   * @param extended names of the targets whose fields are not yet complete
+   */
+  static Rule secondaryPairsUp(Set<String> extended) {
+    return (after, before, validationErrors) -> {
+      for (Definition definition : after.collections()) {
+        for (CollectionDescription.Field field : definition.version().fields()) {
+          SchemaFieldKind kind = field.kind();
+          Definition target = kind == null ? null : after.target(definition, kind);
+          if (target != null
+              && definition.version().isActive()
+              && !definition.isInSchema(field.name())
+              && !target.version().isEmbeddedOnly()
+              && !extended.contains(target.version().name())) {
+            checkPrimarySide(after, definition, field, target, validationErrors);
+          }
+        }
+      }
+    };
+  }
+
+  private static void checkPrimarySide(
+      Definitions after,
+      Definition host,
+      CollectionDescription.Field field,
+      Definition target,
+      ValidationErrors validationErrors) {
+    CollectionDescription.Field other = after.otherSide(host, field, target);
+    String relation = field.relationName();
+    if (relation == null || (other != null && target.isInSchema(other.name()))) {
+      return;
+    }
+    String hostName = host.version().name();
+    String targetName = target.version().name();
+    String remedy;
+    if (host.isViewOrEmbedded()) {
+      remedy = "declare the objects inside a view with an interface, not with a type";
+    } else if (other == null) {
+      remedy =
+          "the active version of %s needs a field of the type %s in the same relation, which stores the link"
+              .formatted(targetName, hostName);
+    } else if (host.isList(field.name()) && target.isList(other.name())) {
+      remedy = "two lists cannot store links, add a type with one relation to each side";
+    } else {
+      remedy = "mark the side that stores the link with @primary";
+    }
+    validationErrors.add(
+        new DefraException(
+                ErrorCode.INVALID_SCHEMA,
+                "relation missing field",
+                "Object",
+                targetName,
+                "RelationName",
+                relation)
+            .with("Place", host.place(field.name()))
+            .with("Remedy", remedy));
+  }
+
+  /**
    * A relation between two types can have only two fields; with more, a side could not be matched
-   * to the other. Only new types are checked, so that stores with such relations still open.
+   * to the other.
    */
   static void sidesAreTwo(
       Definitions after, Definitions before, ValidationErrors validationErrors) {
     var reported = new HashSet<List<String>>();
     for (Definition definition : after.collections()) {
-      if (before.version(definition.version().versionId()) != null) {
-        continue;
-      }
+
       for (CollectionDescription.Field field : definition.version().fields()) {
         SchemaFieldKind kind = field.kind();
         Definition target = kind == null ? null : after.target(definition, kind);
         String relation = field.relationName();
-        if (target == null || relation == null || isPartOfView(definition, target)) {
+        if (target == null
+            || relation == null
+            || definition.isViewOrEmbedded()
+            || target.isViewOrEmbedded()) {
           continue;
         }
         List<String> sides = new ArrayList<>(sides(after, definition, target, relation));
@@ -112,26 +179,13 @@ final class RelationRules {
     }
   }
 
-  private static boolean isPartOfView(Definition one, Definition other) {
-    return one.version().isView()
-        || one.version().isEmbeddedOnly()
-        || other.version().isView()
-        || other.version().isEmbeddedOnly();
-  }
-
   /** Returns the fields of {@code host} that belong to the relation and refer to {@code target}. */
   private static List<String> sides(
       Definitions after, Definition host, Definition target, String relation) {
     return host.version().fields().stream()
-        .filter(it -> relation.equals(it.relationName()) && leadsTo(after, host, it, target))
+        .filter(it -> relation.equals(it.relationName()) && after.leadsTo(host, it, target))
         .map(it -> host.version().name() + "." + it.name())
         .toList();
-  }
-
-  private static boolean leadsTo(
-      Definitions after, Definition host, CollectionDescription.Field field, Definition target) {
-    Definition found = field.kind() == null ? null : after.target(host, field.kind());
-    return found != null && found.version().name().equals(target.version().name());
   }
 
   static void onePrimarySide(
@@ -147,12 +201,14 @@ final class RelationRules {
         }
         Definition target = after.target(definition, kind);
         CollectionDescription.Field other =
-            target == null
-                ? null
-                : Definitions.otherSide(
-                    target, field.relationName(), definition.version().name(), field.name());
+            target == null ? null : after.otherSide(definition, field, target);
         if (target != null && other != null && target.isInSchema(other.name())) {
-          validationErrors.add("relation can only have a single field set as primary");
+          validationErrors.add(
+              "relation can only have a single field set as primary",
+              "Place",
+              definition.place(field.name()),
+              "Remedy",
+              "use @primary on one side, or name two relations with @relation(name: \"...\")");
         }
       }
     }

@@ -1,12 +1,15 @@
 package io.defradb.schema.rule;
 
+import java.util.Set;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Validates collection definitions when a schema is added, patched or activated, by running the
  * validation rules for that operation. All rules run in a fixed order, and all errors are reported
- * together, one per line. Safe for use by many threads if its {@link PolicyCheck} is.
+ * together, one per line. Errors that the definitions had before the change are ignored, so that a
+ * stored fault cannot block other changes. Safe for use by many threads if its {@link PolicyCheck}
+ * is.
  */
 public final class SchemaValidator {
   private static final List<Rule> CHANGES =
@@ -32,43 +35,51 @@ public final class SchemaValidator {
 
   /** Rules that are applied only if there are no other errors. */
   private static final List<Rule> TYPES =
-      List.of(FieldRules::canBecomeType, CollectionRules::onlyViewsAreEmbedded);
+      List.of(
+          FieldRules::canBecomeType,
+          CollectionRules::onlyViewsAreEmbedded,
+          RelationRules::targetIsNoView);
 
-  private final List<Rule> always;
+  private final PolicyCheck policyCheck;
 
   public SchemaValidator(PolicyCheck policyCheck) {
-    this.always =
-        List.of(
-            CollectionRules::namesDiffer,
-            RelationRules::pointsToKnownType,
-            RelationRules::secondaryPairsUp,
-            RelationRules::onePrimarySide,
-            CollectionRules.policyExists(policyCheck),
-            FieldRules::schemaHasName,
-            CollectionRules::hasName,
-            RelationRules::keyIsId,
-            RelationRules::manySideIsLocal,
-            FieldRules::crdtIsSupported,
-            FieldRules::crdtFitsKind,
-            FieldRules::namesDiffer,
-            RelationRules::selfIsNamedSelf,
-            CollectionRules::onlyViewsAreComputed,
-            CollectionRules::materializedHasNoPolicy,
-            EmbeddingRules::fieldHoldsVectors,
-            EmbeddingRules::sourcesAreText,
-            EmbeddingRules::providerIsKnown);
+    this.policyCheck = policyCheck;
+  }
+
+  private List<Rule> always(Set<String> extended) {
+    return List.of(
+        CollectionRules::namesDiffer,
+        RelationRules::pointsToKnownType,
+        RelationRules.secondaryPairsUp(extended),
+        RelationRules::onePrimarySide,
+        CollectionRules.policyExists(policyCheck),
+        FieldRules::schemaHasName,
+        CollectionRules::hasName,
+        RelationRules::keyIsId,
+        RelationRules::manySideIsLocal,
+        FieldRules::crdtIsSupported,
+        FieldRules::crdtFitsKind,
+        FieldRules::namesDiffer,
+        RelationRules::selfIsNamedSelf,
+        CollectionRules::onlyViewsAreComputed,
+        CollectionRules::materializedHasNoPolicy,
+        EmbeddingRules::fieldHoldsVectors,
+        EmbeddingRules::sourcesAreText,
+        EmbeddingRules::providerIsKnown);
   }
 
   /**
    * Validates new collections.
    *
    * @param after the new definitions, then the existing ones
+   * @param extended names of the types that are about to get more fields, so that a relation to
+   *     them may still lack its primary side
    * @throws io.defradb.error.DefraException INVALID_SCHEMA with all errors
    */
-  public void checkNew(List<Definition> after, List<Definition> before) {
+  public void checkNew(List<Definition> after, List<Definition> before, Set<String> extended) {
     var types = new ArrayList<>(TYPES);
     types.add(RelationRules::sidesAreTwo);
-    check(List.of(), types, after, before);
+    check(List.of(), List.of(always(extended), types), after, before);
   }
 
   /**
@@ -77,7 +88,7 @@ public final class SchemaValidator {
    * @param after the new version, then the active versions with other names
    */
   public void checkSchemaPatch(List<Definition> after, List<Definition> before) {
-    check(CHANGES, TYPES, after, before);
+    check(CHANGES, List.of(always(Set.of()), TYPES), after, before);
   }
 
   /**
@@ -90,32 +101,37 @@ public final class SchemaValidator {
     changes.addAll(COLLECTION_CHANGES);
     var types = new ArrayList<>(TYPES);
     types.add(CollectionRules::relationsHaveActiveTypes);
-    check(changes, types, after, before);
+    check(changes, List.of(always(Set.of()), types), after, before);
   }
 
   /** Validates a change of active versions, each of which is valid on its own. */
-  public static void checkActivation(List<Definition> after) {
-    var then = new Definitions(after);
-    run(
-        List.of(CollectionRules::namesDiffer),
-        List.of(CollectionRules::relationsHaveActiveTypes),
-        then,
-        then);
+  public static void checkActivation(List<Definition> after, List<Definition> before) {
+    List<Rule> rules =
+        List.of(
+            CollectionRules::namesDiffer,
+            CollectionRules::relationsHaveActiveTypes,
+            RelationRules.secondaryPairsUp(Set.of()));
+    check(List.of(), List.of(rules), after, before);
   }
 
-  private void check(
-      List<Rule> changes, List<Rule> types, List<Definition> after, List<Definition> before) {
+  /** Runs the stages in order until one finds errors. The changes are part of the first. */
+  private static void check(
+      List<Rule> changes,
+      List<List<Rule>> stages,
+      List<Definition> after,
+      List<Definition> before) {
     var then = new Definitions(after);
     var now = new Definitions(before);
-    run(changes, always, then, now);
-    run(types, List.of(), then, now);
-  }
-
-  private static void run(
-      List<Rule> first, List<Rule> second, Definitions after, Definitions before) {
-    var validationErrors = new ValidationErrors();
-    first.forEach(rule -> rule.check(after, before, validationErrors));
-    second.forEach(rule -> rule.check(after, before, validationErrors));
-    validationErrors.throwAny();
+    var errors = new ValidationErrors();
+    changes.forEach(rule -> rule.check(then, now, errors));
+    for (List<Rule> stage : stages) {
+      stage.forEach(rule -> rule.check(then, now, errors));
+      if (!errors.isEmpty()) {
+        var existing = new ValidationErrors();
+        stage.forEach(rule -> rule.check(now, now, existing));
+        errors.subtract(existing);
+        errors.throwAny();
+      }
+    }
   }
 }

@@ -1,5 +1,7 @@
 package io.defradb.schema.rule;
 
+import java.util.Map;
+import java.util.HashMap;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.util.ArrayList;
@@ -8,7 +10,7 @@ import java.util.List;
 
 /**
  * Collects the errors found while validating collection schemas, so that they are reported together
- * in one exception. It keeps up to {@value #REPORTED_MAX}, in the order found.
+ * in one exception. It reports up to {@value #REPORTED_MAX}, in the order found.
  */
 final class ValidationErrors {
   private static final int REPORTED_MAX = 100;
@@ -43,9 +45,18 @@ final class ValidationErrors {
   }
 
   void add(DefraException fault) {
-    if (found.size() < REPORTED_MAX) {
-      found.add(fault);
-    }
+    found.add(fault);
+  }
+
+  boolean isEmpty() {
+    return found.isEmpty();
+  }
+
+  /** Removes each of the other errors once. */
+  void subtract(ValidationErrors others) {
+    Map<String, Integer> counts = new HashMap<>();
+    others.found.forEach(error -> counts.merge(error.getMessage(), 1, Integer::sum));
+    found.removeIf(error -> counts.merge(error.getMessage(), -1, Integer::sum) >= 0);
   }
 
   /** Throws the collected errors, if any: a single one unchanged, several with one line each. */
@@ -56,7 +67,8 @@ final class ValidationErrors {
     if (!found.isEmpty()) {
       throw new DefraException(
           ErrorCode.INVALID_SCHEMA,
-          String.join("\n", found.stream().map(DefraException::getMessage).toList()));
+          String.join(
+              "\n", found.stream().limit(REPORTED_MAX).map(DefraException::getMessage).toList()));
     }
   }
 }

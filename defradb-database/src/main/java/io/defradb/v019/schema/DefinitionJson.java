@@ -71,7 +71,7 @@ public final class DefinitionJson {
     return new CollectionField(
         described.name(),
         kind,
-        isKey && isPatched && crdt == CrdtType.NONE ? CrdtType.LWW : crdt,
+        isKey && shared.isPresent() && crdt == CrdtType.NONE ? CrdtType.LWW : crdt,
         described.relationName(),
         kind.isRelation() && shared.isPresent(),
         shared.isPresent(),

@@ -50,7 +50,7 @@ final class JsonPatch {
           new DefraException(ErrorCode.INVALID_JSON, broken, e));
     }
     if (tree == null) {
-      throw fault("invalid state detected");
+      throw fault("invalid state detected: the patch is empty, give a JSON array of operations");
     }
     var operations = new ArrayList<ObjectNode>();
     if (tree.isNull()) {

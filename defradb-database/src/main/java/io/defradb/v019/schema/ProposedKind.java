@@ -24,6 +24,9 @@ final class ProposedKind {
       JsonMembers members = Shapes.DECODER.read(tree, Shapes.KIND);
       String root = members.text("Root");
       boolean isArray = members.flag("Array");
+      if (root.isEmpty() && tree.path("Name").isTextual()) {
+        return new SchemaFieldKind.Named(tree.get("Name").textValue(), isArray);
+      }
       return root.isEmpty()
           ? new SchemaFieldKind.SelfRef(members.text("RelativeID"), isArray)
           : new SchemaFieldKind.CollectionRef(root, isArray);

@@ -1,5 +1,9 @@
 package io.defradb.v019.schema;
 
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import java.util.Locale;
+import java.util.Set;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -18,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * resulting collection versions to store. Safe for use by many threads.
  */
 public final class SchemaPatch {
+  private static final Set<String> FIELD_PROPERTIES = Set.of("name", "kind", "typ");
+
   private final SchemaChange change;
 
   public SchemaPatch(SchemaValidator rules) {
@@ -57,6 +63,24 @@ public final class SchemaPatch {
     }
     var proposed = new ArrayList<Schema>();
     patched.forEach(schema -> proposed.add(SchemaJson.read(schema)));
+    patched.forEach(schema -> schema.path("Fields").forEach(SchemaPatch::requireKnownProperties));
     return proposed;
+  }
+
+  /**
+   * Rejects a property such as {@code DefaultValue} or {@code Size}, which would have no effect.
+   */
+  private static void requireKnownProperties(JsonNode field) {
+    for (Map.Entry<String, JsonNode> property : field.properties()) {
+      if (!FIELD_PROPERTIES.contains(property.getKey().toLowerCase(Locale.ROOT))) {
+        throw new DefraException(
+            ErrorCode.INVALID_PATCH,
+            "a patch can give a field only Name, Kind and Typ",
+            "Field",
+            field.path("Name").asText(),
+            "Property",
+            property.getKey());
+      }
+    }
   }
 }

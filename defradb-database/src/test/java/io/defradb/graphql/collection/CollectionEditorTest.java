@@ -107,7 +107,10 @@ class CollectionEditorTest {
     String patch = "[{\"op\":\"replace\",\"path\":\"/" + user + "/IsActive\",\"value\":false}]";
 
     assertThatThrownBy(() -> editor.patchCollections(transaction, patch))
-        .hasMessage("no type found for given name. Type: " + user);
+        .hasMessage(
+            "no type found for given name. Type: "
+                + user
+                + ", Place: Dog.owner, Remedy: keep a version of the related collection active");
   }
 
   private static String deactivating(List<CollectionVersion> versions) {
@@ -157,7 +160,10 @@ class CollectionEditorTest {
     editor.patchCollections(transaction, deactivating(added));
 
     assertThatThrownBy(() -> editor.activate(transaction, added.get(1).versionId()))
-        .hasMessage("no type found for given name. Type: " + added.get(0).collectionId());
+        .hasMessage(
+            "no type found for given name. Type: "
+                + added.get(0).collectionId()
+                + ", Place: Dog.owner, Remedy: keep a version of the related collection active");
   }
 
   @Test

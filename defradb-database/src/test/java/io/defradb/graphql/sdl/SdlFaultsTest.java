@@ -12,16 +12,44 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Error texts for invalid SDL equal those of the reference (DefraDB v0.19.0). */
+/** Error texts for invalid SDL begin with those of the reference (DefraDB v0.19.0). */
 class SdlFaultsTest {
 
   static Stream<Arguments> faults() {
     return Stream.of(
-        of("type A { x: Nope }", "no type found for given name. Field: x, Kind: Nope"),
-        of("type A { x: String! }", "NonNull fields are not currently supported"),
+        of(
+            "type A { x: Nope }",
+            "no type found for given name. Field: x, Kind: Nope, Place: A.x, Remedy: add that type, or use Boolean, Int, Float, String, DateTime, Blob, JSON or ID"),
+        of(
+            "type A {\n  w: Int\n  x: String!\n}",
+            "NonNull fields are not currently supported. Place: A.x (line 3), Remedy: remove the ! after the type, every field is optional"),
+        of(
+            "type A { x: [DateTime] }",
+            "no type found for given name. Field: x, Kind: [DateTime], Place: A.x, Remedy: there are no lists of DateTime, use [String] or JSON"),
+        of(
+            "type A { x: Int @primary }",
+            "@primary is for relations only. Place: A.x (line 1), Remedy: for unique values, use @index(unique: true)"),
+        of(
+            "type A { x: ID @relation(name: \"r\") }",
+            "@relation is for relations only. Place: A.x (line 1), Remedy: remove it"),
+        of(
+            "type A { a: A as: [A] @primary }",
+            "a list cannot be the primary side of a relation. Place: A.as (line 1), Remedy: remove @primary, the single side stores the link"),
+        of(
+            "type A { a: A as: [A] @constraints(size: 2) }",
+            "the number of related documents cannot be limited. Place: A.as (line 1), Remedy: remove @constraints"),
+        of(
+            "type A { x: [Int] @constraints(size: -1) }",
+            "the size of a list cannot be negative. Place: A.x (line 1), Remedy: give its length, or 0 for any"),
+        of(
+            "type A { x: Int @default(int: 1) @default(int: 2) }",
+            "Directive \"default\" can be used only once here. Place: A.x (line 1)"),
+        of(
+            "type A { x: Int } type B { as: [A] }",
+            "relation missing field. Object: A, RelationName: a_b, Place: B.as, Remedy: the active version of A needs a field of the type B in the same relation, which stores the link"),
         of(
             "type B { x: String } type A { x: [B!] }",
-            "NonNull variants for type are not supported. Type: B"),
+            "NonNull variants for type are not supported. Type: B, Place: A.x (line 1), Remedy: remove the ! inside the list"),
         of(
             "type A4 { x: String ",
             "Syntax Error GraphQL (1:21) Expected Name, found EOF\n\n"
@@ -37,7 +65,7 @@ class SdlFaultsTest {
                 + "Expected type \"CRDTType\", found \"purple\"."),
         of(
             "type A @index(purple: 1, includes: [{field: \"x\"}]) { x: String }",
-            "Unknown argument \"purple\" on directive \"@index\"."),
+            "Unknown argument \"purple\" on directive \"@index\". Place: A"),
         of(
             "type A @index(includes: [{field: \"nope\"}]) { x: String }",
             "creating an index on a non-existing property. Field: nope"),
@@ -54,7 +82,7 @@ class SdlFaultsTest {
             "default value is not allowed for this field type. Name: x, Type: List"),
         of(
             "type A { x: Int @constraints(size: 2) }",
-            "size constraint can only be applied to array fields. Actual: Int"),
+            "size constraint can only be applied to array fields. Actual: Int, Place: A.x (line 1)"),
         of(
             "type P @policy(id: \"abc\", resource: \"u\") { a: String }",
             "can not specify policy on collection, without acp"),
@@ -69,19 +97,23 @@ class SdlFaultsTest {
             "unexpected type. Property: Relationship name, Expected: string, Actual: <nil>"),
         of(
             "type A { b: B } type B { a: A }",
-            "relation missing field. Object: B, RelationName: a_b\n"
-                + "relation missing field. Object: A, RelationName: a_b"),
+            "relation missing field. Object: B, RelationName: a_b, Place: A.b, Remedy: mark the side that stores the link with @primary\n"
+                + "relation missing field. Object: A, RelationName: a_b, Place: B.a, Remedy: mark the side that stores the link with @primary"),
         of(
             "type A { a: String v: [Float32!] @embedding(fields: [\"a\"], model: \"m\") }",
             "embedding Provider cannot be empty\nunknown embedding provider. Provider: "),
-        of("type A @purple { a: String }", "Unknown directive \"purple\"."),
-        of("type A @primary { a: String }", "Directive \"primary\" may not be used on OBJECT."),
+        of("type A @purple { a: String }", "Unknown directive \"purple\". Place: A"),
+        of(
+            "type A @primary { a: String }",
+            "Directive \"primary\" may not be used on OBJECT. Place: A"),
         of(
             "type A @materialized(if: false) { a: String }",
             "non-materialized collections are not supported. Collection: A"),
         of("interface A { a: String }", "no type found for given name. Type: AMutationInputArg"),
         of("query { x }", "Cannot query field \"x\" on type \"Query\". Did you mean \"_\"?"),
-        of("type A { x: [[Int]] }", "no type found for given name. Field: x, Kind: [[Int]]"),
+        of(
+            "type A { x: [[Int]] }",
+            "no type found for given name. Field: x, Kind: [[Int]], Place: A.x (line 1), Remedy: use JSON for a list of lists"),
         of(
             "type A { x: [Int!] @constraints() }",
             "Syntax Error GraphQL (1:32) Unexpected empty IN ()\n\n"
@@ -111,8 +143,10 @@ class SdlFaultsTest {
         of("type A @index(includes: {field: \"x\"}) { x: Int }", "index with invalid argument"),
         of(
             "directive @index(a: Int) on FIELD | QUERY type A { x: Nope }",
-            "no type found for given name. Field: x, Kind: Nope"),
-        of("type A { x: [[Int]!] }", "no type found for given name. Field: x, Kind: [[Int]!]"));
+            "no type found for given name. Field: x, Kind: Nope, Place: A.x, Remedy: add that type, or use Boolean, Int, Float, String, DateTime, Blob, JSON or ID"),
+        of(
+            "type A { x: [[Int]!] }",
+            "no type found for given name. Field: x, Kind: [[Int]!], Place: A.x (line 1), Remedy: use JSON for a list of lists"));
   }
 
   private static Arguments of(String sdl, String message) {
@@ -121,7 +155,7 @@ class SdlFaultsTest {
 
   @ParameterizedTest
   @MethodSource("faults")
-  void givenWrongSdl_whenMade_thenTheTextIsTheReferences(String sdl, String message) {
+  void givenWrongSdl_whenMade_thenTheTextIsTheReferencesWithThePlace(String sdl, String message) {
     var collections = new NewCollections(new SchemaValidator(PolicyCheck.NONE));
     assertThatThrownBy(() -> collections.make(new SdlReader().read(sdl), List.of()))
         .isInstanceOf(DefraException.class)

@@ -8,6 +8,7 @@ import java.util.List;
  * Describes one collection version of the old node for {@code defradb migrate}: its name, IDs,
  * fields, and whether it is active, a view or access-controlled.
  *
+ * @param viewSource name of the collection or view that a view reads
  * @param fields fields with values, including relation keys
  * @param lensPaths lens modules that migrate its documents from older versions
  */
@@ -17,6 +18,7 @@ record CollectionInfo(
     String collectionId,
     boolean isActive,
     boolean isView,
+    String viewSource,
     boolean isMaterialized,
     boolean isBranchable,
     boolean isProtected,
@@ -48,6 +50,7 @@ record CollectionInfo(
         version.path("CollectionID").asText(),
         version.path("IsActive").asBoolean(),
         isView,
+        version.at("/Sources/0/Query/Name").asText(),
         version.path("IsMaterialized").asBoolean(),
         version.path("IsBranchable").asBoolean(),
         !version.path("Policy").isNull() && !version.path("Policy").isMissingNode(),

@@ -1,5 +1,8 @@
 package io.defradb.cli.migrate;
 
+import io.defradb.graphql.view.ViewSources;
+import java.util.Comparator;
+import java.util.stream.Collectors;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -90,9 +93,7 @@ final class Migration {
       move.move();
     }
     new CollectionCommitMove(source, target, collections, transfer, findings).move();
-    collections.stream()
-        .filter(it -> it.isActive() && it.isView() && it.isMaterialized())
-        .forEach(this::refresh);
+    refreshViews(collections);
     long equal = 0;
     for (CollectionMove move : moves) {
       equal += move.compare();
@@ -100,6 +101,19 @@ final class Migration {
     progress.print(String.format("%,d documents are equal: DocIDs, heads and values", equal));
     new ManualSteps(source, target, collections, findings).find();
     return findings;
+  }
+
+  private void refreshViews(List<CollectionInfo> collections) {
+    List<CollectionInfo> views =
+        collections.stream().filter(it -> it.isActive() && it.isView()).toList();
+    var sources =
+        new ViewSources(
+            views.stream()
+                .collect(Collectors.toMap(CollectionInfo::name, CollectionInfo::viewSource)));
+    views.stream()
+        .filter(CollectionInfo::isMaterialized)
+        .sorted(Comparator.comparing(CollectionInfo::name, sources.sourcesFirst()))
+        .forEach(this::refresh);
   }
 
   /** Refreshes a view in its own request, since a failing one would undo the others. */

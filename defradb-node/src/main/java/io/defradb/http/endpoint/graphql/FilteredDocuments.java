@@ -4,19 +4,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.acp.Principal;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
-import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.graphql.GraphqlParser;
 import io.defradb.graphql.execution.PlainJson;
-import io.defradb.http.JsonBody;
 import io.defradb.http.endpoint.documents.DocumentFinder;
 import io.defradb.query.RequestRunner;
 import io.defradb.request.Mutation;
-import io.defradb.request.Request;
 import io.defradb.request.Selection;
 import io.defradb.schema.CollectionVersion;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -28,18 +24,8 @@ public record FilteredDocuments(GraphqlParser graphqlParser, RequestRunner runne
   @Override
   public List<DocId> find(
       Transaction transaction, Principal principal, CollectionVersion collection, JsonNode filter) {
-    Mutation change = change(transaction, collection.name(), filter);
-    if (!collection.isView()) {
-      return runner.docIds(change, transaction, principal);
-    }
-    var request = new Request(Request.Operation.QUERY, List.of(change.selected()), null);
-    var json = new JsonWriter();
-    runner.run(request, transaction, principal, json);
-    var docIds = new ArrayList<DocId>();
-    JsonBody.parse(json.toBytes())
-        .get(collection.name())
-        .forEach(document -> docIds.add(new DocId(document.get("_docID").asText("")))); // a view
-    return docIds;
+    collection.requireNoView();
+    return runner.docIds(change(transaction, collection.name(), filter), transaction, principal);
   }
 
   /** Returns a mutation of the documents: its filter accepts fewer of them than that of a query. */

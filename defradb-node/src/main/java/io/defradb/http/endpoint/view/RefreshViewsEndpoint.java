@@ -1,5 +1,8 @@
 package io.defradb.http.endpoint.view;
 
+import io.defradb.graphql.view.ViewSources;
+import java.util.ArrayList;
+import java.util.Comparator;
 import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.graphql.collection.CollectionEditor;
 import io.defradb.graphql.collection.CollectionFilter;
@@ -13,7 +16,7 @@ import io.defradb.schema.CollectionVersion;
 
 /**
  * The HTTP endpoint {@code POST /api/v0/view/refresh}, which recomputes materialized views by
- * running their queries again.
+ * running their queries again. A view that reads another one is computed after it.
  */
 final class RefreshViewsEndpoint implements Endpoint {
   private final CollectionEditor editor;
@@ -50,7 +53,13 @@ final class RefreshViewsEndpoint implements Endpoint {
     return call.transact(
         false,
         transaction -> {
-          for (CollectionVersion version : editor.find(transaction, filter)) {
+          if (filter.name() != null) {
+            transaction.catalog().requireByName(filter.name());
+          }
+          var versions = new ArrayList<>(editor.find(transaction, filter));
+          ViewSources sources = ViewSources.of(transaction.catalog().active());
+          versions.sort(Comparator.comparing(CollectionVersion::name, sources.sourcesFirst()));
+          for (CollectionVersion version : versions) {
             boolean isKept = version.query().isPresent() && version.isMaterialized();
             if (isKept && !version.isEmbeddedOnly()) {
               runner.refresh(version, transaction);

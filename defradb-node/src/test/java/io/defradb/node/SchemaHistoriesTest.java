@@ -1,0 +1,36 @@
+package io.defradb.node;
+
+import java.nio.file.Path;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Runs random histories of schema changes with data, and compares the node with a model after each
+ * step. {@code -Dschema.seeds=300} runs more histories, and {@code -Dschema.seed=17} runs one.
+ */
+class SchemaHistoriesTest {
+
+  private static final int STEPS = 40;
+
+  static LongStream seeds() {
+    Long only = Long.getLong("schema.seed");
+    return only == null
+        ? LongStream.rangeClosed(1, Long.getLong("schema.seeds", 3))
+        : LongStream.of(only);
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void givenARandomHistory_whenEachStepIsTaken_thenAllDataReadCorrectly(
+      long seed, @TempDir Path root) throws Exception {
+    try (var node = new SchemaClient(root)) {
+      var history = new SchemaHistory(node, new SplittableRandom(seed).nextLong());
+      for (int step = 0; step < STEPS; step++) {
+        history.step();
+      }
+    }
+  }
+}
