@@ -1,6 +1,5 @@
 package io.defradb.connect.sink;
 
-import io.defradb.connect.sink.mapping.Row;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -9,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.client.DefraClient;
 import io.defradb.client.NodeRefusal;
 import io.defradb.connect.sink.mapping.Operation;
+import io.defradb.connect.sink.mapping.Row;
 import io.defradb.connect.sink.settings.SinkSettings;
 import io.defradb.connect.sink.write.Batch;
 import io.defradb.connect.sink.write.BatchRejectedException;
@@ -172,6 +172,9 @@ final class HttpIngestClient implements IngestClient {
     writeIfAny(out, "owner", row.owner());
     writeIfAny(out, "table", row.table());
     writeIfAny(out, "missing", row.missing());
+    if (row.isKeepingMissing()) {
+      out.writeBooleanField("keepMissing", true);
+    }
     writeIfAny(out, "unchanged", row.unchanged());
     if (row.formerKey() != null) {
       out.writeFieldName("formerKey");

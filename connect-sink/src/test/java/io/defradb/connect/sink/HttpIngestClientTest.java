@@ -1,6 +1,5 @@
 package io.defradb.connect.sink;
 
-import io.defradb.connect.sink.mapping.Row;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,6 +12,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.defradb.connect.sink.mapping.CollectionSchema;
 import io.defradb.connect.sink.mapping.Operation;
+import io.defradb.connect.sink.mapping.Row;
 import io.defradb.connect.sink.settings.SinkSettings;
 import io.defradb.connect.sink.write.Batch;
 import io.defradb.connect.sink.write.BatchRejectedException;

@@ -1,6 +1,5 @@
 package io.defradb.db.fetch;
 
-import java.util.ArrayList;
 import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.Principal;
 import io.defradb.db.DocumentCursor;
@@ -20,6 +19,7 @@ import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexDescription;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyRange;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;

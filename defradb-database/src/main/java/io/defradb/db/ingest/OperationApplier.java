@@ -1,11 +1,8 @@
 package io.defradb.db.ingest;
 
-import io.defradb.db.DocumentReader;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import io.defradb.acp.Principal;
 import io.defradb.crdt.Counter;
+import io.defradb.db.DocumentReader;
 import io.defradb.db.DocumentWriter;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
@@ -27,6 +24,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 

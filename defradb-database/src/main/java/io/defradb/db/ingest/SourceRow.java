@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param owner the only source that may write to the collection; empty: not checked
  * @param table the table, if the record lists all its columns; empty otherwise
  * @param missing fields of the collection that the table does not have
+ * @param isKeepingMissing whether missing fields keep their values, and only reveal renames
  * @param unchanged fields whose values the record omits because they have not changed
  * @param formerKey JSON object with the row's key before the change; {@code null}: the row is new
  * @param isDeletingFormer whether this operation deletes the document of {@code formerKey}
@@ -22,13 +23,14 @@ public record SourceRow(
     String owner,
     String table,
     Set<String> missing,
+    boolean isKeepingMissing,
     Set<String> unchanged,
     @Nullable Bytes formerKey,
     boolean isDeletingFormer) {
 
   /** The description of a record about whose source nothing is known. */
   public static final SourceRow UNKNOWN =
-      new SourceRow("", "", "", Set.of(), Set.of(), null, false);
+      new SourceRow("", "", "", Set.of(), false, Set.of(), null, false);
 
   public SourceRow {
     missing = Set.copyOf(missing);

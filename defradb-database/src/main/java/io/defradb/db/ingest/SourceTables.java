@@ -115,19 +115,20 @@ final class SourceTables {
     Entry seenEntry = entry(collection, 's', names);
     Set<String> current = fields(currentEntry);
     Set<String> seen = fields(seenEntry);
+    Set<String> dropped = row.isKeepingMissing() ? Set.of() : row.missing();
     if (!current.containsAll(written)
         || !current.containsAll(row.unchanged())
-        || !Collections.disjoint(current, row.missing())) {
+        || !Collections.disjoint(current, dropped)) {
       Set<String> present = new HashSet<>(written);
       present.addAll(row.unchanged());
       requireNoRename(row, difference(present, seen), intersection(current, row.missing()));
-      current.removeAll(row.missing());
+      current.removeAll(dropped);
       current.addAll(present);
       seen.addAll(present);
       write(currentEntry, String.join(SEPARATOR, current));
       write(seenEntry, String.join(SEPARATOR, seen));
     }
-    return row.missing().isEmpty() ? Set.of() : intersection(seen, row.missing());
+    return dropped.isEmpty() ? Set.of() : intersection(seen, dropped);
   }
 
   private static void requireNoRename(SourceRow row, Set<String> added, Set<String> dropped) {

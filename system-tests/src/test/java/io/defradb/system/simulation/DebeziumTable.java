@@ -47,6 +47,17 @@ final class DebeziumTable {
     return records;
   }
 
+  /** Replaces the events so far by their rows, as Debezium's ExtractNewRecordState does. */
+  DebeziumTable flatten() {
+    records.replaceAll(
+        event -> {
+          Struct row = ((Struct) event.value()).getStruct("after");
+          return event.newRecord(
+              topic(), 0, event.keySchema(), event.key(), row.schema(), row, event.timestamp());
+        });
+    return this;
+  }
+
   /** Replaces the columns. The first one is the key, and the others are nullable texts. */
   DebeziumTable columns(String key, Schema keyType, String... others) {
     columns.clear();
@@ -84,7 +95,7 @@ final class DebeziumTable {
       @Nullable Object @Nullable [] before,
       @Nullable Object @Nullable [] after,
       @Nullable Object formerKey) {
-    SchemaBuilder row = SchemaBuilder.struct().optional();
+    SchemaBuilder row = SchemaBuilder.struct().name(topic() + ".Value").optional();
     columns.forEach(row::field);
     Schema image = row.build();
     Schema envelope =
@@ -125,7 +136,12 @@ final class DebeziumTable {
 
   private Struct key(Object value) {
     Map.Entry<String, Schema> column = columns.entrySet().iterator().next();
-    return struct(SchemaBuilder.struct().field(column.getKey(), column.getValue()).build(), value);
+    return struct(
+        SchemaBuilder.struct()
+            .name(topic() + ".Key")
+            .field(column.getKey(), column.getValue())
+            .build(),
+        value);
   }
 
   private SchemaAndValue throughHeaderConverter(Struct key) {

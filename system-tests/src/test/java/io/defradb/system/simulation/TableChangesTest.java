@@ -1,10 +1,9 @@
 package io.defradb.system.simulation;
 
-import org.junit.jupiter.api.Tag;
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.apache.kafka.connect.data.Schema.BYTES_SCHEMA;
 import static org.apache.kafka.connect.data.Schema.INT32_SCHEMA;
 import static org.apache.kafka.connect.data.Schema.STRING_SCHEMA;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -29,6 +28,7 @@ import org.apache.kafka.connect.data.Decimal;
 import org.apache.kafka.connect.data.Schema;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -199,6 +199,18 @@ class TableChangesTest {
     assertThat(rows("name title")).containsExactly("b null", "c null");
     assertThat(run(table.update(2, "d"), "field.exclude.list", "name")).isEmpty();
     assertThat(rows("name title")).containsExactly("b d", "c null");
+  }
+
+  @Test
+  void givenFlattenedRecords_whenColumnsAreMissing_thenFieldsStayAndARenameIsRejected() {
+    table.columns("id", INT32_SCHEMA, "name", "fax").insert(1, "a", "f");
+    table.columns("id", INT32_SCHEMA, "name").update(1, "b");
+    table.columns("id", INT32_SCHEMA, "title", "fax").update(1, "c", "g");
+    assertThat(run(table.flatten(), "collection.name.format", table.name()))
+        .singleElement()
+        .asString()
+        .contains("field.rename", "[name]", "[title]");
+    assertThat(rows("name fax title")).containsExactly("b f null");
   }
 
   @Test

@@ -1,13 +1,13 @@
 package io.defradb.connect.sink.mapping;
 
-import java.util.List;
-import java.util.Objects;
-import java.util.stream.Collectors;
-import io.defradb.connect.sink.settings.SinkSettings.KeyMode;
 import io.defradb.connect.sink.settings.SinkSettings;
+import io.defradb.connect.sink.settings.SinkSettings.KeyMode;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 

@@ -1,18 +1,18 @@
 package io.defradb.connect.sink.mapping;
 
-import java.util.Date;
-import org.apache.kafka.connect.data.Values;
 import io.defradb.connect.sink.settings.SinkSettings;
 import io.defradb.connect.sink.settings.SinkSettings.InsertMode;
 import io.defradb.connect.sink.settings.SinkSettings.KeyMode;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.Date;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BiFunction;
 import org.apache.kafka.connect.data.Decimal;
 import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.Values;
 import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;

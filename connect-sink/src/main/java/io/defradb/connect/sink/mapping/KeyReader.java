@@ -1,19 +1,19 @@
 package io.defradb.connect.sink.mapping;
 
-import java.util.Set;
-import java.util.EnumSet;
-import java.util.TreeSet;
-import java.util.regex.Pattern;
-import java.math.BigDecimal;
-import org.apache.kafka.connect.data.Schema;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.connect.sink.settings.SinkSettings;
 import io.defradb.document.FieldKind;
+import java.math.BigDecimal;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**

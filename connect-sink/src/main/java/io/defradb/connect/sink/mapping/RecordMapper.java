@@ -1,31 +1,31 @@
 package io.defradb.connect.sink.mapping;
 
-import java.util.EnumSet;
-import io.defradb.document.FieldKind;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import java.util.TreeSet;
-import io.defradb.connect.sink.mapping.CollectionNames.Target;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.defradb.connect.sink.mapping.CollectionNames.Target;
 import io.defradb.connect.sink.settings.RelationKey;
 import io.defradb.connect.sink.settings.SinkSettings;
 import io.defradb.connect.sink.settings.SinkSettings.InsertMode;
 import io.defradb.connect.sink.settings.SinkSettings.KeyMode;
+import io.defradb.document.FieldKind;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Converts Kafka Connect {@code SinkRecord}s to write operations on DefraDB documents. For one
@@ -119,7 +119,7 @@ public final class RecordMapper {
     @Nullable RecordFields written = written(record, change);
     unchanged.removeIf(
         name -> !selection.isWritten(record, name) || keyFields != null && keyFields.has(name));
-    Map<String, String> allowed = allowedNames(record, change, keyFields, collection);
+    Map<String, String> allowed = allowedNames(record, renamed, keyFields, collection);
     if (written != null) { // two fields are never merged, even if one is null
       allowed.values().removeIf(written::has);
     }
@@ -130,7 +130,9 @@ public final class RecordMapper {
             target.owner(),
             RecordFields.renamed(written, allowed, name -> true),
             RecordFields.renamed(keyFields, allowed, name -> true),
-            unchanged);
+            unchanged.stream()
+                .map(name -> allowed.getOrDefault(name, name))
+                .collect(Collectors.toSet()));
     RecordFields values = values(parsed.written(), parsed.keyFields());
     return Optional.of(
         shapes.map(

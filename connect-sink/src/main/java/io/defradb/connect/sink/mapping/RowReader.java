@@ -2,8 +2,11 @@ package io.defradb.connect.sink.mapping;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.connect.sink.settings.SinkSettings;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.apache.kafka.connect.header.Header;
+import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /** Derives the {@link Row} of a record: its table, absent columns and former key. Immutable. */
@@ -28,7 +31,9 @@ final class RowReader {
   Row describe(
       ParsedRecord parsed, RecordFields keyFields, ObjectNode key, CollectionSchema shape) {
     Change change = parsed.change();
-    String table = change.isDelete() ? "" : change.table();
+    boolean isFlattened = change.envelope() == null;
+    String table =
+        change.isDelete() ? "" : isFlattened ? flattenedTable(parsed.record()) : change.table();
     Set<String> missing = table.isEmpty() ? new TreeSet<>() : absentFields(parsed, shape);
     missing.removeAll(settings.renamedFields().keySet()); // the column exists under another name
     ObjectNode replaced = settings.isDeleteEnabled() ? replacedKey(parsed, shape) : null;
@@ -37,9 +42,33 @@ final class RowReader {
         parsed.owner(),
         table,
         missing,
+        isFlattened && !missing.isEmpty(), // a transform may have removed fields
         parsed.unchanged(),
         replaced == null ? keyOfUnchanged(parsed, keyFields, key, shape) : replaced,
         replaced != null);
+  }
+
+  /**
+   * Returns the table of a row that Debezium's ExtractNewRecordState has taken out of its envelope,
+   * by the names of its schemas; empty for other records. A header with a list usually names
+   * unchanged fields that the transform has removed.
+   */
+  private static String flattenedTable(SinkRecord record) {
+    String key = record.keySchema() == null ? null : record.keySchema().name();
+    String value = record.valueSchema() == null ? null : record.valueSchema().name();
+    if (key == null
+        || value == null
+        || !key.endsWith(".Key")
+        || !value.endsWith(".Value")
+        || KeyReader.isOfNode(record)) {
+      return "";
+    }
+    for (Header header : record.headers()) {
+      if (header.value() instanceof List<?>) {
+        return "";
+      }
+    }
+    return value.substring(0, value.lastIndexOf('.'));
   }
 
   /** Returns the former key if an update has changed it without a delete event; otherwise null. */

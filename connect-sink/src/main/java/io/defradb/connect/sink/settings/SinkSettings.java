@@ -1,11 +1,11 @@
 package io.defradb.connect.sink.settings;
 
-import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 import io.defradb.connect.settings.NodeConfigKeys;
 import io.defradb.connect.settings.NodeConnectionConfig;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

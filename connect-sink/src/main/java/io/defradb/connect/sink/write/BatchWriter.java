@@ -1,8 +1,8 @@
 package io.defradb.connect.sink.write;
 
-import io.defradb.connect.sink.mapping.Operation;
 import io.defradb.client.NodeRefusal;
 import io.defradb.connect.sink.dlq.DeadLetters;
+import io.defradb.connect.sink.mapping.Operation;
 import io.defradb.connect.sink.metrics.SinkMetrics;
 import io.defradb.connect.sink.write.IngestClient.OperationResult;
 import io.defradb.error.DefraException;

@@ -1,8 +1,8 @@
 package io.defradb.connect.sink.mapping;
 
-import io.defradb.connect.sink.mapping.CollectionNames.Target;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.defradb.connect.sink.mapping.CollectionNames.Target;
 import io.defradb.connect.sink.settings.SinkSettings;
 import java.util.HashMap;
 import java.util.Map;

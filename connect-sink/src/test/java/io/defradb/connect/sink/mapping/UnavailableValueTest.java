@@ -61,6 +61,13 @@ class UnavailableValueTest {
     }
   }
 
+  @Test
+  void givenAColumnWithTwoUnderscores_whenItHasThePlaceholder_thenItsFieldIsUnchanged() {
+    Operation operation =
+        RecordMapperTest.map(Map.of(), Map.of("id", "o1"), Map.of("__note", TEXT));
+    assertThat(operation.row().unchanged()).containsExactly("note");
+  }
+
   private static Operation map(Map<String, String> settings, Object value) {
     return RecordMapperTest.map(settings, Map.of("id", "o1"), Map.of("meta", value));
   }

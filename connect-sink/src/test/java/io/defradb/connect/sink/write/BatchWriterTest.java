@@ -1,6 +1,5 @@
 package io.defradb.connect.sink.write;
 
-import io.defradb.connect.sink.mapping.Row;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.defradb.connect.sink.dlq.DeadLetters;
 import io.defradb.connect.sink.mapping.Operation;
+import io.defradb.connect.sink.mapping.Row;
 import io.defradb.connect.sink.metrics.SinkMetrics;
 import io.defradb.connect.sink.write.IngestClient.PeerProgress;
 import io.defradb.error.DefraException;

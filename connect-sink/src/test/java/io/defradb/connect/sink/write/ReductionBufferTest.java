@@ -1,12 +1,12 @@
 package io.defradb.connect.sink.write;
 
-import io.defradb.connect.sink.mapping.Row;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.connect.sink.mapping.Operation;
+import io.defradb.connect.sink.mapping.Row;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.connect.sink.SinkRecord;

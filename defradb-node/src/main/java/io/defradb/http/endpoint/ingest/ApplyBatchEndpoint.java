@@ -50,6 +50,7 @@ final class ApplyBatchEndpoint implements Endpoint {
           "row":{"type":"object","properties":{"keyFormat":{"type":"string"},
           "owner":{"type":"string"},"table":{"type":"string"},
           "missing":{"type":"array","items":{"type":"string"}},
+          "keepMissing":{"type":"boolean"},
           "unchanged":{"type":"array","items":{"type":"string"}},
           "formerKey":{"type":"object"},"deleteFormer":{"type":"boolean"}}},
           "encrypt":{"type":"boolean"},

@@ -1,6 +1,5 @@
 package io.defradb.http.endpoint.ingest;
 
-import io.defradb.db.ingest.SourceRow;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -12,6 +11,7 @@ import io.defradb.db.ingest.IngestOperation.ByKey;
 import io.defradb.db.ingest.IngestOperation.Kind;
 import io.defradb.db.ingest.IngestOperation.Target;
 import io.defradb.db.ingest.SourcePartition;
+import io.defradb.db.ingest.SourceRow;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.http.JsonBody;
@@ -204,6 +204,7 @@ final class BatchParser {
     String owner = "";
     String table = "";
     Set<String> missing = Set.of();
+    boolean isKeepingMissing = false;
     Set<String> unchanged = Set.of();
     Bytes formerKey = null;
     boolean isDeletingFormer = false;
@@ -215,13 +216,15 @@ final class BatchParser {
         case "owner" -> owner = text(name);
         case "table" -> table = text(name);
         case "missing" -> missing = texts(name);
+        case "keepMissing" -> isKeepingMissing = bool(name);
         case "unchanged" -> unchanged = texts(name);
         case "formerKey" -> formerKey = object(name);
         case "deleteFormer" -> isDeletingFormer = bool(name);
         default -> throw unknown("row", name);
       }
     }
-    return new SourceRow(keyFormat, owner, table, missing, unchanged, formerKey, isDeletingFormer);
+    return new SourceRow(
+        keyFormat, owner, table, missing, isKeepingMissing, unchanged, formerKey, isDeletingFormer);
   }
 
   private static Target target(@Nullable Bytes key, @Nullable String docId, boolean isByIndex) {
