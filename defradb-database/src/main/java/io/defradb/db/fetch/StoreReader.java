@@ -10,16 +10,19 @@ import io.defradb.db.index.DocumentIndexes;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.RecordView;
+import io.defradb.db.keys.StoredFields;
 import io.defradb.db.migrate.Migrations;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.document.DocId;
+import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
+import io.defradb.document.ValueCbor;
+import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexDescription;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyRange;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
@@ -226,15 +229,12 @@ public final class StoreReader implements DocumentReader {
 
   @Override
   public List<DocId> referring(CollectionVersion collection, String keyField, DocId target) {
-    List<DocId> found = new ArrayList<>();
-    try (DocumentCursor documents = scan(collection, null, false)) {
-      for (StoredDocument next = documents.next(); next != null; next = documents.next()) {
-        if (next.value(collection.place(keyField)).equals(new Value.Text(target.text()))) {
-          found.add(next.docId());
-        }
-      }
-    }
-    return found;
+    int shortId = catalog.shortId(collection.collectionId());
+    int number = StoredFields.number(collection, keyField);
+    Bytes value = Bytes.wrap(ValueCbor.encode(FieldKind.ID, new Value.Text(target.text())));
+    return indexes.hidden().holders(overlay, shortId, number, value).stream()
+        .filter(docId -> get(collection, docId, false).isPresent())
+        .toList();
   }
 
   @Override

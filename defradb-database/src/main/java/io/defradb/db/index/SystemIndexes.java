@@ -10,6 +10,7 @@ import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyRange;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -74,6 +75,7 @@ public final class SystemIndexes {
           if (!now.equals(ValueCbor.NULL)) {
             overlay.put(
                 ColumnFamilies.INDEX, keys.entry(collection, index, List.of(now), docId), EMPTY);
+            overlay.noteWrite(ColumnFamilies.INDEX, keys.marker(collection, index, List.of(now)));
           }
         }
       }
@@ -103,6 +105,26 @@ public final class SystemIndexes {
   }
 
   /**
+   * Returns the active documents whose relation key has this value. Concurrent transactions that
+   * set this value conflict with this one.
+   *
+   * @param number of the field in the collection
+   */
+  public List<DocId> holders(Overlay overlay, int collection, int number, Bytes value) {
+    List<Bytes> values = List.of(value);
+    int index = relationIndex(number);
+    overlay.noteRead(ColumnFamilies.INDEX, keys.marker(collection, index, values));
+    List<DocId> holders = new ArrayList<>();
+    try (Cursor entries =
+        overlay.cursor(ColumnFamilies.INDEX, keys.equal(collection, index, values))) {
+      while (entries.next()) {
+        holders.add(DocumentKey.docId(entries.key()));
+      }
+    }
+    return holders;
+  }
+
+  /**
    * Returns another active document whose relation key has this value. If there is none, returns
    * {@code null}, and concurrent transactions that set this value conflict with this one.
    *
@@ -111,20 +133,13 @@ public final class SystemIndexes {
    */
   public @Nullable DocId claim(
       Overlay overlay, int collection, int number, Bytes value, DocId except) {
-    List<Bytes> values = List.of(value);
-    int index = relationIndex(number);
-    try (Cursor entries =
-        overlay.cursor(ColumnFamilies.INDEX, keys.equal(collection, index, values))) {
-      while (entries.next()) {
-        DocId holder = DocumentKey.docId(entries.key());
-        if (!holder.equals(except)) {
-          return holder;
-        }
+    for (DocId holder : holders(overlay, collection, number, value)) {
+      if (!holder.equals(except)) {
+        return holder;
       }
     }
-    byte[] marker = keys.marker(collection, index, values);
-    overlay.noteRead(ColumnFamilies.INDEX, marker);
-    overlay.noteWrite(ColumnFamilies.INDEX, marker);
+    overlay.noteWrite(
+        ColumnFamilies.INDEX, keys.marker(collection, relationIndex(number), List.of(value)));
     return null;
   }
 }

@@ -556,6 +556,44 @@ class IngestTest {
   }
 
   @Test
+  void givenAChild_whenTheKeyOfItsParentComesBack_thenItRefersToTheNewDocument() {
+    DocId first = createParent();
+    node.create("Child", Map.of("parent_id", new Value.Text(first.text())));
+    IngestResult result =
+        apply(
+            delete(2, "Parent", "p"),
+            operation(Kind.UPSERT, "Parent", 3, "{\"id\":\"p\"}", null, null));
+    DocId second = Objects.requireNonNull(result.outcomes().get(1).docId());
+    assertThat(second).isNotEqualTo(first);
+    assertThat(node.documents("Child").get(0)).containsEntry("parent_id", second.text());
+  }
+
+  /** The child would keep the DocID of a document that is deleted. */
+  @Test
+  void givenATransactionThatMovesRelations_whenAChildIsAddedMeanwhile_thenItConflicts() {
+    DocId parent = createParent();
+    try (Transaction moving = node.database().begin(false)) {
+      moving.writer(Principal.ANONYMOUS).delete(node.collection("Parent"), parent);
+      assertThat(
+              moving
+                  .documents(Principal.ANONYMOUS)
+                  .referring(node.collection("Child"), "parent_id", parent))
+          .isEmpty();
+      node.create("Child", Map.of("parent_id", new Value.Text(parent.text())));
+      assertThatThrownBy(moving::commit)
+          .isInstanceOfSatisfying(
+              DefraException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.TXN_CONFLICT));
+    }
+  }
+
+  private DocId createParent() {
+    node.addSchema(
+        "type Parent { id: String generation: Int children: [Child] } type Child { parent: Parent }");
+    IngestResult result = apply(operation(Kind.UPSERT, "Parent", 1, "{\"id\":\"p\"}", null, null));
+    return Objects.requireNonNull(result.outcomes().get(0).docId());
+  }
+
+  @Test
   void theDigestStaysWithThePositionItCameWith() {
     digest(5, "1000 ab");
     assertThat(ingest.positions(null))
