@@ -1,5 +1,6 @@
 package io.defradb.node;
 
+import io.defradb.replication.clone.ClonedPeers;
 import io.defradb.replication.restore.CommitRecovery;
 import io.defradb.acp.Principal;
 import io.defradb.db.Database;
@@ -57,6 +58,7 @@ final class PeerReplication implements Replication {
   private final DocumentSync documentSync;
   private final Replicators replicators;
   private final CommitRecovery recovery;
+  private final ClonedPeers clones;
   private final HeadReports reports;
   private final ExecutorService workers;
   private final Ping ping;
@@ -68,6 +70,7 @@ final class PeerReplication implements Replication {
       DocumentSync documentSync,
       Replicators replicators,
       CommitRecovery recovery,
+      ClonedPeers clones,
       HeadReports reports,
       ExecutorService workers,
       RandomGenerator random) {
@@ -77,6 +80,7 @@ final class PeerReplication implements Replication {
     this.documentSync = documentSync;
     this.replicators = replicators;
     this.recovery = recovery;
+    this.clones = clones;
     this.reports = reports;
     this.workers = workers;
     this.ping = new Ping(network.host(), random);
@@ -251,7 +255,14 @@ final class PeerReplication implements Replication {
 
   @Override
   public List<PeerStatus> status() {
-    return replicators.status();
+    return replicators.status().stream()
+        .map(
+            status ->
+                clones
+                    .problem(PeerId.parse(status.peerId()))
+                    .map(status::withProblem)
+                    .orElse(status))
+        .toList();
   }
 
   @Override

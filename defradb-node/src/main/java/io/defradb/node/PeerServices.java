@@ -1,5 +1,7 @@
 package io.defradb.node;
 
+import io.defradb.replication.clone.ClonedPeers;
+import io.defradb.replication.pushlog.ResumingPushes;
 import io.defradb.replication.restore.CommitRecovery;
 import io.defradb.replication.restore.CommitReturn;
 import io.defradb.replication.restore.SentCommits;
@@ -101,6 +103,7 @@ final class PeerServices implements AutoCloseable {
   private final ExecutorService workers;
   private final Bitswap bitswap;
   private final PushLogReceiver receiver;
+  private final ClonedPeers clones;
   private final Replicators replicators;
   private final SubscriberPusher subscriberPusher;
   private final @Nullable GossipSub gossip;
@@ -187,9 +190,12 @@ final class PeerServices implements AutoCloseable {
     var sentCommits = new SentCommits(database, visibleHeads, client, workers);
     handlers.put(SentCommits.METHOD, sentCommits::respond);
     RpcServer.register(host, handlers);
+    this.clones = ClonedPeers.watch(host, random);
     var sender = new PushLogSender(client);
+    var pushes = new ResumingPushes(host, sender, subDags);
     var heads = new PeerHeads(topics, host.loop());
-    var target = new Target(host, sender, subDags, requestTracker, heads, identities, unshown);
+    var target =
+        new Target(host, sender, pushes, subDags, requestTracker, heads, identities, unshown);
     var filters = new JsonFilters(new GraphqlParser());
     this.replicators =
         new Replicators(
@@ -224,6 +230,7 @@ final class PeerServices implements AutoCloseable {
             topics,
             host.id(),
             host.loop(),
+            host::sinceProgress,
             receiver::fetchAndMerge,
             receiver::fetchForOwner,
             workers);
@@ -275,6 +282,7 @@ final class PeerServices implements AutoCloseable {
             documentSync,
             replicators,
             recovery,
+            clones,
             reports,
             workers,
             random);
@@ -405,9 +413,9 @@ final class PeerServices implements AutoCloseable {
     return receiver.refusedCommits();
   }
 
-  /** See {@link PushLogReceiver#countProblems}. */
+  /** See {@link PushLogReceiver#countProblems} and {@link ClonedPeers#count}. */
   long countProblems(Problem.Cause cause) {
-    return receiver.countProblems(cause);
+    return cause == Problem.Cause.CLONED_PEER ? clones.count() : receiver.countProblems(cause);
   }
 
   GossipStats gossipStats() {
@@ -454,6 +462,7 @@ final class PeerServices implements AutoCloseable {
   private record Target(
       Host host,
       PushLogSender sender,
+      ResumingPushes pushes,
       SubDags subDags,
       BlockRequestTracker requestTracker,
       PeerHeads heads,
@@ -472,7 +481,7 @@ final class PeerServices implements AutoCloseable {
 
     @Override
     public CompletionStage<List<Problem>> push(PeerId peer, PushLog log, Duration limit) {
-      return sender.send(peer, log, limit);
+      return pushes.push(peer, log, limit);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.defradb.replication;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -38,9 +39,28 @@ public record PeerStatus(
 
   /**
    * Returns the number of log entries that were not processed yet, plus the owed and refused
-   * documents. It is 0 only if the peer lacks nothing.
+   * documents. It is 0 only if the peer lacks nothing, which is unknown while two nodes use its ID.
    */
   public long lag() {
-    return Math.max(0, lastSeq - acknowledgedSeq) + owedDocuments + refusedDocuments;
+    long lag = Math.max(0, lastSeq - acknowledgedSeq) + owedDocuments + refusedDocuments;
+    boolean isCloned =
+        problems.stream().anyMatch(problem -> problem.cause() == Problem.Cause.CLONED_PEER);
+    return isCloned ? Math.max(1, lag) : lag;
+  }
+
+  /** Returns this status with a further problem that comes first. */
+  public PeerStatus withProblem(Problem first) {
+    List<Problem> all = new ArrayList<>(problems);
+    all.add(0, first);
+    return new PeerStatus(
+        peerId,
+        isConnected,
+        acknowledgedSeq,
+        lastSeq,
+        owedDocuments,
+        refusedDocuments,
+        lastSuccess,
+        first.text(),
+        all);
   }
 }

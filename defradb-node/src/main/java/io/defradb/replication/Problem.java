@@ -17,6 +17,10 @@ public record Problem(
   /** The kind of a problem. Its label is stored and sent to peers. */
   public enum Cause {
     UNREACHABLE(Effect.UNDELIVERED),
+    OTHER_PEER(Effect.UNDELIVERED),
+    CLONED_PEER(Effect.UNDELIVERED),
+    WRONG_CLOCK(Effect.UNDELIVERED),
+    RELAY_LIMIT(Effect.UNDELIVERED),
     PUSH_FAILED(Effect.UNDELIVERED),
     MISSING_COLLECTION(Effect.UNDELIVERED),
     MISSING_BLOCKS(Effect.UNDELIVERED),

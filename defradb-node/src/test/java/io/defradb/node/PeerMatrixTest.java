@@ -41,6 +41,7 @@ class PeerMatrixTest {
   /** The protocols and calls that neither read nor change documents. */
   private static final Set<String> WITHOUT_DOCUMENTS =
       Set.of(
+          "/defradb-jvm/instance/1.0.0",
           "/ipfs/id/1.0.0",
           "/ipfs/id/push/1.0.0",
           "/ipfs/ping/1.0.0",

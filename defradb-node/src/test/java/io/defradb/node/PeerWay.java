@@ -41,6 +41,7 @@ enum PeerWay {
   /** The receiver knows the head. It uses bitswap if one of the nodes is plain. */
   FETCH(
       "/defradb-jvm/sub-dag/1.0.0",
+      "/defradb-jvm/block-parts/1.0.0",
       "/ipfs/bitswap/1.2.0",
       "/ipfs/bitswap/1.1.0",
       "/ipfs/bitswap/1.0.0",

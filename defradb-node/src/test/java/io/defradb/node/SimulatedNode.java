@@ -1,5 +1,6 @@
 package io.defradb.node;
 
+import io.defradb.replication.clone.ClonedPeers;
 import io.defradb.replication.Problem.Cause;
 import io.defradb.crdt.Delta;
 import io.defradb.crypto.KeyType;
@@ -59,10 +60,12 @@ final class SimulatedNode {
   private final Random random;
   private final String sdl;
   private final Replica.Protection protection;
-  private final PrivateKey key;
+  private PrivateKey key;
   private Identity identity;
   private final InstantSource clock;
   private NodeConfig.Topics topics = NodeConfig.Topics.DEFAULT;
+  private PeerReach.Settings reach = PeerReach.Settings.DEFAULT;
+  private List<Duration> retries = RETRIES;
   private boolean hasHeadExchange = true;
   private boolean hasKeyExchange = true;
   private @Nullable ByteArrayOutputStream sent;
@@ -148,19 +151,13 @@ final class SimulatedNode {
             HostSettings.DEFAULT);
     PeerNetwork met =
         PeerNetwork.over(
-            host,
-            key,
-            List.of(MemoryNetwork.address(name)),
-            peers,
-            PeerReach.Settings.DEFAULT,
-            random,
-            clock);
+            host, key, List.of(MemoryNetwork.address(name)), peers, reach, random, clock);
     var services =
         new PeerServices(
             met,
             process.workers(),
             topics,
-            RETRIES,
+            retries,
             new PeerPolicy(identity, proof != Proof.NONE, hasKeyExchange),
             key,
             replica.database(),
@@ -171,7 +168,8 @@ final class SimulatedNode {
         new RunningServices(
             process, replica, host, met, services, new PushLogSender(new RpcClient(host)));
     if (isPlain) {
-      host.removeHandler(SubDags.PROTOCOL);
+      List.of(SubDags.PROTOCOL, SubDags.PARTS_PROTOCOL, ClonedPeers.PROTOCOL)
+          .forEach(host::removeHandler);
     }
     if (isPlain || !hasHeadExchange) {
       host.removeHandler(HeadExchange.PROTOCOL);
@@ -269,6 +267,21 @@ final class SimulatedNode {
   /** Sets the topics to use from the next start on. */
   void setTopics(NodeConfig.Topics other) {
     topics = other;
+  }
+
+  /** Sets the use of relays from the next start on. */
+  void setReach(PeerReach.Settings other) {
+    reach = other;
+  }
+
+  /** Sets the pauses between retries from the next start on. */
+  void setRetries(List<Duration> other) {
+    retries = other;
+  }
+
+  /** Uses another node's peer key from the next start on, like a copy of its device. */
+  void useKeyOf(SimulatedNode other) {
+    key = other.key;
   }
 
   /** Serves no head exchange from the next start on, like version 0.1.0. */

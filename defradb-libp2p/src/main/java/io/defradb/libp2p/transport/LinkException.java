@@ -46,6 +46,11 @@ public final class LinkException extends DefraException {
     return Optional.empty();
   }
 
+  /** Returns whether a failure or one of its causes has the given reason. */
+  public static boolean isCausedBy(@Nullable Throwable failure, Reason reason) {
+    return find(failure).filter(found -> found.reason == reason).isPresent();
+  }
+
   public Reason reason() {
     return reason;
   }

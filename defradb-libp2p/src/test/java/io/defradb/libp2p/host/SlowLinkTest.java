@@ -25,6 +25,7 @@ import io.defradb.libp2p.muxer.yamux.YamuxSettings;
 import org.junit.jupiter.api.Test;
 
 /** Hosts with Noise, whose records can only be read whole, on a link of 16 kbit/s. */
+@SuppressWarnings("FutureReturnValueIgnored") // the other side sees a failure
 class SlowLinkTest {
   private static final String PROTOCOL = "/test/1.0.0";
   private static final Duration LIMIT = Duration.ofSeconds(10);

@@ -1,5 +1,9 @@
 package io.defradb.replication.docsync;
 
+import java.util.Comparator;
+import java.util.function.Function;
+import java.util.Optional;
+import io.defradb.libp2p.host.ProgressTimeout;
 import io.defradb.acp.Principal;
 import io.defradb.db.Database;
 import io.defradb.document.DocId;
@@ -33,6 +37,7 @@ public final class DocumentSync {
   private final RequestReplyTopics topics;
   private final PeerId self;
   private final EventLoop loop;
+  private final Function<PeerId, Optional<Duration>> sinceProgress;
   private final HeadFetcher fetcher;
   private final HeadFetcher ownersFetcher;
   private final Executor workers;
@@ -42,6 +47,7 @@ public final class DocumentSync {
    *
    * @param heads returns the heads to send to peers
    * @param loop the host's event loop
+   * @param sinceProgress returns the time since data last moved to or from a connected peer
    * @param ownersFetcher fetches documents on behalf of their owner
    * @param workers reads the store; rejected tasks are reported as failures
    */
@@ -51,6 +57,7 @@ public final class DocumentSync {
       RequestReplyTopics topics,
       PeerId self,
       EventLoop loop,
+      Function<PeerId, Optional<Duration>> sinceProgress,
       HeadFetcher fetcher,
       HeadFetcher ownersFetcher,
       Executor workers) {
@@ -59,6 +66,7 @@ public final class DocumentSync {
     this.topics = topics;
     this.self = self;
     this.loop = loop;
+    this.sinceProgress = sinceProgress;
     this.fetcher = fetcher;
     this.ownersFetcher = ownersFetcher;
     this.workers = workers;
@@ -78,16 +86,24 @@ public final class DocumentSync {
 
   /**
    * Requests documents from all connected peers and fetches them. Completes when all requested
-   * documents were found and fetched, or at the timeout if at least one was. Fails with
-   * PEER_TIMEOUT ({@code timeout while syncing doc}) if no peer had any, or with the error of the
-   * last fetch.
+   * documents were found and fetched, or at the timeout if at least one was. The timeout is
+   * extended while data moves to or from a peer that is sending a document. Fails with PEER_TIMEOUT
+   * ({@code timeout while syncing doc}) if no peer had any, or with the error of the last fetch.
    */
   public CompletionStage<Void> sync(String collectionId, List<DocId> docIds, Duration timeout) {
     var operation = new SyncOperation(collectionId, docIds, fetcher);
     Bytes message = new SyncRequest(docIds).encode();
     RequestReplyTopics.Request request = topics.request(TOPIC, message, operation);
     awaitAgain(operation, message, FIRST_PAUSE);
-    EventLoop.Timer timer = loop.schedule(timeout, operation::timeOut);
+    EventLoop.Timer timer =
+        ProgressTimeout.start(
+            loop,
+            timeout,
+            () ->
+                operation.senders().stream()
+                    .flatMap(peer -> sinceProgress.apply(peer).stream())
+                    .min(Comparator.naturalOrder()),
+            operation::timeOut);
     operation
         .end()
         .whenComplete(

@@ -1,5 +1,6 @@
 package io.defradb.replication.docsync;
 
+import java.util.ArrayList;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -36,7 +37,7 @@ final class SyncOperation implements RequestReplyTopics.Listener {
   private final Set<Cid> heads = new HashSet<>();
   private final Queue<Head> waiting = new ArrayDeque<>();
   private boolean isFetching;
-  private int underWay;
+  private final List<Head> underWay = new ArrayList<>();
   private final Map<Cid, Throwable> failures = new HashMap<>();
 
   /** A head to fetch. */
@@ -91,35 +92,41 @@ final class SyncOperation implements RequestReplyTopics.Listener {
       isFetching = true;
     }
     for (Head head = next(); head != null; head = next()) {
-      Cid cid = head.cid;
+      Head begun = head;
       fetcher
-          .fetchAndMerge(collectionId, head.docId, cid, head.peer, List.of())
-          .whenComplete((done, problem) -> fetched(cid, problem));
+          .fetchAndMerge(collectionId, head.docId, head.cid, head.peer, List.of())
+          .whenComplete((done, problem) -> fetched(begun, problem));
     }
   }
 
   /** Returns the next head to fetch, or {@code null} if there is none at the moment. */
   private synchronized @Nullable Head next() {
-    if (underWay >= AT_ONCE || waiting.isEmpty() || end.isDone()) {
+    if (underWay.size() >= AT_ONCE || waiting.isEmpty() || end.isDone()) {
       isFetching = false;
       return null;
     }
-    underWay++;
-    return waiting.remove();
+    Head head = waiting.remove();
+    underWay.add(head);
+    return head;
+  }
+
+  /** Returns the peers from which heads are being fetched. */
+  synchronized List<PeerId> senders() {
+    return underWay.stream().map(Head::peer).toList();
   }
 
   /**
    * Handles the end of a fetch. After a failure, the head is fetched from the next peer that
    * reports it.
    */
-  private void fetched(Cid head, @Nullable Throwable problem) {
+  private void fetched(Head head, @Nullable Throwable problem) {
     synchronized (this) {
-      underWay--;
+      underWay.remove(head);
       if (problem == null) {
-        failures.remove(head);
+        failures.remove(head.cid);
       } else {
-        failures.put(head, problem);
-        heads.remove(head);
+        failures.put(head.cid, problem);
+        heads.remove(head.cid);
       }
     }
     fetchWaiting();
@@ -138,7 +145,7 @@ final class SyncOperation implements RequestReplyTopics.Listener {
 
   /** Guarded by this. */
   private boolean isIdle() {
-    return underWay == 0 && waiting.isEmpty();
+    return underWay.isEmpty() && waiting.isEmpty();
   }
 
   /** Ends the operation. Running fetches continue. */

@@ -65,7 +65,11 @@ final class CollectionComparison {
   private void next() {
     var unused =
         heads
-            .read(peer, collectionId, use, comparison::next)
+            .read(
+                peer,
+                collectionId,
+                use,
+                own -> comparison.next(own, protocol.fitted(peer, RangeComparison.RANGES_MAX)))
             .thenCompose(this::compare)
             .thenCompose(receiver)
             .whenComplete(

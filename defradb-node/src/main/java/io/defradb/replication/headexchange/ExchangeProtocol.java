@@ -19,6 +19,10 @@ import java.util.function.BiFunction;
 final class ExchangeProtocol {
   private static final int RESPONSES_MAX = 64;
   private static final int FAIR_RESPONSES = 2;
+
+  /** The largest usual messages have 200 KiB, and relays forward 128 KiB per connection. */
+  private static final int LIMITED_DIVISOR = 8;
+
   private static final Duration REQUEST_LIMIT = Duration.ofSeconds(30);
 
   private final Host host;
@@ -36,7 +40,7 @@ final class ExchangeProtocol {
 
   /**
    * Sends a request and returns the response. Fails with the errors of streams, and with
-   * PEER_TIMEOUT after {@code limit}.
+   * PEER_TIMEOUT after {@code limit} without progress on the connection.
    */
   CompletionStage<Bytes> request(PeerId peer, ExchangeRequest request, Duration limit) {
     return host.open(peer, List.of(HeadExchange.PROTOCOL))
@@ -46,6 +50,11 @@ final class ExchangeProtocol {
               stream.closeWrite();
               return stream.readToEnd(CompareResponse.BYTES_MAX, limit);
             });
+  }
+
+  /** Reduces the number of items in a request, so that its messages pass a relay's limit. */
+  int fitted(PeerId peer, int itemsMax) {
+    return host.isLimited(peer) ? itemsMax / LIMITED_DIVISOR : itemsMax;
   }
 
   private void serve(Stream stream) {

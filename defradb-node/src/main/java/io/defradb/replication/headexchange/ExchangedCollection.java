@@ -11,12 +11,12 @@ import java.util.Set;
  *     them
  * @param isReplicated whether a replicator pushes the collection to the peer, so that the peer
  *     fetches what it lacks
- * @param rejected DocIDs and collection IDs whose current heads the peer has rejected
+ * @param withheld DocIDs and collection IDs that are not offered to the peer
  */
 record ExchangedCollection(
-    String collectionId, DocumentSubset followed, boolean isReplicated, Set<String> rejected) {
+    String collectionId, DocumentSubset followed, boolean isReplicated, Set<String> withheld) {
   ExchangedCollection {
-    rejected = Set.copyOf(rejected);
+    withheld = Set.copyOf(withheld);
   }
 
   /** Returns the documents that are compared with those of the peer. */
@@ -24,7 +24,7 @@ record ExchangedCollection(
     return isReplicated ? DocumentSubset.ALL : followed;
   }
 
-  boolean isRejected(ChainHeads chain) {
-    return rejected.contains(chain.isCollection() ? collectionId : chain.docId().text());
+  boolean isWithheld(ChainHeads chain) {
+    return withheld.contains(chain.isCollection() ? collectionId : chain.docId().text());
   }
 }

@@ -173,10 +173,10 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
         new FollowedDocuments(
             transaction, followed, subscriptions.documentIds(transaction), documentCollections);
     Set<String> replicated = ReplicatorTargets.collections(transaction, peer);
-    Set<String> rejected = ReplicatorTargets.rejected(transaction, peer);
+    Set<String> withheld = ReplicatorTargets.withheld(transaction, peer);
     return transaction.catalog().active().stream()
         .map(CollectionVersion::collectionId)
-        .map(id -> new ExchangedCollection(id, documents.of(id), replicated.contains(id), rejected))
+        .map(id -> new ExchangedCollection(id, documents.of(id), replicated.contains(id), withheld))
         .filter(collection -> !collection.compared().isEmpty())
         .toList();
   }

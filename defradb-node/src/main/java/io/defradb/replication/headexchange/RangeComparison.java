@@ -64,12 +64,15 @@ final class RangeComparison {
     return waiting.isEmpty();
   }
 
-  /** Returns the next ranges to send to the peer, at least one until the comparison is done. */
-  List<RangeFingerprint> next(HeadSet own) {
+  /**
+   * Returns the next ranges to send to the peer, at least one until the comparison is done, and at
+   * most {@code max}.
+   */
+  List<RangeFingerprint> next(HeadSet own, int max) {
     List<RangeFingerprint> next = new ArrayList<>();
-    while (next.size() < RANGES_MAX && !waiting.isEmpty()) {
+    while (next.size() < max && !waiting.isEmpty()) {
       List<DocIdRange> parts = selection.narrow(waiting.removeLast());
-      int used = Math.min(parts.size(), RANGES_MAX - next.size());
+      int used = Math.min(parts.size(), max - next.size());
       parts.subList(0, used).forEach(part -> next.add(RangeFingerprint.of(part, own)));
       parts.subList(used, parts.size()).forEach(waiting::addLast);
     }

@@ -53,7 +53,7 @@ final class Transfer {
       }
       var own = new ChainHeads(next.docId(), next.here());
       if (collection.isReplicated()
-          && !collection.isRejected(own)
+          && !collection.isWithheld(own)
           && !new HashSet<>(next.there()).containsAll(next.here())) {
         ours.add(own);
       }
@@ -73,7 +73,8 @@ final class Transfer {
   private CompletionStage<Integer> offer(List<ChainHeads> chains) {
     int heads = 0;
     int end = 0;
-    while (end < chains.size() && heads < HEADS_MAX) {
+    int headsMax = protocol.fitted(peer, HEADS_MAX);
+    while (end < chains.size() && heads < headsMax) {
       heads += chains.get(end).heads().size();
       end++;
     }

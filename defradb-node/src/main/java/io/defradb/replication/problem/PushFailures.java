@@ -1,5 +1,6 @@
 package io.defradb.replication.problem;
 
+import io.defradb.libp2p.transport.LinkException;
 import io.defradb.replication.Problem.Cause;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -24,6 +25,9 @@ public final class PushFailures {
   /** Returns the problem of a failed push or merge, without collection and document. */
   public static Problem ofCommit(Throwable failure) {
     String text = text(failure);
+    if (LinkException.find(failure).isPresent()) {
+      return ofConnection(failure);
+    }
     Matcher mergeType = MERGE_TYPE.matcher(text);
     if (mergeType.find()) {
       String field = Objects.requireNonNullElse(mergeType.group(1), "");
@@ -41,7 +45,24 @@ public final class PushFailures {
 
   /** Returns the problem of a failure that stops all pushes to a peer. */
   public static Problem ofConnection(@Nullable Throwable failure) {
-    return Problem.ofConnection(Cause.UNREACHABLE, text(failure));
+    String text = text(failure);
+    return LinkException.find(failure)
+        .map(
+            link ->
+                switch (link.reason()) {
+                  case OTHER_PEER ->
+                      Problem.ofConnection(
+                          Cause.OTHER_PEER,
+                          text
+                              + ". Correct the address, or replace the replicator if the node has a new key");
+                  case CLOCK -> Problem.ofConnection(Cause.WRONG_CLOCK, text);
+                  case RELAY_LIMIT ->
+                      Problem.ofConnection(
+                          Cause.RELAY_LIMIT,
+                          text
+                              + ". Connect the nodes directly, or upgrade the peer so that it fetches large values in parts");
+                })
+        .orElseGet(() -> Problem.ofConnection(Cause.UNREACHABLE, text));
   }
 
   private static String text(@Nullable Throwable failure) {

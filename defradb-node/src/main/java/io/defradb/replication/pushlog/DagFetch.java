@@ -1,5 +1,6 @@
 package io.defradb.replication.pushlog;
 
+import io.defradb.libp2p.transport.LinkException;
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
@@ -155,16 +156,32 @@ final class DagFetch {
     }
   }
 
+  /** Requests the missing history, and its rest again after each connection that a relay ends. */
   private void fetchSubDag() {
     List<Cid> available = known.get();
     SubDagRequest request;
     synchronized (this) {
       request = new SubDagRequest(List.copyOf(missing), available);
     }
+    long before = totalBytes();
     services
         .subDags()
         .fetch(from, request, this::takeSubDag)
-        .whenComplete((done, failure) -> onWorker(this::fetchMore));
+        .handle(
+            (done, failure) -> LinkException.isCausedBy(failure, LinkException.Reason.RELAY_LIMIT))
+        .thenCompose(
+            isAtLimit ->
+                isAtLimit
+                    ? services.subDags().awaitReconnected(from)
+                    : CompletableFuture.completedFuture(false))
+        .thenAccept(
+            isResumable ->
+                onWorker(
+                    isResumable && totalBytes() > before ? this::fetchSubDag : this::fetchMore));
+  }
+
+  private synchronized long totalBytes() {
+    return totalBytes;
   }
 
   private CompletionStage<Boolean> takeSubDag(List<Bytes> blocks) {
@@ -338,9 +355,29 @@ final class DagFetch {
     next.forEach(this::fetch);
   }
 
+  /** Fetches a block from the sender in parts if possible, and otherwise from any peer. */
+  private CompletionStage<Bytes> request(Cid cid) {
+    if (!services.subDags().servesParts(from)) {
+      return session.fetch(cid, BLOCK_LIMIT);
+    }
+    return services
+        .subDags()
+        .fetchBlock(from, cid)
+        .exceptionallyCompose(
+            failure -> {
+              if (failure.getCause() instanceof DefraException known
+                  && known.code() == ErrorCode.TOO_LARGE) {
+                // The commit stays valid, and a restart with more memory helps.
+                result.completeExceptionally(
+                    new DefraException(ErrorCode.UNAVAILABLE, "cannot fetch a block", known));
+                return CompletableFuture.failedFuture(known);
+              }
+              return session.fetch(cid, BLOCK_LIMIT);
+            });
+  }
+
   private void fetch(Cid cid) {
-    session
-        .fetch(cid, BLOCK_LIMIT)
+    request(cid)
         .whenComplete(
             (block, failure) ->
                 onWorker(

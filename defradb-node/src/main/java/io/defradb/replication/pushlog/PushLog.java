@@ -52,6 +52,17 @@ public record PushLog(
     this(docId, cid, collectionId, creator, block, List.of());
   }
 
+  /** Returns this message with only the first blocks of {@code below} that fit a size. */
+  PushLog withBelow(int bytesMax) {
+    int count = 0;
+    for (int bytes = 0;
+        count < below.size() && bytes + below.get(count).length() <= bytesMax;
+        count++) {
+      bytes += below.get(count).length();
+    }
+    return new PushLog(docId, cid, collectionId, creator, block, below.subList(0, count));
+  }
+
   /** Returns the ID of the chain that the commit belongs to: the DocID or the collection ID. */
   public String chain() {
     return docId == null ? collectionId : docId.text();

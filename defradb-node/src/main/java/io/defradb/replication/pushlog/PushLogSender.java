@@ -75,7 +75,7 @@ public final class PushLogSender {
   public CompletionStage<Void> sendUntil(
       PeerId peer, PushLog log, Duration limit, CompletionStage<Void> enough) {
     CompletableFuture<Bytes> call =
-        client.call(peer, PUSH_LOG, log.encode(), limit).toCompletableFuture();
+        client.callWithin(peer, PUSH_LOG, log.encode(), limit).toCompletableFuture();
     enough.whenComplete((done, failure) -> call.complete(EMPTY_MAP));
     return call.thenAccept(reply -> {});
   }

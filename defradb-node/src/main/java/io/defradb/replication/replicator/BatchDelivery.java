@@ -47,10 +47,14 @@ final class BatchDelivery {
   /** Peers accept at most a hundred concurrent calls. */
   private static final int STAGES_AT_ONCE = 64;
 
+  /** Number of running pushes up to which a delivery can end without them. */
+  private static final int LEFT_RUNNING_MAX = 8;
+
   private final PushTarget target;
   private final PeerId peer;
   private final BooleanSupplier isStopped;
   private final Queue<DeliveryProgress> waiting = new ArrayDeque<>();
+  private final Set<String> unfinished = new HashSet<>();
   private final Set<String> failed = new HashSet<>();
   private final Set<String> rejected = new HashSet<>();
   private final Map<String, List<Problem>> problems = new HashMap<>();
@@ -101,7 +105,8 @@ final class BatchDelivery {
   /**
    * The result of a delivery.
    *
-   * @param failed names of the items that were not acknowledged
+   * @param failed names of the items that were not acknowledged, including the unfinished ones
+   * @param unfinished names of the items that were not tried, or whose pushes are still running
    * @param isUnreachable whether the peer was unreachable or busy, so that the rest was not tried
    * @param failure the first failure, {@code null} = none
    * @param rejected names of the items with changes that the peer rejects permanently
@@ -109,10 +114,18 @@ final class BatchDelivery {
    */
   record Result(
       Set<String> failed,
+      Set<String> unfinished,
       boolean isUnreachable,
       @Nullable Throwable failure,
       Set<String> rejected,
-      Map<String, List<Problem>> problems) {}
+      Map<String, List<Problem>> problems) {
+    /** Returns whether the connection broke during the pushes, possibly because of one of them. */
+    boolean isInterrupted() {
+      return isUnreachable
+          && failure instanceof DefraException known
+          && (known.code() == ErrorCode.PEER_CLOSED || known.code() == ErrorCode.STREAM_RESET);
+    }
+  }
 
   /**
    * Creates a delivery of some items.
@@ -132,6 +145,7 @@ final class BatchDelivery {
     for (PushItem pushItem : items) {
       if (!pushItem.logs().isEmpty()) {
         waiting.add(new DeliveryProgress(pushItem, limit));
+        unfinished.add(pushItem.name());
       }
     }
   }
@@ -141,22 +155,43 @@ final class BatchDelivery {
     return result;
   }
 
+  /**
+   * Ends the delivery if only a few pushes are left, so that later documents do not wait for large
+   * ones. These pushes continue, but their results are ignored. Returns whether it has ended.
+   */
+  synchronized boolean leaveSlowPushes() {
+    if (waiting.isEmpty() && underWay <= LEFT_RUNNING_MAX) {
+      end();
+    }
+    return result.isDone();
+  }
+
+  /** Guarded by this. */
+  private void end() {
+    Set<String> unacknowledged = new HashSet<>(failed);
+    unacknowledged.addAll(unfinished);
+    rejected.removeAll(unacknowledged);
+    Map<String, List<Problem>> found = new HashMap<>();
+    problems.forEach((name, ofItem) -> found.put(name, List.copyOf(ofItem)));
+    result.complete(
+        new Result(
+            unacknowledged,
+            Set.copyOf(unfinished),
+            isUnreachable,
+            failure,
+            Set.copyOf(rejected),
+            found));
+  }
+
   private void fill() {
     while (true) {
       Item next;
       synchronized (this) {
-        if (isStopped.getAsBoolean() || isUnreachable) {
+        if (isStopped.getAsBoolean() || isUnreachable || result.isDone()) {
           waiting.clear();
         }
         if (underWay == 0 && waiting.isEmpty()) {
-          rejected.removeAll(failed);
-          result.complete(
-              new Result(
-                  Set.copyOf(failed),
-                  isUnreachable,
-                  failure,
-                  Set.copyOf(rejected),
-                  Map.copyOf(problems)));
+          end();
           return;
         }
         if (weight >= AT_ONCE || stages >= STAGES_AT_ONCE || waiting.isEmpty()) {
@@ -232,6 +267,8 @@ final class BatchDelivery {
           && deliveryProgress.openStages == 0
           && !deliveryProgress.logs.isEmpty()) {
         waiting.add(deliveryProgress);
+      } else if (deliveryProgress.logs.isEmpty()) {
+        unfinished.remove(deliveryProgress.name);
       }
     }
     fill();

@@ -1,5 +1,8 @@
 package io.defradb.replication.replicator;
 
+import java.util.HashSet;
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.LogReader;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
@@ -15,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * them regardless of its identity.
  */
 public final class ReplicatorTargets {
+  /** Number of log entries by which a replicator may be behind while heads are exchanged. */
+  private static final int BACKLOG_MAX = 20_000;
+
   private ReplicatorTargets() {}
 
   /** Returns whether the peer is trusted with what its replicator pushes. */
@@ -66,11 +72,11 @@ public final class ReplicatorTargets {
   /**
    * Returns the IDs of the collections whose heads are exchanged with the peer: those that a
    * replicator pushes completely, without those whose existing documents it is still pushing for
-   * the first time.
+   * the first time. Returns none while the replicator is far behind.
    */
   public static Set<String> collections(Transaction transaction, PeerId peer) {
     ReplicatorState state = ReplicatorStore.read(transaction.local(), peer);
-    if (state == null) {
+    if (state == null || transaction.log().newestSeq() - state.cursor() > BACKLOG_MAX) {
       return Set.of();
     }
     Set<String> collectionIds = new TreeSet<>(state.collectionIds());
@@ -86,8 +92,29 @@ public final class ReplicatorTargets {
         .collect(Collectors.toSet());
   }
 
-  /** Returns the DocIDs and collection IDs whose current heads the peer has rejected. */
-  public static Set<String> rejected(Transaction transaction, PeerId peer) {
-    return Set.copyOf(ReplicatorStore.rejected(transaction.local(), peer));
+  /**
+   * Returns the DocIDs and collection IDs that the head exchange must not offer: those whose
+   * current heads the peer has rejected, and those that the replicator is about to push. On a slow
+   * link the latter would be transferred twice.
+   */
+  public static Set<String> withheld(Transaction transaction, PeerId peer) {
+    Set<String> names = new HashSet<>(ReplicatorStore.rejected(transaction.local(), peer));
+    ReplicatorState state = ReplicatorStore.read(transaction.local(), peer);
+    if (state != null && transaction.log().newestSeq() - state.cursor() <= BACKLOG_MAX) {
+      try (LogReader.Entries entries = transaction.log().after(state.cursor())) {
+        for (LogEntry entry = entries.next(); entry != null; entry = entries.next()) {
+          DocId docId = entry.docId();
+          if (docId != null) {
+            names.add(docId.text());
+          } else {
+            transaction
+                .catalog()
+                .byVersionId(entry.schemaVersionId())
+                .ifPresent(version -> names.add(version.collectionId()));
+          }
+        }
+      }
+    }
+    return Set.copyOf(names);
   }
 }

@@ -1,5 +1,6 @@
 package io.defradb.replication.replicator;
 
+import io.defradb.libp2p.transport.LinkException;
 import io.defradb.replication.Problem;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -33,6 +34,10 @@ final class ReplicatorTask {
 
   private static final Duration NO_WORKER = Duration.ofSeconds(1);
   private static final Duration LIMIT = Duration.ofSeconds(10);
+
+  /** Time after which the last pushes of a batch are left to the {@link RetryTask}. */
+  private static final Duration SLOW = Duration.ofSeconds(5);
+
   private static final RetryTask.Pace RETRY_PACE =
       new RetryTask.Pace(Duration.ofSeconds(1), Duration.ofMinutes(5));
   private static final List<Duration> UNREACHABLE =
@@ -51,10 +56,15 @@ final class ReplicatorTask {
   private final RetryTask retryTask;
   private final ReplicatorProblems problems;
   private final RecheckTask recheckTask;
+  private final Backoff backoff;
+
+  /** Whether the connection broke during the last batch. Used by the running step only. */
+  private boolean wasInterrupted;
+
   private boolean isStepRunning;
   private boolean isWoken;
   private boolean isStopped;
-  private int failedAttempts;
+
   private EventLoop.@Nullable Timer timer;
 
   /**
@@ -100,6 +110,7 @@ final class ReplicatorTask {
     this.store = store;
     this.reader = reader;
     this.setting = setting;
+    this.backoff = new Backoff(setting.loop()::nanoTime);
     this.problems = new ReplicatorProblems(problemStore, setting.loop()::nanoTime);
     this.recheckTask = new RecheckTask(peer, store, problems, reader, setting);
     this.progress =
@@ -140,7 +151,7 @@ final class ReplicatorTask {
 
   /** Resumes from the stored state, without waiting for any delay. */
   void start() {
-    retryTask.connected();
+    retryTask.restart();
     recheckTask.connected();
     wake();
   }
@@ -169,11 +180,14 @@ final class ReplicatorTask {
                     this::failed, () -> reader.identify(setting, this::failed, this::step)));
   }
 
-  /** Resumes immediately, because the peer has connected. */
+  /** Resumes as soon as the {@link Backoff} allows it, because the peer has connected. */
   void connected() {
     synchronized (this) {
       cancelTimer();
-      failedAttempts = 0;
+      backoff.connected();
+      if (!backoff.left().isZero() && !isStopped) {
+        timer = setting.loop().schedule(backoff.left(), this::due);
+      }
     }
     retryTask.connected();
     recheckTask.connected();
@@ -235,11 +249,23 @@ final class ReplicatorTask {
   }
 
   private void deliver(PushBatch pushBatch) {
-    new BatchDelivery(setting.target(), peer, pushBatch.others(), LIMIT, this::isStopped)
+    var delivery =
+        new BatchDelivery(setting.target(), peer, pushBatch.others(), LIMIT, this::isStopped);
+    EventLoop.Timer slow = setting.loop().schedule(SLOW, () -> leaveSlowPushes(delivery));
+    delivery
         .start()
         .whenComplete(
-            (result, failure) ->
-                setting.onWorker(this::failed, () -> delivered(pushBatch, result)));
+            (result, failure) -> {
+              slow.cancel();
+              setting.onWorker(this::failed, () -> delivered(pushBatch, result));
+            });
+  }
+
+  /** Leaves the pushes to other implementations alone, because their stages would be repeated. */
+  private void leaveSlowPushes(BatchDelivery delivery) {
+    if (setting.target().takesBlocks(peer) && !delivery.leaveSlowPushes()) {
+      setting.loop().schedule(SLOW, () -> leaveSlowPushes(delivery));
+    }
   }
 
   private synchronized boolean isStopped() {
@@ -248,7 +274,7 @@ final class ReplicatorTask {
 
   /**
    * Returns whether the replicator is active. Its pending documents are then only those with long
-   * histories.
+   * histories or large values.
    */
   private boolean isActive() {
     return store.find(peer).map(ReplicatorState::isActive).orElse(false);
@@ -258,7 +284,12 @@ final class ReplicatorTask {
     if (isStopped()) {
       return;
     }
-    if (result.isUnreachable()) {
+    // A batch that breaks two connections may contain a document that cannot pass.
+    boolean isInterruptedAgain = wasInterrupted && result.isInterrupted();
+    wasInterrupted = result.isInterrupted();
+    if (result.isUnreachable()
+        && !isInterruptedAgain
+        && !LinkException.isCausedBy(result.failure(), LinkException.Reason.RELAY_LIMIT)) {
       failed(result.failure());
       return;
     }
@@ -269,7 +300,7 @@ final class ReplicatorTask {
       return;
     }
     progress.reported(pushBatch.others(), result);
-    boolean isAll = result.failed().isEmpty();
+    boolean isAll = result.failure() == null;
     boolean isUpToDate = isAll && (isActive() || store.pending(peer, "", 1).isEmpty());
     if (!isAll) {
       progress.setLastFailure(result.failure());
@@ -279,10 +310,11 @@ final class ReplicatorTask {
       storeResult.run();
     } else {
       retryTask.addFailed(pending, storeResult);
+      retryTask.pushSoon(result.unfinished());
     }
 
     synchronized (this) {
-      failedAttempts = 0;
+      backoff.reset();
     }
     begin();
   }
@@ -296,8 +328,9 @@ final class ReplicatorTask {
     synchronized (this) {
       isStepRunning = false;
       if (!isStopped) {
-        Duration delay = pause(failedAttempts++);
-        timer = setting.loop().schedule(delay, this::due);
+        cancelTimer();
+        backoff.failed(pause(backoff.failures()), failure);
+        timer = setting.loop().schedule(backoff.left(), this::due);
       }
     }
   }

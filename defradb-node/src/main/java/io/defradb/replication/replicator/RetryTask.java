@@ -1,5 +1,6 @@
 package io.defradb.replication.replicator;
 
+import java.util.TreeSet;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
@@ -44,17 +45,22 @@ final class RetryTask {
    */
   private String last = "";
 
+  private final Backoff backoff;
+
+  /** Pending names that have not failed, and are pushed during the pause of those that have. */
+  private final Set<String> urgent = new TreeSet<>();
+
   private boolean isRefusedInPass;
   private boolean isRunning;
   private boolean isStopped;
-  private int rounds;
+
   private EventLoop.@Nullable Timer timer;
 
   /** Whether the timer waits for postponed names only, so that new ones need not wait for it. */
   private boolean isTimerForPostponed;
 
-  /** The part of a pass that is pushed together. */
-  private record Round(List<String> names, Instant begun) {}
+  /** Names that are pushed together: a part of a pass, or urgent ones during a pause. */
+  private record Round(List<String> names, Instant begun, boolean isUrgent) {}
 
   /**
    * The timing of the retries.
@@ -76,12 +82,17 @@ final class RetryTask {
     this.reader = reader;
     this.setting = setting;
     this.pace = pace;
+    this.backoff = new Backoff(setting.loop()::nanoTime);
   }
 
   /** Pushes the pending names, unless that is already running or scheduled. */
   void wake() {
     synchronized (this) {
       if (isRunning || isStopped || timer != null) {
+        return;
+      }
+      if (urgent.isEmpty() && !backoff.left().isZero()) {
+        awaitBackoff();
         return;
       }
       isRunning = true;
@@ -99,13 +110,29 @@ final class RetryTask {
                     this::failed, () -> reader.identify(setting, this::failed, this::pushNext)));
   }
 
-  /** Retries immediately, because the peer has connected. */
+  /** Retries immediately, and forgets earlier failures. */
+  void restart() {
+    synchronized (this) {
+      backoff.reset();
+    }
+    connected();
+  }
+
+  /** Retries as soon as the {@link Backoff} allows it, because the peer has connected. */
   void connected() {
     synchronized (this) {
       cancelTimer();
-      rounds = 0;
+      backoff.connected();
     }
     wake();
+  }
+
+  /** Lets pending names that have not failed be pushed without waiting for those that have. */
+  synchronized void pushSoon(Set<String> names) {
+    names.stream().limit(PER_ROUND - urgent.size()).forEach(urgent::add);
+    if (!names.isEmpty() && !isRunning && !backoff.left().isZero()) {
+      awaitBackoff();
+    }
   }
 
   /**
@@ -148,12 +175,12 @@ final class RetryTask {
   }
 
   private void pushNext() {
-    List<String> names = next();
+    Round round = next();
+    List<String> names = round.names();
     if (names.isEmpty()) {
       end();
       return;
     }
-    var round = new Round(names, setting.clock().instant());
     List<DocId> longHistories = reader.longHistories(names);
     if (longHistories.isEmpty()) {
       deliver(round, Map.of());
@@ -166,17 +193,23 @@ final class RetryTask {
   }
 
   /** Returns the next names of the pass, so that failing ones do not delay the others. */
-  private List<String> next() {
+  private Round next() {
+    Instant now = setting.clock().instant();
     synchronized (pendingLock) {
       synchronized (this) {
         failedMeanwhile.clear();
+        List<String> waiting = List.copyOf(urgent);
+        urgent.clear();
+        if (!waiting.isEmpty() && !backoff.left().isZero()) {
+          return new Round(waiting, now, true);
+        }
       }
       List<String> names = retryQueue.pending(last, PER_ROUND);
       if (names.isEmpty()) { // the rest of the pass is no longer pending
         names = retryQueue.pending("", PER_ROUND);
       }
       last = names.isEmpty() ? "" : names.get(names.size() - 1);
-      return names;
+      return new Round(names, now, false);
     }
   }
 
@@ -193,9 +226,9 @@ final class RetryTask {
     if (isStopped()) {
       return;
     }
-    if (result.isUnreachable()) {
+    if (result.isUnreachable() && !result.isInterrupted()) {
       retryQueue.unreachable(result.failure());
-      awaitNext(round.begun());
+      awaitNext(round.begun(), result.failure());
       return;
     }
     retryQueue.reported(items, result);
@@ -206,23 +239,32 @@ final class RetryTask {
       synchronized (this) {
         acknowledged.removeAll(failedMeanwhile);
       }
+      if (!round.isUrgent()) {
+        last = lastTried(round, result);
+      }
       isPassOver = retryQueue.pending(last, 1).isEmpty();
       last = isPassOver ? "" : last;
       boolean isAll =
-          isPassOver && acknowledged.containsAll(retryQueue.pending("", acknowledged.size() + 1));
+          (isPassOver || round.isUrgent())
+              && acknowledged.containsAll(retryQueue.pending("", acknowledged.size() + 1));
       retryQueue.acknowledged(items, acknowledged, isAll);
     }
 
     if (!result.failed().isEmpty()) {
       retryQueue.failed(result.failed(), result.failure());
-      isRefusedInPass = true;
+      isRefusedInPass |= !round.isUrgent();
     }
-    if (!isPassOver) {
+    if (round.isUrgent()) {
+
+      awaitBackoff();
+    } else if (!isPassOver && result.isInterrupted() && acknowledged.isEmpty()) {
+      awaitNext(round.begun(), result.failure());
+    } else if (!isPassOver) {
       begin();
     } else if (isRefusedInPass) {
       isRefusedInPass = false;
       if (retryQueue.postponed() == null) {
-        awaitNext(round.begun());
+        awaitNext(round.begun(), result.failure());
       } else {
         awaitOthers();
       }
@@ -231,13 +273,20 @@ final class RetryTask {
     }
   }
 
+  /** Returns the name after which the pass continues, so that untried names come next. */
+  private static String lastTried(Round round, BatchDelivery.Result result) {
+    return round.names().stream()
+        .takeWhile(name -> !result.unfinished().contains(name))
+        .reduce(round.names().get(0), (earlier, later) -> later);
+  }
+
   /**
    * Ends a pass in which all pushes succeeded. {@code isMore} is true if some names have new
    * changes.
    */
   private void endPass(boolean isMore) {
     synchronized (this) {
-      rounds = 0;
+      backoff.reset();
       if (isMore) {
         isRunning = false;
         await(pace.initialDelay());
@@ -264,19 +313,26 @@ final class RetryTask {
    * Pauses briefly after a pass whose failed names are postponed, to limit the rate of failures.
    */
   private synchronized void awaitOthers() {
-    rounds = 0;
+    backoff.reset();
     isRunning = false;
     await(SHORTEST);
   }
 
-  private synchronized void awaitNext(Instant begun) {
+  private synchronized void awaitNext(Instant begun, @Nullable Throwable failure) {
+    int rounds = backoff.failures();
     List<Duration> intervals = setting.retryIntervals();
     Duration interval =
         rounds == 0 ? SHORTEST : intervals.get(Math.min(rounds - 1, intervals.size() - 1));
-    rounds++;
-    isRunning = false;
+
     Duration left = interval.minus(Duration.between(begun, setting.clock().instant()));
-    await(left.compareTo(SHORTEST) < 0 ? SHORTEST : left);
+    backoff.failed(left.compareTo(SHORTEST) < 0 ? SHORTEST : left, failure);
+    awaitBackoff();
+  }
+
+  private synchronized void awaitBackoff() {
+    isRunning = false;
+    Duration left = backoff.left();
+    await(urgent.isEmpty() || left.compareTo(pace.initialDelay()) < 0 ? left : pace.initialDelay());
   }
 
   private synchronized void await(Duration delay) {
@@ -296,6 +352,6 @@ final class RetryTask {
 
   private void failed(RuntimeException failure) {
     retryQueue.unreachable(failure);
-    awaitNext(setting.clock().instant());
+    awaitNext(setting.clock().instant(), failure);
   }
 }

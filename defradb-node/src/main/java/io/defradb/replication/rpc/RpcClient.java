@@ -1,5 +1,7 @@
 package io.defradb.replication.rpc;
 
+import java.util.Optional;
+import io.defradb.libp2p.host.ProgressTimeout;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.Connection;
@@ -49,22 +51,32 @@ public final class RpcClient {
 
   /**
    * Calls a method and returns the response. Fails with {@link RpcException}, PEER_TIMEOUT after
-   * {@code limit}, PEER_UNREACHABLE, PROTOCOL_NOT_SPOKEN, PEER_CLOSED, or BUSY if too many calls
-   * are running.
+   * {@code limit} without progress on the connection, PEER_UNREACHABLE, PROTOCOL_NOT_SPOKEN,
+   * PEER_CLOSED, or BUSY if too many calls are running.
    */
   public CompletionStage<Bytes> call(PeerId peer, String method, Bytes request, Duration limit) {
+    return call(peer, method, request, limit, true);
+  }
+
+  /** Calls a method like {@link #call}, but progress does not extend the limit. */
+  public CompletionStage<Bytes> callWithin(
+      PeerId peer, String method, Bytes request, Duration limit) {
+    return call(peer, method, request, limit, false);
+  }
+
+  private CompletionStage<Bytes> call(
+      PeerId peer, String method, Bytes request, Duration limit, boolean isExtended) {
     var answer = new CompletableFuture<Bytes>();
+    Duration longest = isExtended ? limit.plus(ProgressTimeout.EXTENSION_MAX) : limit;
     EventLoop.Timer timeout =
-        host.loop()
-            .schedule(
-                limit,
-                () ->
-                    answer.completeExceptionally(
-                        new DefraException(
-                            ErrorCode.PEER_TIMEOUT,
-                            "the peer did not respond in time",
-                            "Peer",
-                            peer)));
+        ProgressTimeout.start(
+            host.loop(),
+            limit,
+            () -> isExtended ? host.sinceProgress(peer) : Optional.empty(),
+            () ->
+                answer.completeExceptionally(
+                    new DefraException(
+                        ErrorCode.PEER_TIMEOUT, "the peer did not respond in time", "Peer", peer)));
     answer.whenComplete((reply, failure) -> timeout.cancel()); // the timer retains the response
     connection(peer)
         .whenComplete(
@@ -72,7 +84,7 @@ public final class RpcClient {
               if (connection == null) {
                 answer.completeExceptionally(failure);
               } else {
-                connection.call(method, request, limit, answer);
+                connection.call(method, request, longest, answer);
               }
             });
     return answer;

@@ -18,21 +18,19 @@ final class BlockFrames {
   static final int MESSAGE_BYTES = 64 << 10;
 
   static final int MESSAGE_BYTES_MAX = 5 << 20;
-  private static final int BLOCK_BYTES_MAX = 4 << 20;
+  static final int BLOCK_BYTES_MAX = 4 << 20;
 
   private ByteSink out = new ByteSink();
   private int bytes;
 
-  /** Adds a block, unless it is too large for any message. */
   void add(Bytes block) {
-    if (block.length() <= BLOCK_BYTES_MAX) {
-      out.prefixed(block);
-      bytes += block.length();
-    }
+    out.prefixed(block);
+    bytes += block.length();
   }
 
-  boolean isFull() {
-    return bytes >= MESSAGE_BYTES;
+  /** Returns the size of the blocks added since the last message. */
+  int bytes() {
+    return bytes;
   }
 
   boolean isEmpty() {

@@ -1,5 +1,7 @@
 package io.defradb.replication.subdag;
 
+import java.util.Optional;
+import io.defradb.libp2p.host.ProgressTimeout;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.MessageReader;
@@ -13,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Requests a sub-DAG (the missing part of a commit history) from a peer on one libp2p stream, and
- * receives its blocks. Only missing blocks extend the timeout, which is suspended while the sink
- * processes blocks. Used on the connection's event loop only.
+ * receives its blocks. Only missing blocks restart the timeout, which waits for a slow link and is
+ * suspended while the sink processes blocks. Used on the connection's event loop only.
  */
 final class SubDagFetch extends MessageReader {
   private static final Duration USELESS_MAX = Duration.ofSeconds(10);
@@ -51,9 +53,18 @@ final class SubDagFetch extends MessageReader {
   private void await() {
     awaitedAt = loop.nanoTime();
     timer =
-        loop.schedule(
+        ProgressTimeout.start(
+            loop,
             left,
+            this::sinceProgress,
             () -> finish(new DefraException(ErrorCode.PEER_TIMEOUT, "no missing blocks in time")));
+  }
+
+  /** Lets other traffic extend the timeout only until the peer has sent a useless message. */
+  private Optional<Duration> sinceProgress() {
+    return left.equals(USELESS_MAX)
+        ? Optional.of(stream.connection().sinceProgress())
+        : Optional.empty();
   }
 
   private void stopWaiting() {

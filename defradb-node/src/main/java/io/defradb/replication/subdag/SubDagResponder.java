@@ -1,5 +1,7 @@
 package io.defradb.replication.subdag;
 
+import io.defradb.libp2p.host.Connection;
+import io.defradb.libp2p.host.ProgressTimeout;
 import io.defradb.error.DefraException;
 import io.defradb.libp2p.host.FairShareLimiter;
 import io.defradb.libp2p.host.MessageReader;
@@ -21,13 +23,23 @@ import org.jspecify.annotations.Nullable;
  */
 final class SubDagResponder extends MessageReader {
   private static final int CIDS_AT_A_TIME = 256;
+
+  /** Size of a message on a connection whose data a relay limits. */
+  private static final int LIMITED_MESSAGE_BYTES = 8 << 10;
+
   private static final Duration IDLE_MAX = Duration.ofSeconds(30);
 
   private final Stream stream;
   private final BlockSource source;
   private final EventLoop loop;
   private final FairShareLimiter<PeerId> cidLimiter;
+  private final ServedRequests served;
   private final Runnable onEnd;
+  private final int messageBytes;
+
+  /** Larger blocks are left out; a peer that can fetch them in parts does so. */
+  private final int blockBytesMax;
+
   private final BlockFrames frames = new BlockFrames();
   private @Nullable SubDagWalk walk;
   private EventLoop.@Nullable Timer timeout;
@@ -42,13 +54,21 @@ final class SubDagResponder extends MessageReader {
       BlockSource source,
       EventLoop loop,
       FairShareLimiter<PeerId> cidLimiter,
+      ServedRequests served,
       Runnable onEnd) {
     super(stream, SubDagRequest.BYTES_MAX);
     this.stream = stream;
     this.source = source;
     this.loop = loop;
     this.cidLimiter = cidLimiter;
+    this.served = served;
     this.onEnd = onEnd;
+    Connection connection = stream.connection();
+    this.messageBytes = connection.isLimited() ? LIMITED_MESSAGE_BYTES : BlockFrames.MESSAGE_BYTES;
+    this.blockBytesMax =
+        connection.protocols().contains(SubDags.PARTS_PROTOCOL)
+            ? PeerDownloads.FIRST_PART_BYTES
+            : BlockFrames.BLOCK_BYTES_MAX;
   }
 
   /** Starts waiting for the request. */
@@ -65,7 +85,7 @@ final class SubDagResponder extends MessageReader {
     if (timeout != null) {
       timeout.cancel();
     }
-    timeout = isOver ? null : stream.connection().loop().schedule(IDLE_MAX, this::giveUp);
+    timeout = isOver ? null : ProgressTimeout.start(stream.connection(), IDLE_MAX, this::giveUp);
   }
 
   @Override
@@ -74,7 +94,11 @@ final class SubDagResponder extends MessageReader {
     if (walk != null) {
       throw SubDags.fault("second request on the same stream");
     }
-    var begun = new SubDagWalk(SubDagRequest.decode(message), stream.remotePeer(), cidLimiter);
+    SubDagRequest request = SubDagRequest.decode(message);
+    request.roots().stream()
+        .findFirst()
+        .ifPresent(root -> served.add(stream.remotePeer(), root, 0));
+    var begun = new SubDagWalk(request, stream.remotePeer(), cidLimiter);
     walk = begun;
     read(begun);
   }
@@ -89,7 +113,7 @@ final class SubDagResponder extends MessageReader {
         () -> {
           try {
             source
-                .read(stream.remotePeer(), cids, BlockFrames.MESSAGE_BYTES)
+                .read(stream.remotePeer(), cids, messageBytes)
                 .whenComplete((blocks, failure) -> found(walk, cids, blocks));
           } catch (RuntimeException full) {
             giveUp();
@@ -106,7 +130,7 @@ final class SubDagResponder extends MessageReader {
     try {
       walk.putBack(cids.subList(Math.min(blocks.size(), cids.size()), cids.size()));
       for (int i = 0; i < Math.min(blocks.size(), cids.size()); i++) {
-        if (blocks.get(i).isPresent()) {
+        if (blocks.get(i).filter(block -> block.length() <= blockBytesMax).isPresent()) {
           frames.add(blocks.get(i).get());
           walk.found(cids.get(i), blocks.get(i).get());
         }
@@ -115,7 +139,7 @@ final class SubDagResponder extends MessageReader {
       giveUp();
       return;
     }
-    if (frames.isFull()) {
+    if (frames.bytes() >= messageBytes) {
       stream
           .write(frame(frames.take()))
           .whenComplete(

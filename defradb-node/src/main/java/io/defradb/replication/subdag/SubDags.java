@@ -1,5 +1,7 @@
 package io.defradb.replication.subdag;
 
+import io.defradb.multiformats.Cid;
+import java.util.HashMap;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.Connection;
@@ -20,13 +22,20 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The client and server of the libp2p protocol that transfers a sub-DAG, the whole missing part of
- * a commit history, in one round trip. Thread-safe and non-blocking. Peers that do not announce the
- * protocol receive no requests.
+ * The client and server of the libp2p protocols that transfer a sub-DAG, the whole missing part of
+ * a commit history, in one round trip, and its large blocks in parts. Thread-safe and non-blocking.
+ * Peers that do not announce a protocol receive no requests.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures complete the waiting stage
 public final class SubDags {
   public static final String PROTOCOL = "/defradb-jvm/sub-dag/1.0.0";
+
+  /** The protocol that transfers single blocks in parts, so that a download can be resumed. */
+  public static final String PARTS_PROTOCOL = "/defradb-jvm/block-parts/1.0.0";
+
+  /** Memory for the blocks that are received in parts, and again for those that are sent. */
+  private static final int PARTS_BYTES =
+      (int) Math.min(Runtime.getRuntime().maxMemory() / 8, 1 << 30);
 
   /** Maximum number of concurrent responses, and the guaranteed number per peer. */
   private static final int RESPONSES_MAX = 32;
@@ -54,6 +63,14 @@ public final class SubDags {
       new FairShareLimiter<>(RESPONSES_MAX, FAIR_RESPONSES);
   private final FairShareLimiter<PeerId> cidLimiter = new FairShareLimiter<>(CIDS_MAX, FAIR_CIDS);
 
+  private final ServedRequests served = new ServedRequests();
+  private final Reconnects reconnects;
+
+  /** Used on the host's event loop only. */
+  private final PartialBlocks partials;
+
+  private final Map<PeerId, PeerDownloads> downloads = new HashMap<>();
+
   /** Receives blocks as they arrive. */
   @FunctionalInterface
   public interface Sink {
@@ -72,7 +89,12 @@ public final class SubDags {
   public SubDags(Host host, BlockSource source) {
     this.host = host;
     this.source = source;
+    this.reconnects = new Reconnects(host);
+    this.partials = new PartialBlocks(host.loop(), PARTS_BYTES);
+    host.listen(reconnects);
     host.listen(new SupportTracker());
+    host.handle(
+        List.of(PARTS_PROTOCOL), new PartServer(host.loop(), source, served, PARTS_BYTES)::serve);
     host.handle(List.of(PROTOCOL), this::serve);
   }
 
@@ -129,11 +151,50 @@ public final class SubDags {
         .thenCompose(stream -> new SubDagFetch(stream, sink).start(request));
   }
 
+  /** Completes with whether a peer has connected again within some seconds. Never fails. */
+  public CompletionStage<Boolean> awaitReconnected(PeerId peer) {
+    return reconnects.await(peer);
+  }
+
+  /** Returns whether a peer served blocks in parts when it was last connected. */
+  public boolean servesParts(PeerId peer) {
+    return host.peers().protocols(peer).contains(PARTS_PROTOCOL);
+  }
+
+  /**
+   * Fetches one block from a peer that {@link #servesParts}, over several connections if necessary.
+   * Returns it verified. Fails with BLOCK_NOT_FOUND, PEER_FAULT, BUSY, TOO_LARGE if it does not fit
+   * into this node's memory, or with the errors of streams.
+   */
+  public CompletionStage<Bytes> fetchBlock(PeerId peer, Cid cid) {
+    return CompletableFuture.supplyAsync(() -> download(peer, cid), host.loop())
+        .thenCompose(block -> block);
+  }
+
+  private CompletionStage<Bytes> download(PeerId peer, Cid cid) {
+    boolean isAway = host.connections(peer).isEmpty() && !reconnects.isExpected(peer);
+    if (isAway && !downloads.containsKey(peer) && !partials.contains(peer, cid)) {
+      // A dial could take long, and other peers may have the block.
+      throw new DefraException(ErrorCode.PEER_UNREACHABLE, "the peer is not connected");
+    }
+    return downloads
+        .computeIfAbsent(
+            peer,
+            any ->
+                new PeerDownloads(host, peer, partials, reconnects, () -> downloads.remove(peer)))
+        .fetch(cid);
+  }
+
+  /** Returns a number that grows while a peer's downloads from this node advance. */
+  public long countNewRequests(PeerId peer) {
+    return served.count(peer);
+  }
+
   private void serve(Stream stream) {
     PeerId peer = stream.remotePeer();
     if (responseLimiter.tryAcquire(peer)) {
       new SubDagResponder(
-              stream, source, host.loop(), cidLimiter, () -> responseLimiter.release(peer))
+              stream, source, host.loop(), cidLimiter, served, () -> responseLimiter.release(peer))
           .start();
     } else {
       stream.reset(); // the peer then fetches the blocks individually

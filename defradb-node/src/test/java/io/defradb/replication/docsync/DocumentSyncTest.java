@@ -51,6 +51,7 @@ class DocumentSyncTest {
               new RequestReplyTopics(pubSub, host.id(), Runnable::run),
               host.id(),
               host.loop(),
+              host::sinceProgress,
               fetcher,
               fetcher,
               Runnable::run);

@@ -71,6 +71,7 @@ class PeerHeadsTest {
             topics,
             host.id(),
             host.loop(),
+            host::sinceProgress,
             fetcher,
             fetcher,
             Runnable::run)

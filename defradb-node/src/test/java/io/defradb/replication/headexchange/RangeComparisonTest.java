@@ -41,7 +41,7 @@ class RangeComparisonTest {
       MemoryHeads here, MemoryHeads there, DocumentSubset selection, boolean isOwnReported) {
     var comparison = new RangeComparison(selection, isOwnReported);
     while (!comparison.isDone()) {
-      List<RangeFingerprint> ranges = comparison.next(here.set());
+      List<RangeFingerprint> ranges = comparison.next(here.set(), RangeComparison.RANGES_MAX);
       Bytes request = new ExchangeRequest.Compare(COLLECTION, ranges).encode();
       var received = (ExchangeRequest.Compare) ExchangeRequest.decode(request);
       assertThat(received.ranges()).isEqualTo(ranges);
@@ -212,7 +212,7 @@ class RangeComparisonTest {
   void givenAnImpossibleResponse_thenItIsAFault(String kind) {
     var heads = documents(100, new Random(6));
     var comparison = new RangeComparison(DocumentSubset.ALL, true);
-    List<RangeFingerprint> ranges = comparison.next(heads.set());
+    List<RangeFingerprint> ranges = comparison.next(heads.set(), RangeComparison.RANGES_MAX);
     var start = new RangeResult.Part(DocIdRange.ALL.from(), Bytes.EMPTY);
     var later = new RangeResult.Part(heads.docIds().get(50), Bytes.EMPTY);
     var before = new RangeResult.Part(heads.docIds().get(10), Bytes.EMPTY);

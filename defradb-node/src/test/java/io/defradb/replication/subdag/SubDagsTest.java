@@ -202,8 +202,8 @@ class SubDagsTest {
   void givenARequesterThatDoesNotRead_whenItsTimeIsOver_thenItIsGivenUp() {
     connect();
     List<Cid> roots = new ArrayList<>();
-    String text = "v".repeat(200_000);
-    for (int i = 0; i < 20; i++) {
+    String text = "v".repeat(20_000);
+    for (int i = 0; i < 50; i++) {
       replica.create("User", "{\"name\":\"" + i + text + "\"}", EncryptionChoice.NONE);
     }
     roots.addAll(replica.tips().keySet());

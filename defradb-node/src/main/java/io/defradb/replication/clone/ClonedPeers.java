@@ -1,0 +1,152 @@
+package io.defradb.replication.clone;
+
+import java.util.concurrent.atomic.LongAdder;
+import java.util.Optional;
+import io.defradb.replication.Problem;
+import io.defradb.multiformats.Bytes;
+import java.util.concurrent.ConcurrentHashMap;
+import io.defradb.libp2p.host.Connection;
+import io.defradb.libp2p.host.ConnectionListener;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import io.defradb.libp2p.host.Host;
+import java.util.LinkedHashMap;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import java.util.Map;
+import io.defradb.libp2p.address.Multiaddr;
+import io.defradb.libp2p.peer.PeerId;
+import java.util.random.RandomGenerator;
+import io.defradb.libp2p.host.RateLimiter;
+import java.util.Set;
+import io.defradb.libp2p.host.Stream;
+
+/**
+ * Finds peer IDs under which two processes are connected at the same time. Only one of them gets
+ * what is sent to that ID. Each process has a random instance ID. When a peer has several
+ * connections, the ID is requested on each. Two transports of one node return the same ID, and the
+ * old connection of a restarted node returns none. Thread-safe.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // a connection that does not respond proves nothing
+public final class ClonedPeers implements ConnectionListener {
+  public static final String PROTOCOL = "/defradb-jvm/instance/1.0.0";
+
+  private static final String TEXT =
+      "two nodes use the same peer key, and only one of them receives what is sent to its peer ID. Give one of them a new key by `defradb keyring generate --no-encryption`";
+
+  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final int ID_BYTES = 16;
+  private static final Duration LIMIT = Duration.ofSeconds(10);
+  private static final Duration WARNING_PERIOD = Duration.ofMinutes(1);
+  private static final int WARNINGS_MAX = 16;
+
+  private final Host host;
+  private final Bytes ownId;
+  private final RateLimiter<PeerId> warnings;
+  private final LongAdder found = new LongAdder();
+
+  /** The IDs that open connections have returned. Used on the host's event loop only. */
+  private final Map<Connection, Bytes> ids = new HashMap<>();
+
+  /** The open connections that have been identified. Used on the host's event loop only. */
+  private final Set<Connection> identified = new HashSet<>();
+
+  private final Map<PeerId, Problem> clones = new ConcurrentHashMap<>();
+
+  private ClonedPeers(Host host, Bytes ownId) {
+    this.host = host;
+    this.ownId = ownId;
+    this.warnings = new RateLimiter<>(WARNING_PERIOD, 1, WARNINGS_MAX, host.loop().nanoTime());
+  }
+
+  /** Registers the protocol with a host that does not listen yet. */
+  public static ClonedPeers watch(Host host, RandomGenerator random) {
+    byte[] id = new byte[ID_BYTES];
+    random.nextBytes(id);
+    var clonedPeers = new ClonedPeers(host, Bytes.wrap(id));
+    host.handle(List.of(PROTOCOL), clonedPeers::respond);
+    host.listen(clonedPeers);
+    return clonedPeers;
+  }
+
+  /** Returns the problem of a peer ID that several connected nodes use. */
+  public Optional<Problem> problem(PeerId peer) {
+    return Optional.ofNullable(clones.get(peer));
+  }
+
+  /** Returns how often a peer ID was found to be used by several nodes. */
+  public long count() {
+    return found.sum();
+  }
+
+  private void respond(Stream stream) {
+    stream.readToEnd(0, LIMIT);
+    stream.write(ownId);
+    stream.closeWrite();
+  }
+
+  @Override
+  public void identified(Connection connection, Set<String> protocols) {
+    if (!protocols.contains(PROTOCOL) || !identified.add(connection)) {
+      return;
+    }
+    List<Connection> open =
+        host.connections(connection.remotePeer()).stream().filter(identified::contains).toList();
+    if (open.size() > 1) {
+      open.forEach(ids::remove); // an earlier response does not prove that its process still runs
+      open.forEach(this::request);
+    }
+  }
+
+  private void request(Connection connection) {
+    connection
+        .open(List.of(PROTOCOL))
+        .thenCompose(
+            stream -> {
+              stream.closeWrite();
+              return stream.readToEnd(ID_BYTES, LIMIT);
+            })
+        .thenAcceptAsync(
+            id -> {
+              if (identified.contains(connection)) {
+                ids.put(connection, id);
+                update(connection.remotePeer());
+              }
+            },
+            host.loop());
+  }
+
+  @Override
+  public void disconnected(Connection connection) {
+    identified.remove(connection);
+    ids.remove(connection);
+    update(connection.remotePeer());
+  }
+
+  private void update(PeerId peer) {
+    Map<Bytes, Multiaddr> instances = new LinkedHashMap<>();
+    host.connections(peer).stream()
+        .filter(ids::containsKey)
+        .forEach(open -> instances.put(ids.get(open), open.remoteAddress()));
+    if (instances.size() < 2) {
+      clones.remove(peer);
+      return;
+    }
+    Problem problem =
+        Problem.ofConnection(
+            Problem.Cause.CLONED_PEER, TEXT + ". Addresses: " + instances.values());
+    if (clones.put(peer, problem) != null) {
+      return;
+    }
+    found.increment();
+    if (warnings.tryAcquire(peer, host.loop().nanoTime())) {
+      LOG.atWarn()
+          .addKeyValue("Peer", peer)
+          .addKeyValue("Cause", problem.cause().label())
+          .addKeyValue("Error", problem.text())
+          .log("Found a cloned peer");
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package io.defradb.replication.subdag;
+
+import io.defradb.libp2p.protocol.bitswap.BlockSource;
+import java.nio.ByteBuffer;
+import io.defradb.multiformats.Bytes;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import io.defradb.error.DefraException;
+import java.time.Duration;
+import io.defradb.error.ErrorCode;
+import io.defradb.libp2p.transport.EventLoop;
+import io.defradb.libp2p.host.FairShareLimiter;
+import java.util.List;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.libp2p.host.ProgressTimeout;
+import io.defradb.libp2p.host.Stream;
+
+/**
+ * Serves peers' requests for parts of blocks, each on a stream of its own and no faster than the
+ * peer reads. The response is the block's length in four bytes, 0 if it is unavailable, and then
+ * the requested bytes. Thread-safe and non-blocking.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // failures reset the stream
+final class PartServer {
+  private static final Duration IDLE_MAX = Duration.ofSeconds(30);
+  private static final int WRITE_BYTES = 64 << 10;
+
+  /** Maximum number of concurrent responses, and the guaranteed number per peer. */
+  private static final int RESPONSES_MAX = 1024;
+
+  private static final int FAIR_RESPONSES = PeerDownloads.RUNNING_MAX;
+  private static final int FAIR_BYTES = 256 << 10;
+
+  private final EventLoop loop;
+  private final BlockSource source;
+  private final ServedRequests served;
+  private final FairShareLimiter<PeerId> responses =
+      new FairShareLimiter<>(RESPONSES_MAX, FAIR_RESPONSES);
+  private final FairShareLimiter<PeerId> memory;
+
+  /** Creates a server that holds at most {@code memoryBytes} of blocks, plus the peers' shares. */
+  PartServer(EventLoop loop, BlockSource source, ServedRequests served, int memoryBytes) {
+    this.loop = loop;
+    this.source = source;
+    this.served = served;
+    this.memory = new FairShareLimiter<>(memoryBytes, FAIR_BYTES);
+  }
+
+  void serve(Stream stream) {
+    PeerId peer = stream.remotePeer();
+    if (!responses.tryAcquire(peer)) {
+      stream.reset();
+      return;
+    }
+    stream
+        .readToEnd(PartRequest.BYTES_MAX, IDLE_MAX)
+        .thenApply(PartRequest::decode)
+        .thenComposeAsync(
+            request ->
+                source
+                    .read(peer, List.of(request.cid()), 1)
+                    .thenCompose(
+                        blocks -> respond(stream, request, blocks.get(0).orElse(Bytes.EMPTY))),
+            loop)
+        .whenComplete(
+            (sent, failure) -> {
+              responses.release(peer);
+              if (failure == null) {
+                stream.closeWrite();
+              } else {
+                stream.reset();
+              }
+            });
+  }
+
+  private CompletionStage<Void> respond(Stream stream, PartRequest request, Bytes block) {
+    PeerId peer = stream.remotePeer();
+    int from = Math.min(request.offset(), block.length());
+    int length = Math.min(request.bytesMax(), block.length() - from);
+    if (!memory.tryAcquire(peer, length)) {
+      throw new DefraException(ErrorCode.BUSY, "too many blocks are being sent");
+    }
+    served.add(peer, request.cid(), from);
+    stream.write(Bytes.wrap(ByteBuffer.allocate(Integer.BYTES).putInt(block.length()).array()));
+    var sent = new CompletableFuture<Void>();
+    write(stream, block.slice(from, from + length), 0, sent);
+    return sent.whenComplete((done, failure) -> memory.release(peer, length));
+  }
+
+  private static void write(Stream stream, Bytes part, int from, CompletableFuture<Void> sent) {
+    if (from == part.length()) {
+      sent.complete(null);
+      return;
+    }
+    int to = Math.min(part.length(), from + WRITE_BYTES);
+    EventLoop.Timer timeout = ProgressTimeout.start(stream.connection(), IDLE_MAX, stream::reset);
+    stream
+        .write(part.slice(from, to))
+        .whenComplete(
+            (written, failure) -> {
+              timeout.cancel();
+              if (failure == null) {
+                write(stream, part, to, sent);
+              } else {
+                sent.completeExceptionally(failure);
+              }
+            });
+  }
+}
