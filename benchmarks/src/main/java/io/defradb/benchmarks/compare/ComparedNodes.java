@@ -81,6 +81,11 @@ final class ComparedNodes implements AutoCloseable {
       }
       return new Outcome(true, Json.parse(actual.body()));
     }
+    if (request.isUpdateByFilter()
+        && !Json.parse(actual.body()).has("errors")
+        && !Json.parse(expected.body()).has("errors")) {
+      return new Outcome(true, Json.parse(actual.body())); // later reads compare the changes
+    }
     for (int i = 0; i < REPEATS && !request.isWrite(); i++) {
       NodeResponse again = reference.send(request);
       if (!again.isEquivalentTo(expected)) {

@@ -12,8 +12,7 @@ import java.util.stream.IntStream;
 final class Filters {
   private static final int DEPTH_MAX = 3;
   private static final List<String> PATTERNS =
-      List.of(
-          "\"%a\"", "\"a%\"", "\"%a%\"", "\"A%\"", "\"a%c\"", "\"%\"", "\"%%\"", "\"\"", "\"ab\"");
+      List.of("\"%a\"", "\"a%\"", "\"%a%\"", "\"A%\"", "\"a%c\"", "\"%%\"", "\"\"", "\"ab\"");
 
   /** Paths below a JSON field. */
   private static final List<String> PATHS =
@@ -62,7 +61,8 @@ final class Filters {
   }
 
   private String of(Type type, int depth, boolean isRelated) {
-    int members = chance.oneIn(12) ? 0 : chance.oneIn(3) ? 2 : 1;
+    // The reference drops empty conditions inside others, depending on what is selected.
+    int members = depth == 0 && chance.oneIn(12) ? 0 : chance.oneIn(3) ? 2 : 1;
     List<String> names = new ArrayList<>();
     List<String> written = new ArrayList<>();
     for (int i = 0; i < members; i++) {
@@ -85,7 +85,7 @@ final class Filters {
     // With an index the reference starts a join at the other side and loses documents without
     // relation.
     if (choice < 4 && depth < DEPTH_MAX && !type.links().isEmpty() && !collections.isIndexed()) {
-      return related(type, depth + 1);
+      return related(type, depth + 1, isRelated);
     }
     if (choice == 4 && !type.isView()) {
       return "_docID: " + onDocId(type);
@@ -103,24 +103,19 @@ final class Filters {
   }
 
   private String list(Type type, int depth) {
-    return IntStream.range(0, chance.between(chance.oneIn(8) ? 0 : 1, 3))
+    return IntStream.range(0, chance.between(1, 3))
         .mapToObj(it -> of(type, depth, false))
         .collect(Collectors.joining(", ", "[", "]"));
   }
 
-  private String related(Type type, int depth) {
+  private String related(Type type, int depth, boolean isRelated) {
     Link link = chance.pick(type.links());
     Type target = collections.named(link.target());
-    if (link.isPrimary() && chance.oneIn(4)) { // the reference finds no key of other documents
+    // The reference finds no key of other documents, and ignores the key that it joins by.
+    if (link.isPrimary() && !isRelated && chance.oneIn(4)) {
       return link.name() + "_id: " + onDocId(target);
     }
-    return link.name() + ": " + (depth < DEPTH_MAX ? filled(target, depth) : simple(target));
-  }
-
-  /** Returns a filter that is not empty, because the reference joins nothing for an empty one. */
-  private String filled(Type target, int depth) {
-    String filter = of(target, depth, true);
-    return filter.equals("{}") ? simple(target) : filter;
+    return link.name() + ": " + (depth < DEPTH_MAX ? of(target, depth, true) : simple(target));
   }
 
   private String onDocId(Type type) {

@@ -1,5 +1,7 @@
 package io.defradb.benchmarks.compare;
 
+import java.util.regex.Pattern;
+
 /**
  * A randomly generated HTTP request that a differential test sends to both nodes under comparison.
  *
@@ -7,6 +9,7 @@ package io.defradb.benchmarks.compare;
  * @param isWrite whether it may change data, so that it is sent only once
  */
 record GeneratedRequest(String method, String path, String body, boolean isWrite) {
+  private static final Pattern UPDATE_BY_FILTER = Pattern.compile("up(date|sert)_\\w+\\(filter:");
 
   static GeneratedRequest read(String graphql) {
     return new GeneratedRequest("POST", "/graphql", Json.query(graphql), false);
@@ -14,6 +17,14 @@ record GeneratedRequest(String method, String path, String body, boolean isWrite
 
   static GeneratedRequest write(String graphql) {
     return new GeneratedRequest("POST", "/graphql", Json.query(graphql), true);
+  }
+
+  /**
+   * Returns whether it is an update by a filter or an upsert. The reference returns the documents
+   * that match afterwards, not those that it has changed.
+   */
+  boolean isUpdateByFilter() {
+    return UPDATE_BY_FILTER.matcher(body).find();
   }
 
   @Override

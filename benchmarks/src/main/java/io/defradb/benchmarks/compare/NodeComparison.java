@@ -1,5 +1,6 @@
 package io.defradb.benchmarks.compare;
 
+import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -104,6 +105,9 @@ public final class NodeComparison {
     for (int i = 0; i < SUBSCRIPTIONS && isComparable; i++) {
       Type type = chance.pick(collections.types());
       String asked = queries.selection(type);
+      if (Stream.of("docID:", "groupBy:", "offset:").anyMatch(asked::contains)) {
+        continue; // the reference ignores these arguments in a subscription
+      }
       List<GeneratedRequest> changes =
           IntStream.range(0, 3)
               .mapToObj(it -> writes.whileListening(type, LATER_KEYS + it))

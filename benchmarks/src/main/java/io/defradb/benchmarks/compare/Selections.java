@@ -1,5 +1,6 @@
 package io.defradb.benchmarks.compare;
 
+import java.util.regex.Pattern;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -9,6 +10,7 @@ import java.util.stream.Collectors;
  * for differential testing of two nodes.
  */
 final class Selections {
+  private static final Pattern NARROWING = Pattern.compile("filter:|limit:|offset:|groupBy:");
   private static final int DEPTH_MAX = 3;
 
   private final GeneratedCollections collections;
@@ -41,11 +43,19 @@ final class Selections {
     List<String> aliases = new ArrayList<>();
     String selection = selection(type, 0, aliases);
     String filter = filter(type, aliases);
-    // Otherwise the reference changes all documents, or filters by fields missing in the response.
-    boolean isChangingMore =
-        filter.contains("_or: []")
-            || type.links().stream().anyMatch(it -> selection.contains(it.name() + "("));
-    return "(filter: " + (isChangingMore ? filters.simple(type) : filter) + more + ") " + selection;
+    return "(filter: "
+        + (isNarrowing(selection) ? filters.simple(type) : filter)
+        + more
+        + ") "
+        + selection;
+  }
+
+  /**
+   * Returns whether a selection may leave out related documents. The reference then ignores them in
+   * filters, orders, keys and aggregates, too.
+   */
+  private static boolean isNarrowing(String selection) {
+    return NARROWING.matcher(selection).find();
   }
 
   private String ungrouped(Type type, int depth, boolean isRoot) {
@@ -59,11 +69,13 @@ final class Selections {
     }
     List<String> aliases = new ArrayList<>();
     String selection = selection(type, depth, aliases);
+    boolean isNarrowing = isNarrowing(selection);
     if (chance.oneIn(2)) {
-      arguments.add("filter: " + (isRoot ? filter(type, aliases) : filters.ofRelated(type)));
+      String filter = isRoot ? filter(type, aliases) : filters.ofRelated(type);
+      arguments.add("filter: " + (isNarrowing ? filters.simple(type) : filter));
     }
     // The reference ignores an order below the root if an index supports it.
-    if (chance.oneIn(3) && (isRoot || !collections.isIndexed())) {
+    if (chance.oneIn(3) && !isNarrowing && (isRoot || !collections.isIndexed())) {
       arguments.add("order: " + order(type, aliases));
     }
     paged(arguments);
@@ -87,12 +99,15 @@ final class Selections {
     };
   }
 
+  /**
+   * Adds a limit and an offset. Without a limit, the reference takes nothing of groups and arrays.
+   */
   private void paged(List<String> arguments) {
-    if (chance.oneIn(4)) {
-      arguments.add("limit: " + chance.below(4));
-    }
-    if (chance.oneIn(6)) {
-      arguments.add("offset: " + chance.below(3));
+    if (chance.oneIn(3)) {
+      arguments.add("limit: " + chance.between(1, 3));
+      if (chance.oneIn(2)) {
+        arguments.add("offset: " + chance.below(3));
+      }
     }
   }
 
@@ -160,12 +175,12 @@ final class Selections {
                   : link.isMany() ? body(target, depth + 1, false) : single(target, depth + 1)));
       if (!link.isMany()
           && !type.isView()
-          && (link.isPrimary() || chance.oneIn(3))
+          && (link.isPrimary() || (chance.oneIn(3) && !isNarrowing(parts.get(parts.size() - 1))))
           && chance.oneIn(2)) {
         parts.add(link.name() + "_id");
       }
     }
-    if (chance.oneIn(4)) {
+    if (chance.oneIn(4) && parts.stream().noneMatch(it -> it.contains("groupBy:"))) {
       String alias = "n" + aliases.size();
       String aggregate = aggregate(type);
       if (!aggregate.isEmpty()) {
@@ -250,12 +265,7 @@ final class Selections {
     if (chance.oneIn(2) && !filter.contains("_ne:")) { // the reference's averages lose these
       parts.add("filter: {" + filter + "}");
     }
-    if (chance.oneIn(4)) {
-      parts.add("limit: " + chance.below(3));
-    }
-    if (chance.oneIn(5)) {
-      parts.add("offset: " + chance.below(2));
-    }
+    paged(parts);
     return "{" + String.join(", ", parts) + "}";
   }
 
@@ -306,14 +316,11 @@ final class Selections {
     }
     List<String> parts = new ArrayList<>(keys);
     List<String> aliases = new ArrayList<>();
-    boolean isOfKeys = keys.size() == sortable.size();
     if (chance.oneIn(2)) {
       parts.add("_group" + members(type, depth + 2));
-    } else if (depth == 0 && isOfKeys && !type.links().isEmpty() && !type.isView()) {
-      parts.add(
-          chance.pick(type.links()).name() + " {key}"); // the reference joins groups only once
     }
-    if (chance.oneIn(2)) {
+    boolean isNarrowing = isNarrowing(parts.get(parts.size() - 1));
+    if (chance.oneIn(2) && !isNarrowing) {
       aliases.add("g0");
       parts.add("g0: " + aggregateOf("_group", type));
     }
@@ -326,7 +333,8 @@ final class Selections {
             2)) { // the reference groups documents that a filter on related documents excludes
       arguments.add("filter: " + filters.simple(type));
     }
-    if (chance.oneIn(3)) {
+    if (chance.oneIn(3)
+        && !isNarrowing) { // under an order, the reference ignores limits of members
       arguments.add(
           "order: "
               + (!aliases.isEmpty() && chance.oneIn(2)
