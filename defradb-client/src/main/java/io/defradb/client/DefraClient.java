@@ -120,11 +120,14 @@ public final class DefraClient {
   /**
    * Runs a GraphQL request and returns its {@code data}. GraphQL errors are thrown as {@code
    * INVALID_REQUEST}.
+   *
+   * @param variables values that Jackson can write. A {@code byte[]} is a Blob; an {@code Instant},
+   *     an {@code OffsetDateTime} or a {@code ZonedDateTime} is a DateTime
    */
   public JsonNode graphql(String query, Map<String, ?> variables) throws InterruptedException {
     ObjectNode body = json.createObjectNode().put("query", query);
-    body.set("variables", json.valueToTree(variables));
-    JsonNode answer = call("POST", "/graphql", bytes(body));
+    body.putPOJO("variables", variables);
+    JsonNode answer = call("POST", "/graphql", RequestValues.toJson(body));
     if (answer.hasNonNull("errors")) {
       var texts = new StringJoiner("\n");
       answer.get("errors").forEach(error -> texts.add(error.path("message").asText()));
@@ -146,7 +149,8 @@ public final class DefraClient {
     call(
         "PATCH",
         "/schema",
-        bytes(json.createObjectNode().put("Patch", patch).put("SetAsDefaultVersion", true)));
+        RequestValues.toJson(
+            json.createObjectNode().put("Patch", patch).put("SetAsDefaultVersion", true)));
   }
 
   /** Returns the active version of a collection: {@code {"version":…,"schema":…}}. */
@@ -191,8 +195,8 @@ public final class DefraClient {
     ObjectNode info = body.putObject("Info").put("ID", end < 0 ? "" : peer.substring(end + 5));
     info.putArray("Addrs").add(end < 0 ? peer : peer.substring(0, end));
     body.set("Collections", json.valueToTree(collections));
-    body.set("Filter", json.valueToTree(filters));
-    call("POST", "/p2p/replicators", bytes(body));
+    body.putPOJO("Filter", filters);
+    call("POST", "/p2p/replicators", RequestValues.toJson(body));
   }
 
   /** Sends {@code POST /ingest}, as described in the format document. */
@@ -264,7 +268,7 @@ public final class DefraClient {
       throws InterruptedException {
     ObjectNode body =
         json.createObjectNode().put("feedId", feedId).put("seq", seq).put("ttlSeconds", ttlSeconds);
-    call("PUT", "/changes/consumers/" + encode(consumer), bytes(body));
+    call("PUT", "/changes/consumers/" + encode(consumer), RequestValues.toJson(body));
   }
 
   public void releaseChanges(String consumer) throws InterruptedException {
@@ -409,14 +413,6 @@ public final class DefraClient {
       // Proxies use their own statuses for an unreachable node, such as 520 to 530.
       default -> status > 500 ? ErrorCode.BUSY : ErrorCode.INVALID_REQUEST;
     };
-  }
-
-  private byte[] bytes(JsonNode body) {
-    try {
-      return json.writeValueAsBytes(body);
-    } catch (JsonProcessingException e) {
-      throw new DefraException(ErrorCode.INVALID_JSON, "a request cannot be written as JSON", e);
-    }
   }
 
   private JsonNode parse(byte[] body) {

@@ -1,5 +1,7 @@
 package io.defradb.crdt;
 
+import io.defradb.document.ValueConverter;
+import io.defradb.document.InputText;
 import io.defradb.document.Decimals;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
@@ -37,6 +39,59 @@ public final class Counter {
       throw negative(Decimals.messageText(amount));
     }
     return new Value.Float64(number(current) + amount);
+  }
+
+  /**
+   * Rejects a local increment that would not do what it says: one that overflows the counter, and
+   * null for a counter with a value. Increments of peers must be merged in any case.
+   *
+   * @throws DefraException INVALID_VALUE
+   */
+  public static void checkIncrement(FieldKind kind, Value current, Value increment) {
+    if (increment.isNull() && number(current) != 0) {
+      throw new DefraException(
+          ErrorCode.INVALID_VALUE, "a counter cannot be set to null; give the amount to add");
+    }
+    Value sum = add(CrdtType.PN_COUNTER, kind, current, increment);
+    boolean isOverflow =
+        current instanceof Value.Int before && increment instanceof Value.Int amount
+            ? (((Value.Int) sum).value() < before.value()) != (amount.value() < 0)
+            : Double.isFinite(number(current)) && !Double.isFinite(number(sum));
+    if (isOverflow) {
+      throw new DefraException(
+          ErrorCode.INVALID_VALUE,
+          "the sum is beyond the range of a counter of type " + kind.sdl(),
+          "Value",
+          InputText.excerpt(ValueConverter.input(increment)));
+    }
+  }
+
+  /**
+   * Returns the increment that changes a counter from {@code current} to {@code total}.
+   *
+   * @throws DefraException INVALID_VALUE if floating-point addition cannot reach the total
+   */
+  public static Value incrementTo(FieldKind kind, Value current, Value total) {
+    if (total instanceof Value.Int wanted) {
+      return new Value.Int(wanted.value() - (current instanceof Value.Int now ? now.value() : 0));
+    }
+    if (total.isNull()) {
+      return total;
+    }
+    double difference = number(total) - number(current);
+    Value increment =
+        kind == FieldKind.FLOAT32
+            ? new Value.Float32((float) difference)
+            : new Value.Float64(difference);
+    if (number(add(CrdtType.PN_COUNTER, kind, current, increment)) != number(total)) {
+      throw new DefraException(
+          ErrorCode.INVALID_VALUE,
+          "no increment gives the counter exactly this total; give the amount to add, without"
+              + " _docID",
+          "Value",
+          InputText.excerpt(ValueConverter.input(total)));
+    }
+    return increment;
   }
 
   private static double number(Value value) {

@@ -1,5 +1,7 @@
 package io.defradb.document;
 
+import java.time.temporal.TemporalAccessor;
+import java.time.format.DateTimeFormatter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +16,7 @@ import java.util.HexFormat;
 /**
  * Parses, normalizes and compares the values of DateTime fields, which are RFC 3339 timestamps. A
  * comma before the fraction is accepted, too. The offset is preserved, and an offset of zero is
- * {@code Z}. Fractions are truncated to nanoseconds and have no trailing zeros.
+ * {@code Z}. Fractions have no trailing zeros, and are not finer than nanoseconds.
  */
 public final class DateTimes {
   /** The expected form, as an example for error messages. */
@@ -68,6 +70,24 @@ public final class DateTimes {
     }
     digits(out.append(parsed.offsetSeconds() < 0 ? '-' : '+'), minutes / 60, 2).append(':');
     return digits(out, minutes % 60, 2).toString();
+  }
+
+  /**
+   * Formats an instant of {@code java.time}, with its offset if it has one.
+   *
+   * @throws DefraException INVALID_VALUE for a time without a zone, or a date alone
+   */
+  public static String format(TemporalAccessor time) {
+    if (!time.isSupported(ChronoField.INSTANT_SECONDS)) {
+      throw new DefraException(
+          ErrorCode.INVALID_VALUE,
+          "a DateTime needs a date, a time and a zone; give an Instant or an OffsetDateTime",
+          "Value",
+          time);
+    }
+    return time instanceof Instant
+        ? time.toString()
+        : DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(time);
   }
 
   public static Instant instant(String text) {
@@ -158,6 +178,9 @@ public final class DateTimes {
       if (count < NANO_DIGITS) {
         nanos = nanos * 10 + text.charAt(at) - '0';
         count++;
+      } else if (text.charAt(at) != '0') {
+        throw new InexactValueException(
+            "a DateTime is not finer than nanoseconds; round the fraction to nine digits");
       }
     }
     for (; count < NANO_DIGITS; count++) {
@@ -187,7 +210,7 @@ public final class DateTimes {
     int hours = Integer.parseInt(rest.substring(1, 3));
     int minutes = Integer.parseInt(rest.substring(4, 6));
     requireRange(hours <= 24, "time zone offset hour");
-    requireRange(minutes <= 60, "time zone offset minute");
+    requireRange(minutes <= (hours == 24 ? 59 : 60), "time zone offset minute");
     at += 6;
     int seconds = (hours * 60 + minutes) * 60;
     return rest.charAt(0) == '-' ? -seconds : seconds;

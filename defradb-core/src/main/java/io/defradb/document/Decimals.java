@@ -70,6 +70,20 @@ public final class Decimals {
     return decimals.messageText(value, Float.floatToRawIntBits(value) < 0);
   }
 
+  /** Returns the significant digits with which a finite number is written. */
+  static long shortestDigits(double value) {
+    var decimals = new Decimals();
+    decimals.decompose(Math.abs(value));
+    return decimals.digits;
+  }
+
+  /** Returns the significant digits with which a finite number of single precision is written. */
+  static long shortestDigits(float value) {
+    var decimals = new Decimals();
+    decimals.decompose(Math.abs(value));
+    return decimals.digits;
+  }
+
   private String messageText(double value, boolean isNegative) {
     if (!Double.isFinite(value)) {
       return Double.isNaN(value) ? "NaN" : isNegative ? "-Inf" : "+Inf";

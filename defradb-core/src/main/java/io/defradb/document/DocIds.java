@@ -63,11 +63,20 @@ public final class DocIds {
           && field.getValue() instanceof Value.Items items) {
         out.arrayHeader(items.values().size()); // DocIDs depend on their number only
         items.values().forEach(item -> out.mapHeader(0));
+      } else if (kind == FieldKind.DATE_TIME && isZeroTime(field.getValue())) {
+        out.nullValue(); // as on all nodes, although this one stores the value
       } else {
-        ValueCbor.write(out, kind == null ? FieldKind.JSON : kind, field.getValue());
+        ValueCbor.write(out, field.getValue());
       }
     }
     return out.toBytes();
+  }
+
+  /** Returns whether a DateTime is the first instant of year 1. */
+  private static boolean isZeroTime(Value time) {
+    return time instanceof Value.Text text
+        && (text.value().startsWith("0001-01-0") || text.value().startsWith("0000-12-3"))
+        && DateTimes.compare(text.value(), "0001-01-01T00:00:00Z") == 0;
   }
 
   /** Validates a DocID and returns it unchanged; throws {@code INVALID_DOC_ID}. */

@@ -79,6 +79,14 @@ public enum FieldKind {
     return hasNillableElements;
   }
 
+  /**
+   * Returns the kind that accepts every stored value of this kind. A Blob from a Go node or from an
+   * earlier release can be any string.
+   */
+  public FieldKind asStored() {
+    return this == BLOB ? STRING : this;
+  }
+
   public static @Nullable FieldKind byNumber(int number) {
     return BY_NUMBER.get(number);
   }

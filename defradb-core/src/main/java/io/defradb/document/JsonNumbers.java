@@ -3,190 +3,171 @@ package io.defradb.document;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.text.Quotation;
+import java.math.BigDecimal;
 
 /**
- * Parses JSON number literals into longs and doubles, with the same rounding on all DefraDB nodes
- * so that content-derived document IDs agree.
+ * Parses decimal numbers, and decides whether a long, a double or a float holds one without loss.
  *
- * <p>Numbers with an exponent are not rounded correctly: the rounded mantissa is multiplied by a
- * power of ten, so the last bit is wrong for about every third such number. DocIDs depend on the
- * bytes, and all DefraDB nodes have computed them with this method, that of the library
- * fastjson/fastfloat. It rounds correctly for mantissas of 17 characters and more, and for
- * exponents above 300.
+ * <p>Most decimals, such as 0.1, have no exact binary form. A double holds a decimal if it is
+ * returned with the same digits. It also holds the longer forms in which programs print that
+ * double, such as {@code 0.10000000000000001}. An integer must be returned with the same digits,
+ * because it can be an identifier.
  */
 final class JsonNumbers {
-  private static final int INTEGER_CHARACTERS_MAX = 18;
-  private static final int MANTISSA_CHARACTERS_MAX = 16;
-  private static final int EXPONENT_MAX = 300;
+  /** Number of significant digits that identify every double. */
+  private static final int DOUBLE_DIGITS = 17;
 
-  /** Powers of ten up to 31. Larger ones are products with these. */
-  private static final double[] SMALL_POWERS = new double[32];
+  private static final int LONG_DIGITS = 19;
 
-  private static final double[] LARGE_POWERS = new double[10];
-  private static final double[] LARGE_NEGATIVE_POWERS = new double[11];
-
-  static {
-    for (int i = 0; i < SMALL_POWERS.length; i++) {
-      SMALL_POWERS[i] = Double.parseDouble("1e" + i);
-    }
-    for (int i = 0; i < LARGE_POWERS.length; i++) {
-      LARGE_POWERS[i] = Double.parseDouble("1e" + 32 * i);
-    }
-    for (int i = 0; i < LARGE_NEGATIVE_POWERS.length; i++) {
-      LARGE_NEGATIVE_POWERS[i] = Double.parseDouble("1e-" + 32 * i);
-    }
-  }
+  /** Limits the time for decimal arithmetic. The exact form of a double has 1,077 at most. */
+  private static final int CHARACTERS_MAX = 1100;
 
   private JsonNumbers() {}
 
-  /** Parses a 64-bit integer: digits with an optional minus sign. */
+  /**
+   * Parses a number whose value is an integer of 64 bits, also {@code 1.0} and {@code 1e3}.
+   *
+   * @throws DefraException INVALID_VALUE
+   */
   static long integer(String text) {
     int from = text.startsWith("-") ? 1 : 0;
     int end = digitsEnd(text, from);
-    if (end > INTEGER_CHARACTERS_MAX) {
-      return longInteger(text);
+    if (end == text.length() && end > from && end - from < LONG_DIGITS) {
+      return Long.parseLong(text);
     }
-    if (end == from) {
-      throw invalid("cannot parse int64 from " + Quotation.of(text));
+    try {
+      if (isDecimal(text) && text.length() <= CHARACTERS_MAX) {
+        return new BigDecimal(text).longValueExact();
+      }
+    } catch (ArithmeticException | NumberFormatException notInteger) {
+      throw notInteger(text, from, end);
     }
-    if (end < text.length()) {
-      throw invalid(
-          "unparsed tail left after parsing int64 form "
-              + Quotation.of(text)
-              + ": "
-              + Quotation.of(text.substring(end)));
-    }
-    return Long.parseLong(text);
+    throw notInteger(text, from, end);
   }
 
-  private static long longInteger(String text) {
-    boolean isWhole = digitsEnd(text, text.startsWith("-") ? 1 : 0) == text.length();
-    try {
-      if (isWhole) {
-        return Long.parseLong(text);
-      }
-    } catch (NumberFormatException e) {
-      throw new DefraException(
-          ErrorCode.INVALID_VALUE,
-          "strconv.ParseInt: parsing " + Quotation.of(text) + ": value out of range",
-          e);
+  /** Creates the error, with the text of the Go node. */
+  private static DefraException notInteger(String text, int from, int end) {
+    String quoted = Quotation.of(text);
+    if (end == from) {
+      return invalid("cannot parse int64 from " + quoted);
     }
-    throw invalid("strconv.ParseInt: parsing " + Quotation.of(text) + ": invalid syntax");
+    return invalid(
+        end == text.length()
+            ? "strconv.ParseInt: parsing " + quoted + ": value out of range"
+            : "unparsed tail left after parsing int64 form "
+                + quoted
+                + ": "
+                + Quotation.of(text.substring(end)));
   }
 
   /**
-   * Parses a decimal number, or {@code nan} and {@code inf} in any case. Numbers that are too large
-   * become infinite.
+   * Returns the nearest double, which is infinite for a number that is too large. Accepts {@code
+   * nan} and {@code inf} in any case.
+   *
+   * @throws DefraException INVALID_VALUE
    */
   static double float64(String text) {
-    boolean isNegative = text.startsWith("-");
-    int from = isNegative ? 1 : 0;
-    if (from == text.length()) {
-      throw invalid("cannot parse float64 from " + Quotation.of(text));
-    }
-    double magnitude = magnitude(text, from);
-    return isNegative ? -magnitude : magnitude;
+    return isDecimal(text) ? Double.parseDouble(text) : named(text);
   }
 
-  /** Parses a number like {@link #float64}, but rounds it correctly in any case. */
-  static double exactFloat64(String text) {
-    double number = float64(text);
-    boolean hasExponent = text.indexOf('e') >= 0 || text.indexOf('E') >= 0;
-    return hasExponent ? Double.parseDouble(text) : number;
+  /** Returns the nearest float, see {@link #float64}. A double in between could round twice. */
+  static float float32(String text) {
+    return isDecimal(text) ? Float.parseFloat(text) : (float) named(text);
   }
 
-  private static double magnitude(String text, int from) {
-    boolean startsWithPoint = text.charAt(from) == '.';
-    int wholeEnd = digitsEnd(text, from);
-    if (startsWithPoint && digitsEnd(text, from + 1) == from + 1) {
-      throw invalid("missing integer and fractional part in " + Quotation.of(text));
-    }
-    if (wholeEnd == from && !startsWithPoint) {
-      return named(text, from);
-    }
-    if (wholeEnd > INTEGER_CHARACTERS_MAX) {
-      return exact(text, from);
-    }
-    if (wholeEnd == text.length()) {
-      return Long.parseLong(text, from, wholeEnd, 10);
-    }
-    double mantissa = wholeEnd == from ? 0 : Long.parseLong(text, from, wholeEnd, 10);
-    int at = wholeEnd;
-    if (text.charAt(at) == '.') {
-      at = digitsEnd(text, wholeEnd + 1);
-      if (at - from > MANTISSA_CHARACTERS_MAX && at > wholeEnd + 1) {
-        return exact(text, from);
-      }
-      if (at > wholeEnd + 1) {
-        long digits =
-            Long.parseLong(text.substring(from, wholeEnd) + text.substring(wholeEnd + 1, at));
-        mantissa = digits / SMALL_POWERS[at - wholeEnd - 1];
-      }
-      if (at == text.length()) {
-        return mantissa;
-      }
-    }
-    if (text.charAt(at) != 'e' && text.charAt(at) != 'E') {
-      throw invalid("cannot parse float64 from " + Quotation.of(text));
-    }
-    return mantissa(text, from, mantissa, at + 1);
+  /** Returns whether {@code nearest}, the finite result of {@link #float64}, holds the number. */
+  static boolean holds(double nearest, String text) {
+    return significantDigits(text) == Decimals.shortestDigits(nearest)
+        || isLongerForm(text, nearest);
   }
 
-  private static double mantissa(String text, int from, double mantissa, int exponentAt) {
-    boolean isNegative = text.startsWith("-", exponentAt);
-    boolean isSigned = isNegative || text.startsWith("+", exponentAt);
-    int digitsAt = isSigned ? exponentAt + 1 : exponentAt;
-    int end = digitsEnd(text, digitsAt);
-    if (end == digitsAt) {
-      throw invalid("cannot parse exponent in " + Quotation.of(text));
+  /**
+   * Returns whether {@code nearest}, the finite result of {@link #float32}, holds the number. Many
+   * languages have only doubles, and print a float as the equal double.
+   */
+  static boolean holds(float nearest, String text) {
+    long digits = significantDigits(text);
+    return digits == Decimals.shortestDigits(nearest)
+        || (digits == Decimals.shortestDigits((double) nearest)
+            && !isInteger(text)
+            && Double.parseDouble(text) == nearest)
+        || isLongerForm(text, nearest);
+  }
+
+  /**
+   * Returns whether a text is {@code number}, rounded to the digits that the text has. Some
+   * printers round the 17th digit in either direction, and Java 17 does so for large numbers.
+   */
+  private static boolean isLongerForm(String text, double number) {
+    if (number == 0 || isInteger(text) || text.length() > CHARACTERS_MAX) {
+      return false;
     }
-    int exponent = 0;
-    for (int i = digitsAt; i < end; i++) {
-      exponent = exponent * 10 + text.charAt(i) - '0';
-      if (exponent > EXPONENT_MAX) {
-        return exact(text, from);
+    BigDecimal written = new BigDecimal(text).stripTrailingZeros();
+    BigDecimal error = written.subtract(new BigDecimal(number)).abs();
+    return written.precision() >= DOUBLE_DIGITS || Math.abs(number) > Long.MAX_VALUE
+        ? error.compareTo(written.ulp()) < 0
+        : error.add(error).compareTo(written.ulp()) <= 0;
+  }
+
+  /** Returns the digits without leading and trailing zeros; -1 if there are more than 17. */
+  private static long significantDigits(String decimal) {
+    long digits = 0;
+    int count = 0;
+    int zeros = 0;
+    for (int i = 0; i < decimal.length(); i++) {
+      char c = decimal.charAt(i);
+      if (c == 'e' || c == 'E') {
+        break;
+      }
+      if (c == '0' && digits > 0) {
+        zeros++;
+      } else if (c > '0') {
+        count += zeros + 1;
+        if (count > DOUBLE_DIGITS) {
+          return -1;
+        }
+        for (; zeros > 0; zeros--) {
+          digits *= 10;
+        }
+        digits = digits * 10 + c - '0';
       }
     }
-    if (end < text.length()) {
-      throw invalid("cannot parse float64 from " + Quotation.of(text));
+    return digits;
+  }
+
+  /** Returns whether a number is written without a fraction and without an exponent. */
+  static boolean isInteger(String text) {
+    int from = text.startsWith("-") ? 1 : 0;
+    return from < text.length() && digitsEnd(text, from) == text.length();
+  }
+
+  /** Accepts the numbers of JSON, and also {@code 007}, {@code 1.} and {@code .5}. */
+  private static boolean isDecimal(String text) {
+    int from = text.startsWith("-") ? 1 : 0;
+    int at = digitsEnd(text, from);
+    boolean hasDigits = at > from;
+    if (text.startsWith(".", at)) {
+      int fraction = at + 1;
+      at = digitsEnd(text, fraction);
+      hasDigits |= at > fraction;
     }
-    return mantissa * (isNegative ? negativePower(exponent) : power(exponent));
+    if (text.startsWith("e", at) || text.startsWith("E", at)) {
+      int exponent = text.startsWith("-", at + 1) || text.startsWith("+", at + 1) ? at + 2 : at + 1;
+      at = digitsEnd(text, exponent);
+      hasDigits &= at > exponent;
+    }
+    return hasDigits && at == text.length();
   }
 
-  private static double power(int exponent) {
-    return LARGE_POWERS[exponent / 32] * SMALL_POWERS[exponent % 32];
-  }
-
-  private static double negativePower(int exponent) {
-    return LARGE_NEGATIVE_POWERS[exponent / 32] / SMALL_POWERS[exponent % 32];
-  }
-
-  private static double named(String text, int from) {
-    int at = text.startsWith("+", from) ? from + 1 : from;
-    String name = text.substring(at);
+  private static double named(String text) {
+    String name = text.startsWith("-") || text.startsWith("+") ? text.substring(1) : text;
     if (name.equalsIgnoreCase("nan")) {
       return Double.NaN;
     }
-    if (name.equalsIgnoreCase("inf")) {
-      return Double.POSITIVE_INFINITY;
+    if (name.equalsIgnoreCase("inf") || name.equals("Infinity")) {
+      return text.startsWith("-") ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY;
     }
-    throw invalid(
-        "unparsed tail left after parsing float64 from "
-            + Quotation.of(text)
-            + ": "
-            + Quotation.of(name));
-  }
-
-  /** Parses a number with correct rounding. */
-  private static double exact(String text, int from) {
-    try {
-      return Double.parseDouble(text.substring(from));
-    } catch (NumberFormatException e) {
-      throw new DefraException(
-          ErrorCode.INVALID_VALUE,
-          "strconv.ParseFloat: parsing " + Quotation.of(text) + ": invalid syntax",
-          e);
-    }
+    throw invalid("cannot parse float64 from " + Quotation.of(text));
   }
 
   private static int digitsEnd(String text, int from) {

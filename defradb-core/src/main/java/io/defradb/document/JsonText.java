@@ -1,8 +1,10 @@
 package io.defradb.document;
 
+import org.jspecify.annotations.Nullable;
+import io.defradb.text.TextPosition;
+import io.defradb.text.Utf8;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import io.defradb.text.HalfSurrogates;
 import io.defradb.text.JsonErrorLocation;
 import io.defradb.text.Quotation;
 import java.nio.charset.StandardCharsets;
@@ -12,93 +14,48 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Parses the JSON of input documents into a syntax tree, keeping numbers as written so that they
- * can be converted to each field's type later. It also preserves the escapes of unpaired
- * surrogates, and accepts {@code nan} and {@code inf} in upper or lower case. The last one of
- * repeated keys wins. Nesting is limited.
+ * Parses JSON into the input of a {@link ValueConverter}, with numbers as {@link NumberLiteral}. It
+ * accepts {@code nan} and {@code inf} in upper or lower case, so that the converter can name their
+ * field. It rejects invalid UTF-8 and repeated keys. Nesting is limited.
  */
-final class JsonText {
+public final class JsonText {
   private static final int DEPTH_MAX = 300;
 
   private static final int TAIL_SHOWN_MAX = 80;
 
-  /** A parsed value. */
-  sealed interface Item {
-    /** Returns the name of the type in error messages. */
-    String type();
-  }
+  private final String text;
+  private int at;
 
-  record ObjectItem(Map<String, Item> members) implements Item {
-    @Override
-    public String type() {
-      return "object";
-    }
-  }
-
-  record ArrayItem(List<Item> items) implements Item {
-    @Override
-    public String type() {
-      return "array";
-    }
-  }
-
-  record StringItem(String text) implements Item {
-    @Override
-    public String type() {
-      return "string";
-    }
+  private JsonText(String text) {
+    this.text = text;
   }
 
   /**
-   * A number.
+   * Parses one value in UTF-8.
    *
-   * @param text the number as written
-   * @param isExact whether {@link #float64} rounds correctly, with an exponent, too
+   * @throws DefraException INVALID_JSON
    */
-  record NumberItem(String text, boolean isExact) implements Item {
-    double float64() {
-      return isExact ? JsonNumbers.exactFloat64(text) : JsonNumbers.float64(text);
+  public static @Nullable Object parse(byte[] json) {
+    var text = new String(json, StandardCharsets.UTF_8);
+    int invalid = text.indexOf('\ufffd') < 0 ? -1 : Utf8.firstInvalid(json);
+    if (invalid >= 0) {
+      String before = new String(json, 0, invalid, StandardCharsets.UTF_8);
+      throw new DefraException(
+          ErrorCode.INVALID_JSON,
+          "cannot parse JSON: not valid UTF-8"
+              + TextPosition.of(text, before.length())
+              + ", probably saved in another encoding such as Windows-1252",
+          "After",
+          Quotation.of(shortened(before)));
     }
-
-    @Override
-    public String type() {
-      return "number";
-    }
+    return parse(text);
   }
 
-  record WordItem(String word) implements Item {
-    @Override
-    public String type() {
-      return word;
-    }
-  }
-
-  private final String text;
-  private final boolean isExact;
-  private int at;
-
-  private JsonText(String text, boolean isExact) {
-    this.text = text;
-    this.isExact = isExact;
-  }
-
-  static Item parse(byte[] json) {
-    return parse(new String(json, StandardCharsets.UTF_8));
-  }
-
-  static Item parse(String json) {
-    return parse(json, false);
-  }
-
-  /** Parses a text whose floats are rounded correctly. */
-  static Item parseExact(byte[] json) {
-    return parse(new String(json, StandardCharsets.UTF_8), true);
-  }
-
-  private static Item parse(String json, boolean isExact) {
-    var parser = new JsonText(json, isExact);
+  /** Parses one value; throws INVALID_JSON. */
+  public static @Nullable Object parse(String json) {
+    var parser = new JsonText(json);
     parser.skipBlanks();
-    Item item;
+    Object item;
     try {
       item = parser.item(1);
     } catch (Malformed e) {
@@ -138,7 +95,7 @@ final class JsonText {
     }
   }
 
-  private Item item(int depth) {
+  private @Nullable Object item(int depth) {
     if (depth > DEPTH_MAX) {
       throw new Malformed("too big depth for the nested JSON; it exceeds " + DEPTH_MAX);
     }
@@ -148,59 +105,65 @@ final class JsonText {
     return switch (text.charAt(at)) {
       case '{' -> object(depth);
       case '[' -> array(depth);
-      case '"' -> new StringItem(string("cannot parse string"));
-      case 't' -> word("true");
-      case 'f' -> word("false");
-      case 'n' -> text.regionMatches(true, at, "nan", 0, 3) ? number() : word("null");
+      case '"' -> string("cannot parse string");
+      case 't' -> word("true", true);
+      case 'f' -> word("false", false);
+      case 'n' -> text.regionMatches(true, at, "nan", 0, 3) ? number() : word("null", null);
       default -> number();
     };
   }
 
-  private Item object(int depth) {
+  private Object object(int depth) {
     at++;
-    Map<String, Item> members = new LinkedHashMap<>();
+    Map<String, @Nullable Object> members = new LinkedHashMap<>();
     skipBlanks();
     if (at >= text.length()) {
       throw new Malformed("cannot parse object: missing '}'");
     }
     if (isNext('}')) {
-      return new ObjectItem(members);
+      return members;
     }
     while (true) {
       skipBlanks();
       if (at >= text.length() || text.charAt(at) != '"') {
         throw new Malformed("cannot parse object: cannot find opening '\"\" for object key");
       }
+      int keyAt = at;
       String key = string("cannot parse object: cannot parse object key");
+      if (members.containsKey(key)) {
+        throw new DefraException(
+            ErrorCode.INVALID_JSON,
+            "a key occurs twice in one object" + TextPosition.of(text, keyAt) + "; remove one",
+            "Key",
+            InputText.excerpt(key));
+      }
       skipBlanks();
       if (!isNext(':')) {
         throw new Malformed("cannot parse object: missing ':' after object key");
       }
       skipBlanks();
       try {
-        Item value = item(depth + 1);
-        members.remove(key);
-        members.put(key, value);
+        members.put(key, item(depth + 1));
       } catch (Malformed e) {
         throw e.in("cannot parse object: cannot parse object value");
       }
       skipBlanks();
       if (isNext('}')) {
-        return new ObjectItem(members);
+        return members;
       }
       requireComma("object");
     }
   }
 
-  private Item array(int depth) {
+  private Object array(int depth) {
     at++;
-    List<Item> items = new ArrayList<>();
+    List<@Nullable Object> items = new ArrayList<>();
     skipBlanks();
     if (at >= text.length()) {
       throw new Malformed("cannot parse array: missing ']'");
     }
     if (isNext(']')) {
-      return new ArrayItem(items);
+      return items;
     }
     while (true) {
       skipBlanks();
@@ -211,7 +174,7 @@ final class JsonText {
       }
       skipBlanks();
       if (isNext(']')) {
-        return new ArrayItem(items);
+        return items;
       }
       requireComma("array");
     }
@@ -271,7 +234,7 @@ final class JsonText {
         default -> out.append('\\').append(escape);
       }
     }
-    return HalfSurrogates.escape(out.toString());
+    return out.toString();
   }
 
   /**
@@ -305,19 +268,19 @@ final class JsonText {
     return value;
   }
 
-  private Item word(String word) {
+  private @Nullable Object word(String word, @Nullable Boolean value) {
     if (!text.startsWith(word, at)) {
       throw new Malformed("unexpected value found: " + Quotation.of(text.substring(at)));
     }
     at += word.length();
-    return new WordItem(word);
+    return value;
   }
 
   /**
    * Reads all characters that can belong to a number. Whether the number is valid depends on the
    * kind of the field.
    */
-  private Item number() {
+  private Object number() {
     int end = at;
     while (end < text.length() && isNumeric(text.charAt(end))) {
       end++;
@@ -337,7 +300,7 @@ final class JsonText {
     }
     String number = text.substring(at, end);
     at = end;
-    return new NumberItem(number, isExact);
+    return new NumberLiteral(number);
   }
 
   private static boolean isNumeric(char c) {

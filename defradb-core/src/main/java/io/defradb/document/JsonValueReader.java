@@ -22,6 +22,8 @@ public final class JsonValueReader {
   private int end;
   private byte[] value = new byte[1 << 10];
   private int length;
+  private int line = 1;
+  private int valueLine;
   private State state = State.BEFORE_FIRST;
 
   private enum State {
@@ -73,7 +75,13 @@ public final class JsonValueReader {
     return state == State.IN_ARRAY;
   }
 
+  /** Returns the line in which the last value begins, from 1. */
+  public int line() {
+    return valueLine;
+  }
+
   private byte[] value(int first) throws IOException {
+    valueLine = line;
     length = 0;
     if (first == '{' || first == '[') {
       add(first);
@@ -128,6 +136,7 @@ public final class JsonValueReader {
   private int afterBlanks() throws IOException {
     int c = read();
     while (isBlank(c)) {
+      line += c == '\n' ? 1 : 0;
       c = read();
     }
     return c;
@@ -154,6 +163,7 @@ public final class JsonValueReader {
   }
 
   private void add(int c) {
+    line += c == '\n' ? 1 : 0;
     if (length == value.length) {
       if (length == VALUE_BYTES_MAX) {
         throw new DefraException(
@@ -164,11 +174,12 @@ public final class JsonValueReader {
     value[length++] = (byte) c;
   }
 
-  private static DefraException cutShort() {
+  private DefraException cutShort() {
     return invalid("unexpected end inside a value");
   }
 
-  private static DefraException invalid(String fault) {
-    return new DefraException(ErrorCode.INVALID_JSON, "cannot parse JSON: " + fault);
+  private DefraException invalid(String fault) {
+    var invalid = new DefraException(ErrorCode.INVALID_JSON, "cannot parse JSON: " + fault);
+    return line > 1 ? invalid.with("Line", line) : invalid;
   }
 }

@@ -1,5 +1,7 @@
 package io.defradb.document;
 
+import org.jspecify.annotations.Nullable;
+import java.util.BitSet;
 import io.defradb.ipld.CborReader;
 import io.defradb.text.Utf8;
 import java.nio.ByteBuffer;
@@ -63,7 +65,21 @@ public final class JsonWriter {
   private int length;
   private boolean isCommaDue;
 
-  public JsonWriter() {}
+  private final @Nullable BitSet floats;
+
+  public JsonWriter() {
+    this.floats = null;
+  }
+
+  /**
+   * Creates a writer that records where floats begin, because the float 2.0 is written as {@code
+   * 2}. Numbers inside JSON fields are not recorded.
+   *
+   * @param floats receives the offsets in bytes
+   */
+  public JsonWriter(BitSet floats) {
+    this.floats = floats;
+  }
 
   public JsonWriter beginObject() {
     return open('{');
@@ -199,6 +215,13 @@ public final class JsonWriter {
   }
 
   public JsonWriter value(Value value) {
+    return value(value, false);
+  }
+
+  private JsonWriter value(Value value, boolean isJson) {
+    if (!isJson && (value instanceof Value.Float64 || value instanceof Value.Float32)) {
+      floatBegins();
+    }
     switch (value.type()) {
       case NULL -> nullValue();
       case BOOL -> bool(((Value.Bool) value).value());
@@ -209,13 +232,13 @@ public final class JsonWriter {
       case LIST -> {
         List<Value> items = ((Value.Items) value).values();
         beginArray();
-        items.forEach(this::value);
+        items.forEach(item -> value(item, isJson));
         endArray();
       }
       case MAP -> {
         Map<String, Value> fields = ((Value.Fields) value).values();
         beginObject();
-        fields.forEach((name, item) -> name(name).value(item));
+        fields.forEach((name, item) -> name(name).value(item, true));
         endObject();
       }
     }
@@ -246,12 +269,18 @@ public final class JsonWriter {
       }
     }
     if (kind == FieldKind.JSON) {
-      return value(ValueCbor.decode(kind, cbor, offset, count));
+      return value(ValueCbor.decode(kind, cbor, offset, count), true);
     }
     var in = new CborReader(cbor, offset, count);
     item(in, kind, 0);
     ValueCbor.requireEnd(in);
     return this;
+  }
+
+  private void floatBegins() {
+    if (floats != null) {
+      floats.set(length() + (isCommaDue ? 1 : 0));
+    }
   }
 
   private void item(CborReader in, FieldKind kind, int depth) {
@@ -265,6 +294,7 @@ public final class JsonWriter {
       case INTEGER -> number(in.integer());
       case FLOAT -> {
         double number = in.float64();
+        floatBegins();
         if (kind == FieldKind.FLOAT32) {
           number((float) number);
         } else {
@@ -303,6 +333,24 @@ public final class JsonWriter {
   public JsonWriter raw(byte[] json, int offset, int count) {
     comma();
     append(json, offset, count);
+    return valueEnds();
+  }
+
+  /** Returns an empty writer for a value that is added later by {@link #raw(JsonWriter)}. */
+  public JsonWriter newPart() {
+    return floats == null ? new JsonWriter() : new JsonWriter(new BitSet());
+  }
+
+  /** Writes the value that a writer from {@link #newPart} holds. */
+  public JsonWriter raw(JsonWriter part) {
+    comma();
+    if (floats != null && part.floats != null) {
+      int start = length();
+      part.floats.stream().forEach(at -> floats.set(start + at));
+    }
+    for (ByteBuffer bytes : part.unsafeParts()) {
+      append(bytes.array(), bytes.arrayOffset(), bytes.limit());
+    }
     return valueEnds();
   }
 
@@ -346,6 +394,9 @@ public final class JsonWriter {
   public void reset() {
     if (buffer.length > PART_BYTES) {
       buffer = new byte[FIRST_BYTES];
+    }
+    if (floats != null) {
+      floats.clear();
     }
     full.clear();
     fullBytes = 0;

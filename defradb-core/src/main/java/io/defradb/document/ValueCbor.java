@@ -14,16 +14,14 @@ import java.util.TreeMap;
 
 /**
  * Encodes and decodes the field values of documents as canonical CBOR, the form in stored documents
- * and in the {@code data} of CRDT field deltas. Floats have their shortest form, and the first
- * instant of year 1 is null. Map keys are sorted by the length of their UTF-8 bytes, then bytewise.
+ * and in the {@code data} of CRDT field deltas. Floats have their shortest form. Map keys are
+ * sorted by the length of their UTF-8 bytes, then bytewise.
  */
 public final class ValueCbor {
   public static final Bytes NULL = Bytes.hex("f6");
 
   /** Maximum nesting of JSON values; deeper ones could overflow the stack. */
   public static final int DEPTH_MAX = 512;
-
-  private static final String ZERO_TIME = "0001-01-01T00:00:00Z";
 
   /** The canonical order of map keys: by the length of their UTF-8 bytes, then bytewise. */
   static final Comparator<String> KEY_ORDER =
@@ -33,30 +31,12 @@ public final class ValueCbor {
 
   public static byte[] encode(FieldKind kind, Value value) {
     var out = new CborWriter(32);
-    write(out, kind, value);
+    write(out, value);
     return out.toBytes();
   }
 
-  /** Writes a value. */
-  static void write(CborWriter out, FieldKind kind, Value value) {
-    if (isWrittenAsNull(kind, value)) {
-      out.nullValue();
-    } else {
-      write(out, value, 0);
-    }
-  }
-
-  /** Returns whether a value is stored as null: null itself, and the first instant of year 1. */
-  public static boolean isWrittenAsNull(FieldKind kind, Value value) {
-    return value.isNull()
-        || (kind == FieldKind.DATE_TIME
-            && value instanceof Value.Text text
-            && isZeroTime(text.value()));
-  }
-
-  private static boolean isZeroTime(String text) {
-    boolean isNear = text.startsWith("0001-01-0") || text.startsWith("0000-12-3");
-    return isNear && DateTimes.compare(text, ZERO_TIME) == 0;
+  static void write(CborWriter out, Value value) {
+    write(out, value, 0);
   }
 
   private static void write(CborWriter out, Value value, int depth) {

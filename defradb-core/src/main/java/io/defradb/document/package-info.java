@@ -1,7 +1,7 @@
 /**
  * The data model of documents: field types, values with their CBOR and JSON forms, and document
- * IDs. This package does no I/O, except that {@link io.defradb.document.JsonValueReader} reads a
- * stream.
+ * IDs. {@link io.defradb.document.ValueConverter} turns all input into values. This package does no
+ * I/O, except that {@link io.defradb.document.JsonValueReader} reads a stream.
  */
 @NullMarked
 package io.defradb.document;

@@ -4,32 +4,43 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 /**
- * Replaces unpaired UTF-16 surrogates in strings and JSON with escape sequences, so that the text
- * can be encoded as UTF-8. JSON and GraphQL escapes can produce such surrogates, but they are not
- * characters and UTF-8 cannot encode them. Each one is replaced by the six characters of its
- * escape, so that no information is lost and different texts stay different.
+ * Finds and escapes unpaired UTF-16 surrogates. Java strings and the escapes of JSON and GraphQL
+ * can contain them, but they are not characters and UTF-8 cannot encode them.
  */
 public final class HalfSurrogates {
+  /** The error message for input that contains an unpaired surrogate. */
+  public static final String REJECTION =
+      "the string contains half of a surrogate pair, which UTF-8 cannot store; cut strings between"
+          + " whole characters";
+
   private static final int ESCAPE_CHARS = 6;
+  private static final byte[] MASK = "\\ufffd".getBytes(StandardCharsets.US_ASCII);
 
   private HalfSurrogates() {}
+
+  /** Returns whether the text has an unpaired surrogate. */
+  public static boolean occurIn(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (Character.isSurrogate(text.charAt(i))) {
+        if (Character.isBmpCodePoint(text.codePointAt(i))) {
+          return true;
+        }
+        i++;
+      }
+    }
+    return false;
+  }
 
   /**
    * Returns {@code text} with each unpaired surrogate replaced by its escape, such as {@code
    * \ud800}, in lower case.
    */
   public static String escape(String text) {
-    for (int i = 0; i < text.length(); i++) {
-      if (Character.isSurrogate(text.charAt(i))) {
-        return escape(text, i);
-      }
+    if (!occurIn(text)) {
+      return text;
     }
-    return text;
-  }
-
-  private static String escape(String text, int first) {
-    var escaped = new StringBuilder(text.length() + 8).append(text, 0, first);
-    int at = first;
+    var escaped = new StringBuilder(text.length() + 8);
+    int at = 0;
     while (at < text.length()) {
       int point = text.codePointAt(at);
       if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
@@ -47,13 +58,12 @@ public final class HalfSurrogates {
   }
 
   /**
-   * Returns an equivalent JSON text in UTF-8 for parsers that reject unpaired surrogates; the same
-   * array if it has none.
+   * Returns a JSON text of equal length in which the escapes of unpaired surrogates stand for
+   * U+FFFD, for parsers that reject them; the same array if it has none.
    */
-  public static byte[] escapeJson(byte[] json) {
+  public static byte[] maskJson(byte[] json) {
     var text = new String(json, StandardCharsets.ISO_8859_1); // one char per byte
-    var escaped = new StringBuilder(json.length + 8);
-    int copied = 0;
+    byte[] masked = json;
     for (int at = text.indexOf('\\'); at >= 0; at = text.indexOf('\\', at)) {
       int half = surrogate(text, at);
       boolean isPair =
@@ -61,17 +71,12 @@ public final class HalfSurrogates {
               && half < Character.MIN_LOW_SURROGATE
               && surrogate(text, at + ESCAPE_CHARS) >= Character.MIN_LOW_SURROGATE;
       if (half >= 0 && !isPair) {
-        escaped.append(text, copied, at).append('\\').append(escape((char) half));
-        copied = at + ESCAPE_CHARS;
+        masked = masked == json ? json.clone() : masked;
+        System.arraycopy(MASK, 0, masked, at, ESCAPE_CHARS);
       }
       at += isPair ? 2 * ESCAPE_CHARS : half >= 0 ? ESCAPE_CHARS : 2;
     }
-    return copied == 0
-        ? json
-        : escaped
-            .append(text, copied, text.length())
-            .toString()
-            .getBytes(StandardCharsets.ISO_8859_1);
+    return masked;
   }
 
   /** Returns the surrogate whose escape is at {@code at}; -1 if there is none. */

@@ -58,7 +58,7 @@ class DocumentJsonTest {
         "{'s':'a',@ 'i':1,@}|'}' in line 3, column 1: JSON has no comma before a closing bracket",
         "{@ 'j': Infinity}|in line 2, column 10: JSON has no NaN and no infinity",
         "{'s':'a'}@,|unexpected tail: ',' in line 2, column 1",
-        "{'s':'a',@'i':'1'}|number; it contains string. Field: i",
+        "{'s':'a',@'i':'1'}|number; it contains string. Field: i, Value: '1', Expected: an integer of 64 bits",
       })
   void givenATextOfSeveralLines_whenItIsWrong_thenThePlaceIsNamed(String json, String end) {
     String lines = json.replace('\'', '"').replace('@', '\n');
@@ -67,16 +67,54 @@ class DocumentJsonTest {
   }
 
   @Test
-  void givenSurrogateEscapes_whenParsed_thenPairsAreOneCharacterAndHalvesStayEscapes() {
-    String json = "{\"s\":\"\\ud83d\\ude00 \\ud800 \\udc00x \\ud800\\u0041 \\u12 \\q\"}";
-    assertThat(DocumentJson.parse(json, KINDS))
-        .containsEntry("s", new Value.Text("😀 \\ud800 \\udc00x \\ud800A \\u12 \\q"));
+  void givenSurrogateEscapes_whenParsed_thenPairsAreOneCharacterAndHalvesAreRejected() {
+    assertThat(DocumentJson.parse("{\"s\":\"\\ud83d\\ude00 \\u12 \\q\"}", KINDS))
+        .containsEntry("s", new Value.Text("😀 \\u12 \\q"));
+    assertThatThrownBy(() -> DocumentJson.parse("{\"j\":{\"\\ud800A\":1}}", KINDS))
+        .hasMessageContaining("half of a surrogate pair")
+        .hasMessageEndingWith("Field: j, Value: {\"\\ud800A\":1}");
   }
 
   @Test
-  void givenFieldsInAnyOrder_whenParsed_thenTheOrderStaysAndTheLastOfARepeatedFieldWins() {
-    var fields = DocumentJson.parse("{\"s\":\"a\",\"i\":1,\"s\":\"b\"}", KINDS);
-    assertThat(fields).containsEntry("s", new Value.Text("b")).containsEntry("i", new Value.Int(1));
+  void givenFieldsInAnyOrder_whenParsed_thenTheOrderStaysAndARepeatedKeyIsRejected() {
+    assertThat(DocumentJson.parse("{\"s\":\"a\",\"i\":1}", KINDS).keySet())
+        .containsExactly("s", "i");
+    assertThatThrownBy(() -> DocumentJson.parse("{\"j\":{\"a\":1,\n\"a\":2}}", KINDS))
+        .hasMessage("a key occurs twice in one object in line 2, column 1; remove one. Key: \"a\"");
+  }
+
+  @Test
+  void givenAnotherEncoding_whenParsed_thenThePlaceOfTheFirstInvalidByteIsNamed() {
+    byte[] json = "{\"i\":1,\n\"s\":\"Malmö\"}".getBytes(StandardCharsets.ISO_8859_1);
+
+    assertThatThrownBy(() -> DocumentJson.parse(json, KINDS))
+        .hasMessageContaining("not valid UTF-8 in line 2, column 10");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1.0,1", "1e3,1000", "-0,0", "9007199254740993.0,9007199254740993"})
+  void givenAnIntegerInAnotherForm_whenParsed_thenItsValueIsKept(String text, long expected) {
+    assertThat(DocumentJson.parse("{\"i\":" + text + "}", KINDS))
+        .containsEntry("i", new Value.Int(expected));
+  }
+
+  /** The forms of Java before version 19 are not always the shortest or the closest. */
+  @Test
+  void givenAnyFloatAsJavaPrintsIt_whenConverted_thenItIsAccepted() {
+    var random = new Random(54);
+    for (int i = 0; i < 50_000; i++) {
+      double number = Double.longBitsToDouble(random.nextLong(0x7ffL << 52));
+      float single = Float.intBitsToFloat(random.nextInt(0xff << 23));
+      double round = Double.parseDouble(random.nextInt(1000) + "e" + random.nextInt(-40, 36));
+      for (double each : new double[] {number, single, round}) {
+        assertThat(ValueConverter.EXACT.value(FieldKind.FLOAT64, new NumberLiteral("" + each)))
+            .isEqualTo(new Value.Float64(each));
+      }
+      for (String each : List.of("" + single, "" + (double) single)) {
+        assertThat(ValueConverter.EXACT.value(FieldKind.FLOAT32, new NumberLiteral(each)))
+            .isEqualTo(new Value.Float32(single));
+      }
+    }
   }
 
   @Test
@@ -90,7 +128,8 @@ class DocumentJsonTest {
         .hasMessage("value doesn't contain object; it contains number. Document: 2 of 2");
     byte[] wrong = "[{\"i\":1},{\"s\":1},{}]".getBytes(StandardCharsets.UTF_8);
     assertThatThrownBy(() -> DocumentJson.parseAll(wrong, KINDS))
-        .hasMessage("value doesn't contain string; it contains number. Field: s, Document: 2 of 3");
+        .hasMessage(
+            "value doesn't contain string; it contains number. Field: s, Value: 1, Document: 2 of 3");
   }
 
   @ParameterizedTest
@@ -110,14 +149,11 @@ class DocumentJsonTest {
     assertThat(JsonNumbers.float64(text)).isEqualTo(expected);
   }
 
-  /** 7 * 1e23 and 3 * 1e-1 are not the numbers closest to 7e23 and 0.3. */
+  /** The Go node computes 7 * 1e23 and 3 * 1e-1, which are other numbers. */
   @Test
-  void givenNumbersWithExponents_whenReadAsFloat_thenTheyAreRoundedTwiceAsByTheReference() {
-    assertThat(JsonNumbers.float64("7e23"))
-        .isEqualTo(7 * Double.parseDouble("1e23"))
-        .isNotEqualTo(Double.parseDouble("7e23"));
-    assertThat(JsonNumbers.float64("3e-1")).isEqualTo(0.30000000000000004);
-    assertThat(JsonNumbers.float64("0.3")).isEqualTo(0.3);
+  void givenNumbersWithExponents_whenReadAsFloat_thenTheyAreTheNearest() {
+    assertThat(JsonNumbers.float64("7e23")).isEqualTo(Double.parseDouble("7e23"));
+    assertThat(JsonNumbers.float64("3e-1")).isEqualTo(0.3);
   }
 
   @Test
@@ -131,7 +167,7 @@ class DocumentJsonTest {
       text.append(", ").append(number);
     }
     byte[] json = text.append("]}").toString().getBytes(StandardCharsets.UTF_8);
-    assertThat(DocumentJson.parseExact(json, KINDS)).containsEntry("j", new Value.Items(numbers));
+    assertThat(DocumentJson.parse(json, KINDS)).containsEntry("j", new Value.Items(numbers));
   }
 
   @ParameterizedTest

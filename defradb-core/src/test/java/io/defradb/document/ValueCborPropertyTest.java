@@ -80,12 +80,12 @@ class ValueCborPropertyTest {
 
   @ParameterizedTest
   @CsvSource({
-    "0001-01-01T00:00:00Z,f6",
-    "0000-12-31T19:00:00-05:00,f6",
-    "0001-01-01T05:30:00+05:30,f6",
+    "0001-01-01T00:00:00Z,74303030312d30312d30315430303a30303a30305a",
+    "0000-12-31T19:00:00-05:00,7819303030302d31322d33315431393a30303a30302d30353a3030",
+    "0001-01-01T05:30:00+05:30,7819303030312d30312d30315430353a33303a30302b30353a3330",
     "0001-01-01T00:00:01Z,74303030312d30312d30315430303a30303a30315a"
   })
-  void givenTheFirstInstantOfYearOne_whenEncoded_thenItIsNull(String text, String expected) {
+  void givenTheFirstInstantOfYearOne_whenEncoded_thenItIsKept(String text, String expected) {
     byte[] cbor = ValueCbor.encode(FieldKind.DATE_TIME, new Value.Text(text));
     assertThat(HexFormat.of().formatHex(cbor)).isEqualTo(expected);
   }

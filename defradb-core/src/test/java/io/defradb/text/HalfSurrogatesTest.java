@@ -20,17 +20,17 @@ class HalfSurrogatesTest {
   @CsvSource(
       quoteCharacter = '`',
       value = {
-        "\"\\uD800\",               \"\\\\ud800\"",
-        "\"é\\udc00\\ud83d\\ude00\",  \"é\\\\udc00\\ud83d\\ude00\"",
-        "\"\\ud800\\ud83d\\ude00\",  \"\\\\ud800\\ud83d\\ude00\"",
-        "\"\\ud800\\u0041\",         \"\\\\ud800\\u0041\"",
+        "\"\\uD800\",               \"\\ufffd\"",
+        "\"é\\udc00\\ud83d\\ude00\",  \"é\\ufffd\\ud83d\\ude00\"",
+        "\"\\ud800\\ud83d\\ude00\",  \"\\ufffd\\ud83d\\ude00\"",
+        "\"\\ud800\\u0041\",         \"\\ufffd\\u0041\"",
         "\"\\\\ud800 \\n\\u00e9\",   \"\\\\ud800 \\n\\u00e9\"",
         "\"\\ud8,                   \"\\ud8",
         "\"\\,                      \"\\"
       })
-  void givenAJsonText_whenEscaped_thenOnlyHalvesChange(String json, String escaped) {
+  void givenAJsonText_whenMasked_thenOnlyHalvesChange(String json, String escaped) {
     byte[] utf8 = json.getBytes(StandardCharsets.UTF_8);
-    assertThat(new String(HalfSurrogates.escapeJson(utf8), StandardCharsets.UTF_8))
+    assertThat(new String(HalfSurrogates.maskJson(utf8), StandardCharsets.UTF_8))
         .isEqualTo(escaped);
   }
 }

@@ -49,7 +49,7 @@ public final class ChangeSubscription implements OpenResources.Resource {
     long began = System.nanoTime();
     while (unread.isEmpty()) {
       FeedReader.Stop stop = open.use(this::read);
-      long left = timeout.toNanos() - (System.nanoTime() - began);
+      long left = Math.max(TimeUnit.NANOSECONDS.convert(timeout), 0) - (System.nanoTime() - began);
       if (unread.isEmpty() && left <= 0) {
         return Optional.empty();
       }

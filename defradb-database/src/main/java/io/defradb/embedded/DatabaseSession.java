@@ -1,5 +1,6 @@
 package io.defradb.embedded;
 
+import java.util.BitSet;
 import io.defradb.db.Transaction;
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
@@ -54,17 +55,19 @@ public abstract sealed class DatabaseSession permits EmbeddedDatabase, EmbeddedT
 
   /**
    * Runs a GraphQL query or mutation. If it fails, it has changed nothing, and the response
-   * contains the errors.
+   * contains the errors. Inside {@link EmbeddedDatabase#transact}, the errors are thrown.
    *
-   * @param variables values of the request's variables by name, without {@code $}: strings,
-   *     numbers, booleans, nulls, lists and maps
+   * @param variables values of the request's variables by name, without {@code $}, of the types
+   *     that {@link DocumentCollection} accepts
    * @throws TransactionConflictException if others changed the same documents at the same time
    * @throws DefraException if the database is too busy; the same request may succeed later
    */
   public final GraphqlResponse execute(
       String request, Map<String, ? extends @Nullable Object> variables) {
-    var graphql = new GraphqlRequest(request, "", JavaValues.normalize(variables));
-    var json = new JsonWriter();
+    var graphql = new GraphqlRequest(request, "", JavaValues.input(variables, "Variable"));
+    var floats = new BitSet();
+    var json = new JsonWriter(floats);
+    ErrorCode code = ErrorCode.INVALID_REQUEST;
     try {
       run(!graphql.canWrite(), transaction -> execute(graphql, transaction, json));
     } catch (DefraException failure) {
@@ -72,9 +75,17 @@ public abstract sealed class DatabaseSession permits EmbeddedDatabase, EmbeddedT
         throw failure;
       }
       ErrorResponse.write(failure, json);
+      code = failure.code();
     }
-    return new GraphqlResponse(json.toBytes());
+    var response = new GraphqlResponse(json.toBytes(), floats);
+    if (response.isFailure()) {
+      onFailure(response, code);
+    }
+    return response;
   }
+
+  /** Is called before {@link #execute} returns a response with errors. */
+  void onFailure(GraphqlResponse response, ErrorCode code) {}
 
   private JsonWriter execute(GraphqlRequest request, Transaction transaction, JsonWriter json) {
     var subscribed =

@@ -1,9 +1,9 @@
 package io.defradb.embedded;
 
+import io.defradb.document.JsonText;
 import io.defradb.db.json.JsonDocuments;
 import io.defradb.error.DefraException;
 import io.defradb.multiformats.Bytes;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A document is a map from field names to values, or a JSON object. Strings, booleans, numbers,
  * lists, maps and nulls have their own types. A {@code DateTime} is a string such as {@code
  * 2026-01-31T12:00:00Z}, a {@code Blob} is a string of hexadecimal digits, and a relation is the
- * DocID of the other document. {@link java.time.Instant} and {@code byte[]} are accepted, too.
+ * DocID of the other document. {@link java.time.Instant}, {@link java.time.OffsetDateTime}, {@link
+ * java.time.ZonedDateTime}, {@code byte[]} and other arrays are accepted, too. A value that its
+ * field cannot hold exactly is rejected.
  *
  * <p>All methods throw a {@link DefraException} if the collection does not exist.
  */
@@ -35,21 +37,22 @@ public final class DocumentCollection {
    * @throws DefraException if a value does not fit its field, or if an equal document exists
    */
   public String create(Map<String, ? extends @Nullable Object> document) {
-    return create(JavaValues.toJson(document));
+    return createFrom(JavaValues.input(document, "Field"));
   }
 
   /** Creates a document from a JSON object, see {@link #create(Map)}. */
   public String createJson(String document) {
-    return create(document.getBytes(StandardCharsets.UTF_8));
+    return createFrom(JsonText.parse(document));
   }
 
-  private String create(byte[] json) {
-    return run(false, documents -> documents.create(json).text());
+  private String createFrom(@Nullable Object input) {
+    return run(false, documents -> documents.create(input).text());
   }
 
   /**
    * Returns the fields of a document that are set, and its {@code _docID}. Fields of type {@code
-   * Int} are {@link Long}, other numbers are {@link Double}.
+   * Int} are {@link Long}, floats are {@link Double}. Inside a {@code JSON} field, integers are
+   * {@code Long}.
    *
    * @return empty if the document does not exist or was deleted
    * @throws DefraException if {@code docId} is not a DocID
@@ -74,23 +77,26 @@ public final class DocumentCollection {
    * Changes the given fields of a document and keeps the others. A null removes a value. The value
    * of a counter field is added to the counter.
    *
+   * <p>The result of {@link #get} can be changed and given here. Because it contains the {@code
+   * _docID}, its counters are totals, and only the values that differ are written.
+   *
    * @throws DefraException if the document does not exist or was deleted, or if a value does not
    *     fit its field
    */
   public void update(String docId, Map<String, ? extends @Nullable Object> changes) {
-    update(docId, JavaValues.toJson(changes));
+    updateFrom(docId, JavaValues.input(changes, "Field"));
   }
 
   /** Changes the fields of a JSON object, see {@link #update(String, Map)}. */
   public void updateJson(String docId, String changes) {
-    update(docId, changes.getBytes(StandardCharsets.UTF_8));
+    updateFrom(docId, JsonText.parse(changes));
   }
 
-  private void update(String docId, byte[] json) {
+  private void updateFrom(String docId, @Nullable Object input) {
     run(
         false,
         documents -> {
-          documents.update(docId, json);
+          documents.update(docId, input);
           return docId;
         });
   }

@@ -1,5 +1,6 @@
 package io.defradb.embedded;
 
+import java.util.stream.Stream;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.RetryingTransactions;
 import io.defradb.db.Transaction;
@@ -69,10 +70,15 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
    * @throws DefraException if thousands are open
    */
   public EmbeddedTransaction begin() {
+    return begin(false);
+  }
+
+  private EmbeddedTransaction begin(boolean areErrorsThrown) {
     return open.use(
         () -> {
           var transaction =
-              new EmbeddedTransaction(services(), engine.database().begin(false), open);
+              new EmbeddedTransaction(
+                  services(), engine.database().begin(false), open, areErrorsThrown);
           open.add(transaction);
           return transaction;
         });
@@ -81,7 +87,7 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
   /**
    * Runs work in a transaction and commits it. If others have changed the same documents meanwhile,
    * the work is discarded and repeated, so it should have no other effects. An exception from the
-   * work discards the transaction.
+   * work discards the transaction. Every request that fails throws one, {@code execute} too.
    *
    * @return the result of the work
    * @throws TransactionConflictException if the last of several attempts conflicted, too
@@ -90,7 +96,7 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
     return new ConflictRetry(RETRIES_MAX)
         .run(
             () -> {
-              try (EmbeddedTransaction transaction = begin()) {
+              try (EmbeddedTransaction transaction = begin(true)) {
                 T result = work.apply(transaction);
                 transaction.commit();
                 return result;
@@ -106,9 +112,13 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
    *     the position of the last change that was processed
    * @param collections names of collections; none = all
    * @throws DefraException with code {@code FEED_GONE} if the changes after {@code from} have
-   *     expired, or if it belongs to another database
+   *     expired, or if it belongs to another database; with code {@code COLLECTION_NOT_FOUND} for
+   *     an unknown name
    */
   public ChangeSubscription subscribe(ChangePosition from, String... collections) {
+    run(
+        true,
+        transaction -> Stream.of(collections).map(transaction.catalog()::requireByName).toList());
     return open.use(
         () -> {
           FeedReader reader =

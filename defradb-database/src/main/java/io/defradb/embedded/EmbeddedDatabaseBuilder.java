@@ -104,8 +104,18 @@ public final class EmbeddedDatabaseBuilder {
             () -> {});
     var events = new EventBus();
     InstantSource clock = InstantSource.system();
-    DatabaseEngine engine =
-        DatabaseEngine.open(location.openFiles(), settings, events, clock, new SecureRandom());
+    DatabaseEngine engine;
+    try {
+      engine =
+          DatabaseEngine.open(location.openFiles(), settings, events, clock, new SecureRandom());
+    } catch (DefraException failure) {
+      throw failure.code() == ErrorCode.ENCRYPTION_KEY_MISMATCH && encryptionKey == null
+          ? failure.with(
+              "Reason",
+              "the folder is encrypted; give its key to encryptionKey(). For the folder of a node,"
+                  + " `defradb keyring export encryption-key` prints the key in hexadecimal")
+          : failure;
+    }
     return new EmbeddedDatabase(
         engine,
         new Feed(engine.database(), engine.feedState(), events, clock),

@@ -1,5 +1,8 @@
 package io.defradb.embedded;
 
+import io.defradb.error.ErrorCode;
+import java.util.ArrayList;
+import java.util.List;
 import io.defradb.db.Transaction;
 import io.defradb.error.DefraException;
 import java.util.Objects;
@@ -11,18 +14,31 @@ import java.util.function.Function;
  * see the database as it was when the transaction began, and their own changes.
  *
  * <p>A request that fails changes nothing, and the transaction remains usable. Only one that is too
- * large for the memory must be closed then. Its methods may be called by several threads, which
- * wait for each other.
+ * large for the memory must be closed then. A failure cannot be overlooked: {@link #commit} is
+ * rejected unless the program has read the errors of each failed response. Its methods may be
+ * called by several threads, which wait for each other.
  */
 public final class EmbeddedTransaction extends DatabaseSession implements OpenResources.Resource {
   private final Transaction transaction;
   private final OpenResources open;
+  private final boolean areErrorsThrown;
+  private final List<GraphqlResponse> failures = new ArrayList<>();
   private boolean isEnded;
 
-  EmbeddedTransaction(RequestServices services, Transaction transaction, OpenResources open) {
+  /**
+   * Creates a transaction.
+   *
+   * @param areErrorsThrown whether {@link #execute} throws errors instead of returning them
+   */
+  EmbeddedTransaction(
+      RequestServices services,
+      Transaction transaction,
+      OpenResources open,
+      boolean areErrorsThrown) {
     super(services);
     this.transaction = transaction;
     this.open = open;
+    this.areErrorsThrown = areErrorsThrown;
   }
 
   /**
@@ -30,13 +46,15 @@ public final class EmbeddedTransaction extends DatabaseSession implements OpenRe
    *
    * @throws TransactionConflictException if others have changed a document that this transaction
    *     has read; nothing was stored
-   * @throws DefraException if the changes cannot be stored; nothing was stored
+   * @throws DefraException if the changes cannot be stored, or if {@link #execute} has returned
+   *     errors that were not read; nothing was stored
    */
   public void commit() {
     try {
       use(
           () -> {
             isEnded = true;
+            requireFailuresInspected();
             transaction.commit();
           });
     } catch (DefraException failure) {
@@ -44,6 +62,28 @@ public final class EmbeddedTransaction extends DatabaseSession implements OpenRe
     } finally {
       close();
     }
+  }
+
+  private void requireFailuresInspected() {
+    for (GraphqlResponse failure : failures) {
+      if (!failure.isInspected()) {
+        throw new DefraException(
+            ErrorCode.INVALID_REQUEST,
+            "nothing was committed, because a request of the transaction failed; to commit the"
+                + " others, call errors() on its response",
+            "Errors",
+            String.join("\n", failure.errors()));
+      }
+    }
+  }
+
+  @Override
+  synchronized void onFailure(GraphqlResponse response, ErrorCode code) {
+    if (areErrorsThrown) {
+      throw new DefraException(code, String.join("\n", response.errors()));
+    }
+    failures.removeIf(GraphqlResponse::isInspected);
+    failures.add(response);
   }
 
   @Override

@@ -1,115 +1,155 @@
 package io.defradb.embedded;
 
+import io.defradb.json.SignedZeros;
+import java.io.ByteArrayOutputStream;
+import java.util.LinkedHashMap;
+import java.util.BitSet;
+import java.util.ArrayList;
+import java.time.temporal.Temporal;
+import java.nio.file.Path;
+import java.lang.reflect.Array;
+import io.defradb.document.ValueConverter;
+import io.defradb.document.ValueCbor;
+import io.defradb.document.DateTimes;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.document.FieldKind;
-import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import io.defradb.graphql.execution.PlainJson;
+import io.defradb.json.PlainJson;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.SchemaFieldKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.math.BigDecimal;
-import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts documents and GraphQL variables between plain Java objects (maps, lists, strings,
- * numbers) and JSON, for the embedded database's API.
+ * Converts the Java objects of the embedded database's API to the input of a {@link
+ * ValueConverter}, and JSON results to maps, lists, strings and numbers.
  */
 final class JavaValues {
   private static final ObjectMapper MAPPER =
       new ObjectMapper(
           JsonFactory.builder()
               .streamReadConstraints(
-                  StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
+                  StreamReadConstraints.builder()
+                      .maxStringLength(Integer.MAX_VALUE)
+                      .maxNameLength(Integer.MAX_VALUE)
+                      .build())
               .build());
 
   private JavaValues() {}
 
   /** Parses JSON that this program has written. */
   static JsonNode parse(byte[] json) {
-    try {
-      return MAPPER.readTree(json);
+    try (JsonParser parser = new SignedZeros(MAPPER.createParser(json))) {
+      return MAPPER.readTree(parser);
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
   }
 
   /**
-   * Returns a map with only the types that a JSON parser returns.
+   * Parses JSON that this program has written.
    *
-   * @throws DefraException INVALID_VALUE
+   * @param floats the offsets of the numbers that are floats, however they are written
    */
-  static Map<String, @Nullable Object> normalize(Map<String, ? extends @Nullable Object> values) {
-    return values.isEmpty() ? Map.of() : PlainJson.object(parse(toJson(values)));
+  static JsonNode parse(byte[] json, BitSet floats) {
+    var marked = new ByteArrayOutputStream(json.length + 2 * floats.cardinality());
+    int copied = 0;
+    for (int at = floats.nextSetBit(0); at >= 0; at = floats.nextSetBit(at + 1)) {
+      int end = json[at] == '-' ? at + 1 : at;
+      while (json[end] >= '0' && json[end] <= '9') {
+        end++;
+      }
+      if (json[end] == ',' || json[end] == ']' || json[end] == '}') {
+        marked.write(json, copied, end - copied);
+        marked.write('.');
+        marked.write('0');
+        copied = end;
+      }
+    }
+    marked.write(json, copied, json.length - copied);
+    return parse(marked.toByteArray());
   }
 
   /**
-   * Writes a map as an object.
+   * Converts the fields of a document, or variables.
    *
+   * @param role what the keys are, for error messages
    * @throws DefraException INVALID_VALUE for a value without a JSON form
    */
-  static byte[] toJson(Map<String, ? extends @Nullable Object> values) {
-    var json = new JsonWriter();
-    write(values, json);
-    return json.toBytes();
+  static Map<String, @Nullable Object> input(
+      Map<String, ? extends @Nullable Object> values, String role) {
+    var input = new LinkedHashMap<String, @Nullable Object>();
+    values.forEach(
+        (name, value) -> {
+          try {
+            input.put(name, input(value, 0));
+          } catch (DefraException rejected) {
+            throw rejected.with(role, name);
+          }
+        });
+    return input;
   }
 
-  private static void write(@Nullable Object value, JsonWriter json) {
-    if (value == null) {
-      json.nullValue();
-    } else if (value instanceof Map<?, ?> map) {
-      json.beginObject();
-      map.forEach((name, member) -> write(member, json.name(String.valueOf(name))));
-      json.endObject();
-    } else if (value instanceof Iterable<?> items) {
-      json.beginArray();
-      items.forEach(item -> write(item, json));
-      json.endArray();
-    } else if (value instanceof Boolean flag) {
-      json.bool(flag);
-    } else if (value instanceof Number number && Double.isFinite(number.doubleValue())) {
-      byte[] text = digits(number).getBytes(StandardCharsets.US_ASCII);
-      json.raw(text, 0, text.length);
-    } else if (value instanceof byte[] bytes) {
-      json.string(HexFormat.of().formatHex(bytes));
-    } else if (value instanceof CharSequence || value instanceof Instant) {
-      json.string(value.toString());
+  private static @Nullable Object input(@Nullable Object value, int depth) {
+    if (depth > ValueCbor.DEPTH_MAX) {
+      throw new DefraException(
+          ErrorCode.INVALID_VALUE, "a value is nested too deeply, or contains itself");
+    }
+    if (value instanceof Integer || value instanceof Short || value instanceof Byte) {
+      return ((Number) value).longValue();
+    }
+    if (value == null || value instanceof Boolean || value instanceof Number) {
+      return value;
+    }
+    if (value instanceof CharSequence) {
+      return value.toString();
+    }
+    if (value instanceof byte[] bytes) {
+      return HexFormat.of().formatHex(bytes);
+    }
+    if (value instanceof Temporal time) {
+      return DateTimes.format(time);
+    }
+    if (value instanceof Map<?, ?> map) {
+      var members = new LinkedHashMap<String, @Nullable Object>();
+      map.forEach((name, member) -> members.put(String.valueOf(name), input(member, depth + 1)));
+      if (members.size() < map.size()) {
+        throw new DefraException(ErrorCode.INVALID_VALUE, "two keys of a map are equal as strings");
+      }
+      return members;
+    }
+    return items(value, depth);
+  }
+
+  private static List<@Nullable Object> items(Object value, int depth) {
+    var items = new ArrayList<@Nullable Object>();
+    // A path and a JSON tree are iterable, but they are not lists of their parts.
+    if (value instanceof Iterable<?> all && !(value instanceof Path || value instanceof JsonNode)) {
+      all.forEach(item -> items.add(input(item, depth + 1)));
+    } else if (value.getClass().isArray()) {
+      for (int i = 0; i < Array.getLength(value); i++) {
+        items.add(input(Array.get(value, i), depth + 1));
+      }
     } else {
       throw new DefraException(
           ErrorCode.INVALID_VALUE,
-          "the value has no JSON form",
+          "the value has no JSON form; convert it to a string, a number, a list or a map",
           "Type",
           value.getClass().getName(),
           "Value",
           value);
     }
-  }
-
-  /**
-   * Returns a number without an exponent, because {@link io.defradb.document.DocumentJson} can
-   * round one with an exponent wrongly.
-   */
-  private static String digits(Number number) {
-    String text = number.toString();
-    if (text.indexOf('E') < 0) {
-      return text;
-    }
-    if (number.doubleValue() == 0) { // its digits could exhaust the memory
-      return "0.0";
-    }
-    var decimal = new BigDecimal(text);
-    return decimal.setScale(Math.max(decimal.scale(), 1)).toPlainString();
+    return items;
   }
 
   /** Reads a document. Numbers have the type of their field, however they are written. */

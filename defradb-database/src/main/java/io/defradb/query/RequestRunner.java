@@ -108,18 +108,17 @@ public final class RequestRunner {
       return;
     }
     // Fields run in the order written but are printed by name: write each to its own buffer.
-    var answers = new TreeMap<String, byte[]>(ValueOrder::compareUtf8);
-    var answer = new JsonWriter();
+    var answers = new TreeMap<String, JsonWriter>(ValueOrder::compareUtf8);
     long bytes = 0;
     for (RootPlan root : roots) {
-      answer.reset();
+      JsonWriter answer = out.newPart();
       write(root, transaction, principal, answer);
       bytes += answer.length();
       limits.checkResponseSize(bytes);
-      answers.put(root.name(), answer.toBytes());
+      answers.put(root.name(), answer);
     }
     out.beginObject();
-    answers.forEach((name, json) -> out.name(name).raw(json, 0, json.length));
+    answers.forEach((name, json) -> out.name(name).raw(json));
     out.endObject();
   }
 

@@ -48,6 +48,20 @@ class ChangeSubscriptionTest {
   }
 
   @Test
+  void givenAnUnknownCollection_whenSubscribed_thenItIsRejected() {
+    assertThatThrownBy(() -> database.subscribe(ChangePosition.OLDEST, "Tree", "Typo"))
+        .hasMessageContaining("Typo");
+  }
+
+  @Test
+  void givenAnEndlessTimeout_whenAChangeWaits_thenItIsReturned() throws Exception {
+    trees.create(Map.of("name", "Oak"));
+
+    assertThat(database.subscribe(ChangePosition.OLDEST).next(Duration.ofSeconds(Long.MAX_VALUE)))
+        .isPresent();
+  }
+
+  @Test
   void givenChangesOfADocument_whenTheyAreRead_thenEachHasTheDocumentAsItWas() throws Exception {
     String id = trees.create(Map.of("name", "Oak", "height", 2));
     trees.update(id, Map.of("height", 2.5));

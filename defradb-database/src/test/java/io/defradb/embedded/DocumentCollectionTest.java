@@ -3,6 +3,8 @@ package io.defradb.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.LocalDate;
+import java.nio.file.Path;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.math.BigDecimal;
@@ -89,18 +91,82 @@ class DocumentCollectionTest {
 
     assertThat(ships.get(id))
         .hasValue(Map.of("_docID", id, "speeds", speeds, "notes", Map.of("tons", 7e23)));
-    ships.update(id, Map.of("length", new BigDecimal("1E-1000000000")));
-    assertThat(ships.get(id).orElseThrow()).containsEntry("length", 0.0);
+    assertThatThrownBy(() -> ships.update(id, Map.of("length", new BigDecimal("1E-1000000000"))))
+        .hasMessageEndingWith("Field: length, Value: 1E-1000000000, DocID: " + id);
   }
 
-  /** A program that changes a document that it has read must learn which member is too much. */
   @Test
-  void givenADocumentAsItWasRead_whenItIsWrittenAgain_thenTheErrorNamesTheDocId() {
-    String id = ships.create(Map.of("name", "Passat"));
-    var ship = new HashMap<String, Object>(ships.get(id).orElseThrow());
+  void givenADocumentAsItWasRead_whenItIsChangedAndWritten_thenItIsReadEqualWithItsCounters() {
+    database.addSchema(
+        "type Log { text: String  miles: Int @crdt(type: pncounter)  fuel: Float @crdt(type: pcounter) }");
+    DocumentCollection logs = database.collection("Log");
+    String id = logs.create(Map.of("text", "a", "miles", 10, "fuel", 0.5));
+    var log = new HashMap<String, Object>(logs.get(id).orElseThrow());
 
-    assertThatThrownBy(() -> ships.update(id, ship)).hasMessageContaining("Field: _docID");
-    assertThatThrownBy(() -> ships.create(ship)).hasMessageContaining("Field: _docID");
+    log.put("text", "b");
+    logs.update(id, log);
+    assertThat(logs.get(id)).hasValue(log);
+    log.putAll(Map.of("miles", 7L, "fuel", 2.0));
+    logs.update(id, log);
+    assertThat(logs.get(id)).hasValue(log);
+  }
+
+  @Test
+  void givenADocumentAsItWasRead_whenItIsWrittenAsAnother_thenTheErrorNamesTheDocId() {
+    Map<String, Object> ship = ships.get(ships.create(Map.of("name", "Passat"))).orElseThrow();
+    String other = ships.create(Map.of("name", "Pamir"));
+
+    assertThatThrownBy(() -> ships.update(other, ship)).hasMessageContaining("leave _docID out");
+    assertThatThrownBy(() -> ships.create(ship)).hasMessageContaining("leave _docID out");
+  }
+
+  @Test
+  void givenACounter_whenItWouldOverflowOrIsSetToNull_thenTheUpdateIsRejected() {
+    database.addSchema(
+        "type Log { i: Int @crdt(type: pncounter)  f: Float @crdt(type: pncounter) }");
+    DocumentCollection logs = database.collection("Log");
+    String id = logs.create(Map.of("i", Long.MIN_VALUE, "f", Double.MAX_VALUE));
+
+    assertThatThrownBy(() -> logs.update(id, Map.of("i", -1)))
+        .hasMessageEndingWith("counter of type Int. Value: -1, Field: i, DocID: " + id);
+    assertThatThrownBy(() -> logs.update(id, Map.of("f", 1e308))).hasMessageContaining("Field: f");
+    assertThatThrownBy(() -> logs.updateJson(id, "{\"i\": null}")).hasMessageContaining("null");
+    logs.update(id, Map.of("i", Long.MAX_VALUE));
+    assertThat(logs.get(id)).hasValue(Map.of("_docID", id, "i", -1L, "f", Double.MAX_VALUE));
+  }
+
+  @Test
+  void givenObjectsThatContainThemselves_whenWritten_thenTheyAreRejectedWithTheField() {
+    var cycle = new ArrayList<Object>();
+    cycle.add(List.of(cycle));
+
+    for (Object value : List.of(Path.of("photo.jpg"), cycle, LocalDate.EPOCH)) {
+      assertThatThrownBy(() -> ships.create(Map.of("notes", value)))
+          .isInstanceOf(DefraException.class)
+          .hasMessageEndingWith("Field: notes");
+    }
+  }
+
+  /** Imports skip a document with the code DOCUMENT_EXISTS, which would lose the second one. */
+  @Test
+  void givenDocumentsThatDifferOnlyInAListWithNulls_whenCreated_thenTheSecondIsNotCalledExisting() {
+    database.addSchema("type Log { depths: [Int] }");
+    DocumentCollection logs = database.collection("Log");
+    logs.create(Map.of("depths", List.of(1, 2)));
+
+    assertThatThrownBy(() -> logs.create(Map.of("depths", List.of(3, 4))))
+        .hasMessageContaining("Field: depths")
+        .hasFieldOrPropertyWithValue("code", ErrorCode.INVALID_VALUE);
+    assertThatThrownBy(() -> logs.create(Map.of("depths", List.of(1, 2))))
+        .hasFieldOrPropertyWithValue("code", ErrorCode.DOCUMENT_EXISTS);
+  }
+
+  @Test
+  void givenADeletedDocument_whenItIsCreatedAgain_thenTheErrorSaysWhyNot() {
+    ships.delete(ships.create(Map.of("name", "Pamir")));
+
+    assertThatThrownBy(() -> ships.create(Map.of("name", "Pamir")))
+        .hasMessageContaining("a deleted document was created with the same values");
   }
 
   @Test

@@ -46,7 +46,7 @@ class EmbeddedDatabaseTest {
     assertThat(found.json())
         .isEqualTo("{\"data\":{\"Lake\":[{\"areaKm2\":17700,\"name\":\"Ladoga\"}]}}");
     assertThat(found.data())
-        .isEqualTo(Map.of("Lake", List.of(Map.of("name", "Ladoga", "areaKm2", 17_700L))));
+        .isEqualTo(Map.of("Lake", List.of(Map.of("name", "Ladoga", "areaKm2", 17_700.0))));
   }
 
   @Test
@@ -149,5 +149,29 @@ class EmbeddedDatabaseTest {
     assertThatThrownBy(() -> database.importFrom(folder.resolve("none.json")))
         .isInstanceOf(DefraException.class)
         .hasMessageContaining("none.json");
+  }
+
+  @Test
+  void givenFloatsWithoutFraction_whenQueried_thenTheyAreDoublesAndIntegersAreLongs() {
+    try (var database = EmbeddedDatabase.builder().open()) {
+      database.addSchema("type T { f: Float  g: [Float32!]  i: Int  j: JSON }");
+      database.collection("T").create(Map.of("f", 2, "g", new float[] {-3, 0.5f}, "i", 4, "j", 5));
+
+      GraphqlResponse response =
+          database.execute("{ T { f g i j }  _avg(T: {field: i})  _sum(T: {field: i}) }");
+
+      Map<String, Object> row = Map.of("f", 2.0, "g", List.of(-3.0, 0.5), "i", 4L, "j", 5L);
+      assertThat(response.data()).isEqualTo(Map.of("T", List.of(row), "_avg", 4.0, "_sum", 4L));
+      assertThat(response.json()).contains("\"f\":2,");
+    }
+  }
+
+  @Test
+  void givenAnEncryptedFolder_whenOpenedWithoutAKey_thenTheErrorSaysWhereANodeHasIt(
+      @TempDir Path encrypted) {
+    EmbeddedDatabase.builder().directory(encrypted).encryptionKey(new byte[32]).open().close();
+
+    assertThatThrownBy(() -> EmbeddedDatabase.open(encrypted))
+        .hasMessageContainingAll("encryptionKey()", "keyring export encryption-key");
   }
 }

@@ -3,6 +3,9 @@ package io.defradb.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.function.Function;
 import io.defradb.error.DefraException;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -45,6 +48,25 @@ class EmbeddedTransactionTest {
     }
     assertThat(cents(database)).isEqualTo(200);
     assertThat(database.execute("{ _sum(Account: {field: cents}) }").data()).containsValue(500L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{owner: \"Grace\"}", "{cents: 19.99}"})
+  void givenARequestThatFails_whenItsErrorsAreIgnored_thenNothingIsCommitted(String input) {
+    Function<EmbeddedTransaction, GraphqlResponse> work =
+        transaction -> {
+          transaction.collection("Account").update(account, Map.of("cents", 200));
+          return transaction.execute("mutation { create_Account(input: " + input + ") { cents } }");
+        };
+
+    assertThatThrownBy(() -> database.transact(work)).isInstanceOf(DefraException.class);
+    try (EmbeddedTransaction transaction = database.begin()) {
+      GraphqlResponse ignored = work.apply(transaction);
+      assertThatThrownBy(transaction::commit).hasMessageContaining("nothing was committed");
+      assertThat(ignored.errors()).hasSize(1);
+    }
+
+    assertThat(cents(database)).isEqualTo(500);
   }
 
   @Test

@@ -28,6 +28,9 @@ class DocIdVectorsTest {
   /** Integers beyond 32 bits, which the reference rejects and this node accepts. */
   private static final Set<String> FAULTS_OF_THE_REFERENCE = Set.of("gql-int-242", "gql-int-243");
 
+  /** The Float32 16777217, which the reference stores as 16777216. */
+  private static final String ROUNDED_BY_THE_REFERENCE = "gql-float-252";
+
   private final GraphqlParser graphqlParser = new GraphqlParser();
 
   static Stream<Arguments> cases() {
@@ -48,6 +51,10 @@ class DocIdVectorsTest {
             catalog);
     if (FAULTS_OF_THE_REFERENCE.contains(name)) {
       assertThat(parsed).isInstanceOf(ParsedRequest.Executable.class);
+      return;
+    }
+    if (name.equals(ROUNDED_BY_THE_REFERENCE)) {
+      assertThat(parsed).isInstanceOf(ParsedRequest.Invalid.class);
       return;
     }
     if (testCase.hasNonNull("error")) {

@@ -18,8 +18,6 @@ import io.defradb.request.Selection;
 import io.defradb.request.TopAggregate;
 import io.defradb.request.TypeName;
 import java.math.BigInteger;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -207,29 +205,27 @@ class RequestTest {
   }
 
   @Test
-  void givenVariables_whenCoerced_thenTheyAreTakenLoosely() {
-    var given = new HashMap<String, Object>();
-    given.put("age", "5");
-    given.put("name", 7);
-    given.put("ok", "true");
-    given.put("nums", Arrays.asList(1.9, true, new BigInteger("9223372036854775807")));
+  void givenVariablesOfAnotherType_whenCoerced_thenEachIsNamedAndRejected() {
+    String create = "mutation($in: [UMutationInputArg!]){create_U(input: $in){name}}";
+    var wrong = Map.of("age", "5", "name", 7, "ok", "true", "nums", List.of(1, 1.9));
+
+    assertThatThrownBy(() -> request(create, Map.of("in", List.of(Map.of(), wrong))))
+        .hasMessageContainingAll(
+            "In element #2: In field \"age\": Expected type \"Int\", found \"5\".",
+            "In field \"name\": Expected type \"String\", found 7.",
+            "In field \"ok\": Expected type \"Boolean\", found \"true\".",
+            "In field \"nums\": In element #2: Expected type \"Int\", found 1.9.");
+  }
+
+  @Test
+  void givenVariablesOfTheRightType_whenCoerced_thenTheyAreKeptAndAbsentOnesLeftOut() {
     Request request =
         request(
-            "mutation($age: Int $name: String $ok: Boolean $nums: [Int!] $none:"
-                + " Float64){create_U(input: {age: $age, name: $name, ok: $ok, nums: $nums, pts:"
-                + " $none}){name}}",
-            given);
-    assertThat(((Mutation.Create) request.fields().get(0)).inputs().get(0))
-        .containsExactlyInAnyOrderEntriesOf(
-            Map.of(
-                "age",
-                whole(5),
-                "name",
-                new Value.Text("7"),
-                "ok",
-                Value.Bool.TRUE,
-                "nums",
-                new Value.Items(List.of(whole(1), whole(1), whole(Long.MAX_VALUE)))));
+            "mutation($nums: [Int!] $none: Float64){create_U(input: {nums: $nums, pts: $none}){name}}",
+            Map.of("nums", List.of(1.0, new BigInteger("9223372036854775807"))));
+
+    assertThat(((Mutation.Create) request.fields().get(0)).inputs())
+        .containsExactly(Map.of("nums", new Value.Items(List.of(whole(1), whole(Long.MAX_VALUE)))));
   }
 
   @Test

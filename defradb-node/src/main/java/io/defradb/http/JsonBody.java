@@ -1,11 +1,13 @@
 package io.defradb.http;
 
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import io.defradb.json.EscapedHalfSurrogates;
+import io.defradb.json.HalfSurrogateCheck;
 import io.defradb.json.JsonDecoder;
 import io.defradb.json.JsonTrees;
 import io.defradb.json.PackingNodeFactory;
@@ -18,7 +20,8 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * Parses the JSON bodies of incoming HTTP requests. Member names are case-insensitive, errors have
- * the texts of Go's {@code encoding/json}.
+ * the texts of Go's {@code encoding/json}. Repeated keys are rejected, because a value would be
+ * lost.
  */
 public final class JsonBody {
   /** Checks values in bodies. */
@@ -28,6 +31,7 @@ public final class JsonBody {
 
   private static final JsonFactory PARSERS =
       JsonFactory.builder()
+          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .streamReadConstraints(
               StreamReadConstraints.builder()
                   .maxNestingDepth(DEPTH_MAX)
@@ -42,19 +46,23 @@ public final class JsonBody {
   /**
    * Reads one JSON value.
    *
-   * @throws DefraException INVALID_JSON
+   * @throws DefraException INVALID_JSON, INVALID_VALUE
    */
   public static JsonNode parse(byte[] json) {
-    try (var parser = new SignedZeros(new EscapedHalfSurrogates(PARSERS.createParser(json)))) {
+    try (var parser = new SignedZeros(new HalfSurrogateCheck(PARSERS.createParser(json)))) {
       JsonNode node = TREES.read(parser);
       if (node == null) {
         throw new DefraException(ErrorCode.INVALID_JSON, JsonErrorExplainer.CUT_SHORT);
       }
       return node;
     } catch (IOException notJson) {
-      byte[] escaped = HalfSurrogates.escapeJson(json); // member names can contain them, too
-      if (escaped != json) {
-        return parse(escaped);
+      String reason = notJson instanceof JsonParseException e ? e.getOriginalMessage() : "";
+      if (reason.startsWith("Duplicate field")) {
+        throw new DefraException(
+            ErrorCode.INVALID_JSON, "a key occurs twice in one object: " + reason);
+      }
+      if (reason.contains("surrogate")) { // in a member name
+        throw new DefraException(ErrorCode.INVALID_VALUE, HalfSurrogates.REJECTION);
       }
       throw new DefraException(ErrorCode.INVALID_JSON, JsonErrorExplainer.explain(json, notJson));
     } catch (NumberFormatException beyondAnyNumber) {

@@ -45,7 +45,9 @@ class AliasFiltersTest {
     String sdl = "type Long {n: Int i: Int @index l: [Int!] j: JSON m: JSON note: String}";
     assertThat(sendRequest(node, "POST", "/api/v0/schema", sdl).statusCode()).isEqualTo(200);
     for (String n : new String[] {"9007199254740992", "9007199254740993"}) {
-      answer("mutation{create_Long(input:{n:N,i:N,l:[N],j:N,m:[N]}){n}}".replace("N", n));
+      answer(
+          "mutation{create_Long(input:{n:N,i:N,l:[N],j:9007199254740992,m:[9007199254740992]}){n}}"
+              .replace("N", n));
     }
   }
 
@@ -306,12 +308,9 @@ class AliasFiltersTest {
         "{_alias:{k:{_in:$l}}}                            | {'n':9007199254740993}",
         "{_alias:$f}                                      | {'n':9007199254740993}",
         "{_alias:{a:{_eq:$l}}}                            | {'n':9007199254740993}",
-        "{j:{_eq:9007199254740993}} | {'n':9007199254740992},{'n':9007199254740993}",
-        "{j:{_eq:$j}}               | {'n':9007199254740992},{'n':9007199254740993}",
-        "{j:{_in:$l}}               | {'n':9007199254740992},{'n':9007199254740993}",
-        "{m:{_eq:$l}}               | {'n':9007199254740992},{'n':9007199254740993}",
-        "{_alias:{k:{_lt:99999999999999999999}}} | {'n':9007199254740992},{'n':9007199254740993}",
-        "{_alias:{k:{_in:[99999999999999999999]}}} | ``",
+        "{j:{_eq:9007199254740992}} | {'n':9007199254740992},{'n':9007199254740993}",
+        "{_alias:{k:{_lt:100000000000000000000}}} | {'n':9007199254740992},{'n':9007199254740993}",
+        "{_alias:{k:{_in:[100000000000000000000]}}} | ``",
       })
   void givenNeighboursThatADoubleConfuses_whenFilteredByAnAlias_thenTheyAreTwo(
       String filter, String found) throws Exception {
@@ -327,6 +326,14 @@ class AliasFiltersTest {
         sendRequest(node, "POST", "/api/v0/graphql", body.replace('\'', '"')).body().strip();
     assertThat(answer.replace('"', '\'').replaceAll("'a':[^n]*('n':\\d+),'x':\\d+", "$1"))
         .isEqualTo("{'data':{'Long':[" + found + "]}}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"j:{_eq:N}", "j:{_in:[N]}", "m:{_eq:[N]}", "m:{_any:{_gt:N}}"})
+  void givenAnIntegerThatJsonCannotHold_whenItIsAnOperand_thenItIsRejected(String condition)
+      throws Exception {
+    assertThat(answer("{Long(filter:{" + condition.replace("N", "9007199254740993") + "}){n}}"))
+        .contains("9007199254740993 would become 9007199254740992");
   }
 
   @ParameterizedTest

@@ -88,11 +88,14 @@ class BackupFilesTest {
         "UTF-8|{'T':[{'n':1}]}@{'U':[{'n':1}]}|unexpected text after the export in line 2, column"
             + " 1",
         "UTF-8|{'T':[{'n':1}]}@x|unexpected text after the export in line 2, column 1",
-        "UTF-8|{'T':[{'f':1e400}]}|json: cannot unmarshal number into Go value of type float64",
+        "UTF-8|{'T':[{'f':1e400}]}|too large for its type. Field: f, Value: 1E+400",
         "UTF-8|{'T':[{'f':1e99999999999}]}|json: cannot unmarshal number",
-        "UTF-8|{'T':[{'n':1e-20000,'f':1e-20000,'text':'Müller'}]}|",
+        "UTF-8|{'T':[{'n':1.0,'f':7e-05,'text':'Müller'}]}|",
+        "UTF-8|{'T':[{'n':1},@{'f':1e-20000}]}|Field: f, Value: 1E-20000. Line: 2",
+        "UTF-8|{'T':[{'n':19.99}]}|Field: n, Value: 19.99",
+        "UTF-8|{'T':[@{'n':1,'n':2}]}|a key occurs twice in one object: Duplicate field 'n' in line 2",
         "UTF-8|{'T':[{'_docID':'bae-x','n':'1'}]}|value doesn't contain number; it contains string."
-            + " Field: n. Document: bae-x",
+            + " Field: n, Value: \\\"1\\\", Expected: an integer of 64 bits. Document: bae-x",
       })
   void givenAFileAsPeopleSaveIt_whenImported_thenItIsReadOrItsErrorHasAPlace(
       String encoding, String text, @Nullable String fault) throws Exception {
@@ -107,6 +110,17 @@ class BackupFilesTest {
       assertThat(answer.statusCode()).isEqualTo(400);
       assertThat(answer.body()).contains(fault);
     }
+  }
+
+  /** Earlier releases and the reference store any string in a Blob, and export it. */
+  @Test
+  void givenAnExportedBlobThatIsNotHexadecimal_whenImported_thenItIsKept() throws Exception {
+    sendRequest(node, "POST", "/api/v0/schema", "type T { b: Blob }");
+    String export = "{'T':[{'_docID':'bae-x','_docIDNew':'bae-x','b':'hello'}]}".replace('\'', '"');
+
+    backup("import", Files.writeString(folder.resolve("old.json"), export));
+
+    assertThat(TestNodes.graphql(node, "{T{b}}")).contains("hello");
   }
 
   /** Creates a file that exceeds one transaction: three documents of 3 MB, after {@code more}. */
@@ -160,7 +174,7 @@ class BackupFilesTest {
   void givenALargeFileWithANumberThatNobodyCanHold_whenImported_thenTheAnswerSaysWhatIsStored()
       throws Exception {
     assertThat(backup("import", largeFile(",{\"n\":1e400}")).body())
-        .contains("the import stopped, repeat it", "Documents: 4", "cannot unmarshal number");
+        .contains("the import stopped, repeat it", "Documents: 4", "Field: n, Value: 1E+400");
   }
 
   @Test

@@ -26,16 +26,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Half of a surrogate pair is not a character and cannot be encoded in UTF-8. Its escape is stored
- * as text, like in the reference, for every way in which the text arrives. Otherwise one key would
- * have several DocIDs.
+ * Half of a surrogate pair is not a character and cannot be encoded in UTF-8. It is rejected in
+ * every way in which a string arrives. The reference stores the text of its escape instead.
  */
 class HalfSurrogatesTest {
   /** The text in JSON and GraphQL; the last two escapes form a pair. */
   private static final String ESCAPED = "a\\uD800b\\udc80 \\ud800\\u0041 \\ud83d\\ude00";
 
-  private static final String STORED = "a\\ud800b\\udc80 \\ud800A \ud83d\ude00";
-  private static final String DOC_ID = "bae-b0ee4406-c586-5e71-b962-d53da16d44b3";
   private static final ObjectMapper JSON = new ObjectMapper();
 
   @TempDir Path root;
@@ -45,14 +42,14 @@ class HalfSurrogatesTest {
     REST {
       @Override
       void write(DefraNode node, Path folder) throws Exception {
-        succeed(sendRequest(node, "POST", "/api/v0/collections/T", DOCUMENT));
+        reject(sendRequest(node, "POST", "/api/v0/collections/T", DOCUMENT));
       }
     },
     LITERAL {
       @Override
       void write(DefraNode node, Path folder) throws Exception {
         String query = "mutation{create_T(input:" + LITERALS + "){s}}";
-        succeed(sendRequest(node, "POST", "/api/v0/graphql", request(query, "{}")));
+        reject(sendRequest(node, "POST", "/api/v0/graphql", request(query, "{}")));
       }
     },
     /** The escapes belong to the request's JSON, not to GraphQL. */
@@ -60,7 +57,7 @@ class HalfSurrogatesTest {
       @Override
       void write(DefraNode node, Path folder) throws Exception {
         String query = "mutation{create_T(input:" + LITERALS + "){s}}";
-        succeed(
+        reject(
             sendRequest(
                 node,
                 "POST",
@@ -71,13 +68,13 @@ class HalfSurrogatesTest {
     VARIABLE {
       @Override
       void write(DefraNode node, Path folder) throws Exception {
-        succeed(sendRequest(node, "POST", "/api/v0/graphql", request(CREATE, VARIABLES)));
+        reject(sendRequest(node, "POST", "/api/v0/graphql", request(CREATE, VARIABLES)));
       }
     },
     INGEST {
       @Override
       void write(DefraNode node, Path folder) throws Exception {
-        succeed(
+        reject(
             sendRequest(
                 node,
                 "POST",
@@ -93,7 +90,7 @@ class HalfSurrogatesTest {
       @Override
       void write(DefraNode node, Path folder) throws Exception {
         Path file = Files.writeString(folder.resolve("backup.json"), "{\"T\":[" + DOCUMENT + "]}");
-        succeed(
+        reject(
             sendRequest(node, "POST", "/api/v0/backup/import", "{\"filepath\":\"" + file + "\"}"));
       }
     },
@@ -120,35 +117,27 @@ class HalfSurrogatesTest {
 
   @ParameterizedTest
   @EnumSource
-  void givenHalfSurrogates_whenTheyComeInAnyWay_thenTheSameDocumentIsStored(Way way)
-      throws Exception {
+  void givenHalfSurrogates_whenTheyComeInAnyWay_thenNothingIsStored(Way way) throws Exception {
     try (DefraNode node = DefraNode.start(TestNodes.inMemory(root))) {
       succeed(sendRequest(node, "POST", "/api/v0/schema", "type T {s: String}"));
       way.write(node, root);
-      JsonNode document = query(node, "{T{_docID s}}").at("/T/0");
-      assertThat(document.get("s").asText()).isEqualTo(STORED);
-      assertThat(document.get("_docID").asText()).isEqualTo(DOC_ID);
-      String byLiteral = "{T(filter:{s:{_eq:\"" + ESCAPED + "\"}}){s}}";
-      assertThat(query(node, byLiteral).get("T")).hasSize(1);
+      assertThat(query(node, "{T{s}}").get("T")).isEmpty();
     }
   }
 
   @Test
-  void givenHalfSurrogates_whenTheyAreDefaultsOrKeysOfJson_thenTheyAreReadTheSameWay()
-      throws Exception {
+  void givenHalfSurrogates_whenTheyAreDefaultsOrKeysOfJson_thenTheyAreRejected() throws Exception {
     try (DefraNode node = DefraNode.start(TestNodes.inMemory(root))) {
       String sdl = "type T {d: String @default(string: \"" + ESCAPED + "\") j: JSON}";
-      succeed(sendRequest(node, "POST", "/api/v0/schema", sdl));
-      String json = "{\"" + ESCAPED + "\":[\"" + ESCAPED + "\"]}";
-      succeed(sendRequest(node, "POST", "/api/v0/collections/T", "{\"j\":" + json + "}"));
-      String create = "mutation($j:JSON){create_T(input:{j:$j d:\"\"}){j}}";
-      succeed(
-          sendRequest(node, "POST", "/api/v0/graphql", request(create, "{\"j\":" + json + "}")));
-      JsonNode documents = query(node, "{T(order:{d:DESC}){d j}}").get("T");
-      assertThat(documents.at("/0/d").asText()).isEqualTo(STORED);
-      JsonNode stored = JSON.createObjectNode().set(STORED, JSON.createArrayNode().add(STORED));
-      assertThat(documents.at("/0/j")).isEqualTo(stored);
-      assertThat(documents.at("/1/j")).isEqualTo(stored);
+      reject(sendRequest(node, "POST", "/api/v0/schema", sdl));
+      succeed(sendRequest(node, "POST", "/api/v0/schema", "type T {j: JSON}"));
+      String json = "{\"j\":{\"" + ESCAPED + "\":1}}";
+      String create = "mutation($j:JSON){create_T(input:{j:$j}){j}}";
+
+      reject(sendRequest(node, "POST", "/api/v0/collections/T", json));
+      reject(sendRequest(node, "POST", "/api/v0/graphql", request(create, json)));
+
+      assertThat(query(node, "{T{j}}").get("T")).isEmpty();
     }
   }
 
@@ -192,6 +181,10 @@ class HalfSurrogatesTest {
     assertThat(response.body()).doesNotContain("\"errors\"");
   }
 
+  private static void reject(HttpResponse<String> response) {
+    assertThat(response.body()).contains("half of a surrogate pair");
+  }
+
   private static void run(DefraNode node, String... words) {
     var out = new ByteArrayOutputStream();
     var text = new PrintStream(out, true, StandardCharsets.UTF_8);
@@ -203,8 +196,7 @@ class HalfSurrogatesTest {
             Map.of("DEFRA_API_ADDRESS", "127.0.0.1:" + node.httpAddress().getPort()),
             Path.of(""));
     var commands = new Group("defradb", "", List.of(), () -> List.of(ClientGroup.group()));
-    assertThat(new Dispatcher(commands).run(console, words))
-        .as(out.toString(StandardCharsets.UTF_8))
-        .isZero();
+    new Dispatcher(commands).run(console, words);
+    assertThat(out.toString(StandardCharsets.UTF_8)).contains("half of a surrogate pair");
   }
 }

@@ -168,15 +168,17 @@ class ReferenceFaultsTest {
   }
 
   @Test
-  void givenTheZeroTime_whenStored_thenItIsUnsetAndAFilterByItFindsIt() throws Exception {
+  void givenTheZeroTime_whenStored_thenItIsKeptAndAFilterByItFindsIt() throws Exception {
     schema("type T {n: String d: DateTime}");
     data(
         "mutation{create_T(input:[{n:'x', d:'0001-01-01T00:00:00Z'},{n:'y',"
             + " d:'2020-01-01T00:00:00Z'}]){n}}");
     for (String condition :
-        new String[] {"_eq:'0001-01-01T00:00:00Z'", "_eq:null", "_in:['0001-01-01T00:00:00Z']"}) {
+        new String[] {
+          "_eq:'0001-01-01T00:00:00Z'", "_lt:'1000-01-01T00:00:00Z'", "_in:['0001-01-01T00:00:00Z']"
+        }) {
       assertThat(data("{T(filter:{d:{" + condition + "}}){n d}}"))
-          .isEqualTo("{'T':[{'d':null,'n':'x'}]}");
+          .isEqualTo("{'T':[{'d':'0001-01-01T00:00:00Z','n':'x'}]}");
     }
   }
 

@@ -73,7 +73,13 @@ class ReferenceWaysTest {
   @Test
   void givenAWriteThatCannotBe_whenQueriedByRest_thenTheTextIsTheReferences() throws Exception {
     String city = "/api/v0/collections/B/" + PARIS;
-    assertThat(sendRequest(node, "PATCH", city, "{\"_docID\": \"" + PARIS + "\"}").body())
+    assertThat(
+            sendRequest(
+                    node,
+                    "PATCH",
+                    city,
+                    "{\"_docID\": \"bae-0a24cf29-b2c2-5861-9d00-abd6250c475d\"}")
+                .body())
         .contains("unknown crdt. Type: none");
     String change =
         ("{'filter':{},'updater':'{^t^:^x^,^_docID^:^" + PARIS + "^}'}")
@@ -151,13 +157,13 @@ class ReferenceWaysTest {
   }
 
   @Test
-  void givenAVariableOfAnyKind_whenATextIsWanted_thenItIsPrinted() throws Exception {
+  void givenAVariableOfAnyKind_whenATextIsWanted_thenItIsRejected() throws Exception {
     String create = "mutation Q($v: String) {create_B(input:{t:$v}){t}}";
-    assertThat(data(create, "{\"v\":[1000000,{\"b\":null,\"a\":[true,\"x\"]},0.00001]}"))
-        .isEqualTo("{'create_B':[{'t':'[1e+06 map[a:[true x] b:\\u003cnil\\u003e] 1e-05]'}]}");
-    assertThat(data(create, "{\"v\":0.0001234}")).isEqualTo("{'create_B':[{'t':'0.0001234'}]}");
-    assertThat(data("query Q($v: Boolean) {B(showDeleted:$v){m}}", "{\"v\":[true]}"))
-        .contains("'m':1");
+    for (String value : List.of("[1000000,{\"b\":null}]", "0.0001234")) {
+      String body = "{\"query\":\"" + create + "\",\"variables\":{\"v\":" + value + "}}";
+      assertThat(sendRequest(node, "POST", "/api/v0/graphql", body).body())
+          .contains("Expected type \\\"String\\\"");
+    }
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.defradb.db.backup;
 
+import io.defradb.error.ErrorCode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
@@ -14,19 +15,24 @@ import org.jspecify.annotations.Nullable;
  * @param newId the DocID derived from its values, which other documents of the file use to refer to
  *     it; {@code null}: unknown
  * @param fields all other members
+ * @param line line of the file in which the document begins, from 1
  */
 record BackupDocument(
-    String collection, @Nullable DocId formerId, @Nullable DocId newId, ObjectNode fields) {
+    String collection,
+    @Nullable DocId formerId,
+    @Nullable DocId newId,
+    ObjectNode fields,
+    int line) {
   private static final String FORMER_ID = "_docID";
   private static final String NEW_ID = "_docIDNew";
 
   /** Context keys of errors that contain a DocID. */
   private static final Set<String> DOC_ID_KEYS = Set.of("DocID", "DocumentID");
 
-  static BackupDocument of(String collection, ObjectNode document) {
+  static BackupDocument of(String collection, ObjectNode document, int line) {
     DocId formerId = docId(document, FORMER_ID);
     DocId newId = docId(document, NEW_ID);
-    return new BackupDocument(collection, formerId, newId, document);
+    return new BackupDocument(collection, formerId, newId, document, line);
   }
 
   static boolean isId(String member) {
@@ -45,12 +51,19 @@ record BackupDocument(
   }
 
   /**
-   * Adds the DocID by which the file identifies this document. A failure that already contains a
-   * DocID stays unchanged, because clients compare its text.
+   * Adds the DocID by which the file identifies this document, and its line in a file with several.
+   * A failure that already contains a DocID stays unchanged, because clients compare its text.
    */
   DefraException named(DefraException failure) {
     boolean isNamed = failure.getCause() instanceof DefraException cause && isTellingDocId(cause);
-    return formerId == null || isNamed ? failure : failure.with("Document", formerId.text());
+    if (isNamed) {
+      return failure;
+    }
+    DefraException named = formerId == null ? failure : failure.with("Document", formerId.text());
+    // An unknown field is found by its name, and clients compare that text, too.
+    return line > 1 && failure.code() != ErrorCode.FIELD_NOT_FOUND
+        ? named.with("Line", line)
+        : named;
   }
 
   private static boolean isTellingDocId(DefraException failure) {

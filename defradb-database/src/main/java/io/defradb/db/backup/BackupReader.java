@@ -6,17 +6,13 @@ import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.ValueNode;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import io.defradb.json.EscapedHalfSurrogates;
 import io.defradb.json.JsonType;
 import io.defradb.json.JsonWording;
 import io.defradb.json.SignedZeros;
@@ -24,7 +20,6 @@ import io.defradb.text.TextPosition;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.math.BigDecimal;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -34,10 +29,7 @@ import org.jspecify.annotations.Nullable;
  * for any other content.
  */
 final class BackupReader implements AutoCloseable {
-  /**
-   * Reads texts of any length. Writes numbers without exponents, which {@code DocumentJson} rounds
-   * like the HTTP API.
-   */
+  /** Reads strings of any length and all digits of numbers. Rejects repeated keys. */
   static final ObjectMapper MAPPER =
       JsonMapper.builder(
               JsonFactory.builder()
@@ -46,23 +38,10 @@ final class BackupReader implements AutoCloseable {
                           .maxStringLength(Integer.MAX_VALUE)
                           .maxNameLength(Integer.MAX_VALUE)
                           .build())
-                  .enable(StreamWriteFeature.WRITE_BIGDECIMAL_AS_PLAIN)
                   .build())
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-          .nodeFactory(new Float64Nodes())
+          .enable(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
           .build();
-
-  /** Rejects numbers outside the range of a double, whose digits could exhaust the memory. */
-  private static final class Float64Nodes extends JsonNodeFactory {
-    @Override
-    public ValueNode numberNode(@Nullable BigDecimal number) {
-      double rounded = number == null ? 0 : number.doubleValue();
-      if (Double.isInfinite(rounded)) {
-        throw new NumberFormatException("too large");
-      }
-      return rounded == 0 ? numberNode(rounded) : super.numberNode(number);
-    }
-  }
 
   private final InputStream in;
   private final Consumer<String> onCollection;
@@ -87,9 +66,11 @@ final class BackupReader implements AutoCloseable {
   /** Returns the next document, or {@code null} after the last one. */
   @Nullable BackupDocument next() throws IOException {
     JsonParser json = advance();
-    return json == null
-        ? null
-        : BackupDocument.of(Objects.requireNonNull(collection), document(json));
+    if (json == null) {
+      return null;
+    }
+    int line = json.currentTokenLocation().getLineNr();
+    return BackupDocument.of(Objects.requireNonNull(collection), document(json), line);
   }
 
   /**
@@ -113,8 +94,9 @@ final class BackupReader implements AutoCloseable {
       return null;
     }
     String of = Objects.requireNonNull(collection);
+    int line = json.currentTokenLocation().getLineNr();
     if (json.currentToken() != JsonToken.START_OBJECT) {
-      return BackupDocument.of(of, document(json));
+      return BackupDocument.of(of, document(json), line);
     }
     try {
       ObjectNode ids = MAPPER.createObjectNode();
@@ -126,7 +108,7 @@ final class BackupReader implements AutoCloseable {
           json.skipChildren();
         }
       }
-      return BackupDocument.of(of, ids);
+      return BackupDocument.of(of, ids, line);
     } catch (JacksonException | EOFException broken) {
       throw undecodable(reason(broken, "unexpected EOF"));
     }
@@ -139,7 +121,7 @@ final class BackupReader implements AutoCloseable {
     try {
       JsonParser json = parser;
       if (json == null) {
-        json = new SignedZeros(new EscapedHalfSurrogates(MAPPER.createParser(in)));
+        json = new SignedZeros(MAPPER.createParser(in));
         parser = json;
         require(token(json), JsonToken.START_OBJECT, "expected JSON object");
       }
@@ -224,6 +206,9 @@ final class BackupReader implements AutoCloseable {
     }
     if (found.startsWith("Invalid UTF-8")) {
       return "not valid UTF-8, probably saved in another encoding such as Windows-1252";
+    }
+    if (found.startsWith("Duplicate field")) {
+      return "a key occurs twice in one object: " + found.substring(0, found.indexOf(" for `"));
     }
     if (found.startsWith("Non-standard token")) {
       return "JSON has no NaN and no infinity";

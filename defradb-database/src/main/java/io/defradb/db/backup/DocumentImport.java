@@ -1,17 +1,18 @@
 package io.defradb.db.backup;
 
+import io.defradb.document.ValueConverter;
+import io.defradb.json.PlainJson;
+import io.defradb.document.FieldKinds;
 import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter;
 import io.defradb.db.Transaction;
 import io.defradb.db.backup.ImportedDocuments.Imported;
 import io.defradb.document.DocId;
-import io.defradb.document.DocumentJson;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.io.IOException;
-import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -237,13 +238,11 @@ final class DocumentImport {
         name -> new BackupFields(BackupExport.collection(transaction.catalog(), name)));
   }
 
-  private static Map<String, Value> values(BackupDocument document, BackupFields fields)
-      throws IOException {
+  private static Map<String, Value> values(BackupDocument document, BackupFields fields) {
     try {
-      cutFractions(document, fields);
+      FieldKinds kinds = document.newId() == null ? fields : name -> asStored(fields.kindOf(name));
       Map<String, Value> values =
-          new HashMap<>(
-              DocumentJson.parse(BackupReader.MAPPER.writeValueAsBytes(document.fields()), fields));
+          new HashMap<>(ValueConverter.EXACT.document(PlainJson.object(document.fields()), kinds));
       fields.nameByKeys(values);
       return completed(document, fields, values);
     } catch (DefraException invalid) {
@@ -271,21 +270,8 @@ final class DocumentImport {
     return values;
   }
 
-  /** Truncates fractions in integer fields. */
-  private static void cutFractions(BackupDocument document, BackupFields fields) {
-    var cut = new HashMap<String, BigDecimal>();
-    document
-        .fields()
-        .properties()
-        .forEach(
-            member -> {
-              if (fields.kindOf(member.getKey()) == FieldKind.INT
-                  && member.getValue().isNumber()
-                  && !member.getValue().isIntegralNumber()) {
-                cut.put(member.getKey(), member.getValue().decimalValue());
-              }
-            });
-    cut.forEach((name, number) -> document.fields().put(name, number.toBigInteger()));
+  private static @Nullable FieldKind asStored(@Nullable FieldKind kind) {
+    return kind == null ? null : kind.asStored();
   }
 
   /** Returns the names of the references from the document to itself. */

@@ -100,7 +100,7 @@ final class IngestCollection {
   }
 
   Map<String, Value> parse(Bytes json) {
-    return DocumentJson.parseExact(json.unsafeArray(), kinds); // no key contains a float
+    return DocumentJson.parse(json.unsafeArray(), kinds);
   }
 
   /**

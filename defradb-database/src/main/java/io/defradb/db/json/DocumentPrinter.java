@@ -14,7 +14,6 @@ import java.util.TreeMap;
  * Serializes a stored document as a JSON object of field names and values, omitting unset fields.
  */
 final class DocumentPrinter {
-  private static final String DOC_ID = "_docID";
 
   private DocumentPrinter() {}
 
@@ -22,7 +21,7 @@ final class DocumentPrinter {
     var names = new TreeMap<String, Integer>();
     for (int i = 0; i < collection.fields().size(); i++) {
       CollectionField field = collection.fields().get(i);
-      if (field.isStored() || field.name().equals(DOC_ID)) {
+      if (field.isStored() || field.name().equals(JsonFields.DOC_ID)) {
         names.put(field.name(), i);
       }
     }
@@ -37,7 +36,7 @@ final class DocumentPrinter {
       StoredDocument document,
       String name,
       int index) {
-    if (name.equals(DOC_ID)) {
+    if (name.equals(JsonFields.DOC_ID)) {
       json.name(name).string(document.docId().text());
       return;
     }

@@ -1,12 +1,17 @@
 package io.defradb.db.json;
 
+import org.jspecify.annotations.Nullable;
+import java.util.LinkedHashMap;
+import io.defradb.schema.CollectionField;
+import io.defradb.crdt.Counter;
+import io.defradb.document.ValueConverter;
+import io.defradb.db.keys.StoredFields;
 import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
-import io.defradb.document.DocumentJson;
 import io.defradb.document.JsonWriter;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;
@@ -25,11 +30,12 @@ public record JsonDocuments(
   /**
    * Creates a document.
    *
-   * @throws DefraException INVALID_JSON, and the errors of {@link
+   * @param input the input of a {@link ValueConverter}
+   * @throws DefraException INVALID_VALUE, and the errors of {@link
    *     io.defradb.db.DocumentWriter#create}
    */
-  public DocId create(byte[] json) {
-    Map<String, Value> document = DocumentJson.parse(json, new JsonFields(collection));
+  public DocId create(@Nullable Object input) {
+    Map<String, Value> document = ValueConverter.EXACT.document(input, new JsonFields(collection));
     JsonFields.requireNoDocId(document);
     return transaction.writer(principal).create(collection, document, EncryptionChoice.NONE);
   }
@@ -47,18 +53,51 @@ public record JsonDocuments(
   }
 
   /**
-   * Updates the given fields of a document.
+   * Updates the given fields of a document. Input with the document's {@code _docID}, as {@link
+   * #get} returns it, describes the wanted state: its counters are totals, not increments.
    *
+   * @param input the input of a {@link ValueConverter}
    * @throws DefraException DOCUMENT_NOT_FOUND, DOCUMENT_DELETED, and the errors of {@link
    *     io.defradb.db.DocumentWriter#update}
    */
-  public void update(String docId, byte[] json) {
+  public void update(String docId, @Nullable Object input) {
     DocId id = DocIds.parse(docId);
     StoredDocument stored = stored(id);
-    Map<String, Value> changes = DocumentJson.parse(json, new JsonFields(collection));
+    Map<String, Value> changes;
+    try {
+      changes = ValueConverter.EXACT.document(input, new JsonFields(collection));
+      if (changes.remove(JsonFields.DOC_ID, new Value.Text(stored.docId().text()))) {
+        changes = differences(stored, changes);
+      }
+    } catch (DefraException rejected) {
+      throw rejected.context().containsKey("Field") ? rejected.with("DocID", id) : rejected;
+    }
     requireActive(stored);
     JsonFields.requireNoDocId(changes);
     transaction.writer(principal).update(collection, id, changes);
+  }
+
+  /** Returns the changes that give a document the wanted values. */
+  private Map<String, Value> differences(StoredDocument stored, Map<String, Value> wanted) {
+    Map<String, Value> changes = new LinkedHashMap<>(wanted);
+    for (int i = 0; i < collection.fields().size(); i++) {
+      CollectionField field = collection.fields().get(i);
+      Value value = wanted.get(field.name());
+      if (value == null || !field.isStored()) {
+        continue;
+      }
+      Value current = stored.value(i);
+      if (value.equals(current)) {
+        changes.remove(field.name());
+      } else if (field.crdt().isCounter()) {
+        try {
+          changes.put(field.name(), Counter.incrementTo(StoredFields.kind(field), current, value));
+        } catch (DefraException rejected) {
+          throw rejected.with("Field", field.name());
+        }
+      }
+    }
+    return changes;
   }
 
   /**

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * a client may not set. A document may set values, and relations by their key.
  */
 public record JsonFields(CollectionVersion collection) implements FieldKinds {
+  static final String DOC_ID = "_docID";
+
   @Override
   public @Nullable FieldKind kindOf(String fieldName) {
     CollectionField field = collection.field(fieldName).orElse(null);
@@ -32,11 +34,12 @@ public record JsonFields(CollectionVersion collection) implements FieldKinds {
     return FieldKind.ID;
   }
 
-  /** Rejects a document that sets its own ID. */
+  /** Rejects a document that sets its own ID. The error begins with the text of the Go node. */
   public static void requireNoDocId(Map<String, Value> document) {
-    if (document.containsKey("_docID")) {
+    if (document.containsKey(DOC_ID)) {
       throw new DefraException(
-          ErrorCode.INVALID_VALUE, "unknown crdt", "Type", "none", "Field", "_docID");
+              ErrorCode.INVALID_VALUE, "unknown crdt", "Type", "none", "Field", DOC_ID)
+          .with("Reason", "a DocID cannot be set; leave _docID out");
     }
   }
 }

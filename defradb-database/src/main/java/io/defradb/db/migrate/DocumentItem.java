@@ -1,11 +1,13 @@
 package io.defradb.db.migrate;
 
+import io.defradb.document.ValueConverter;
+import io.defradb.document.Value;
+import io.defradb.document.JsonText;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.db.keys.RecordView;
 import io.defradb.db.keys.StoredFields;
 import io.defradb.document.DocId;
-import io.defradb.document.DocumentJson;
 import io.defradb.document.FieldKind;
 import io.defradb.document.JsonWriter;
 import io.defradb.document.ValueCbor;
@@ -77,8 +79,9 @@ final class DocumentItem {
       JsonNode value = item.get(field.name());
       if (value != null && StoredFields.isStored(field) && !field.name().equals(DOC_ID)) {
         FieldKind kind = StoredFields.kind(field);
-        byte[] text = Bytes.utf8(value.toString()).toArray();
-        values.put(i, Bytes.wrap(ValueCbor.encode(kind, DocumentJson.parseValue(kind, text))));
+        Object input = JsonText.parse(value.toString());
+        Value converted = ValueConverter.ROUNDING.field(field.name(), kind.asStored(), input);
+        values.put(i, Bytes.wrap(ValueCbor.encode(kind, converted)));
       }
     }
     return values;

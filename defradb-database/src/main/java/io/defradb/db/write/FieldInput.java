@@ -1,5 +1,6 @@
 package io.defradb.db.write;
 
+import io.defradb.document.ValueConverter;
 import io.defradb.crdt.CrdtType;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
@@ -27,7 +28,14 @@ final class FieldInput {
     given.forEach(
         (name, value) -> {
           Written field = resolve(version, name, value);
-          written.put(field.field().name(), field);
+          Written other = written.put(field.field().name(), field);
+          if (other != null && !other.value().equals(value)) {
+            throw new DefraException(
+                ErrorCode.INVALID_VALUE,
+                "a relation and its key are given with different values; give only one of them",
+                "Field",
+                field.field().name());
+          }
         });
     if (isCreate) {
       for (CollectionField field : version.fields()) {
@@ -62,28 +70,23 @@ final class FieldInput {
         ErrorCode.FIELD_NOT_FOUND, "the given field does not exist", "Name", name);
   }
 
-  /**
-   * Rejects NaN and infinite numbers, because peers and readers receive documents as JSON, which
-   * cannot represent them.
-   */
+  /** Rejects NaN and infinite numbers in values that were computed, such as embeddings. */
   private static void checkFinite(CollectionField field, Value value) {
-    if (!isFinite(value)) {
-      throw new DefraException(
-          ErrorCode.INVALID_VALUE,
-          "not a finite number: it is NaN, infinite or too large for its type",
-          "Field",
-          field.name());
+    try {
+      requireFinite(value);
+    } catch (DefraException rejected) {
+      throw rejected.with("Field", field.name());
     }
   }
 
-  private static boolean isFinite(Value value) {
-    return switch (value.type()) {
-      case FLOAT64 -> Double.isFinite(((Value.Float64) value).value());
-      case FLOAT32 -> Float.isFinite(((Value.Float32) value).value());
-      case LIST -> ((Value.Items) value).values().stream().allMatch(FieldInput::isFinite);
-      case MAP -> ((Value.Fields) value).values().values().stream().allMatch(FieldInput::isFinite);
-      case NULL, BOOL, INT, TEXT -> true;
-    };
+  private static void requireFinite(Value value) {
+    switch (value.type()) {
+      case FLOAT64 -> ValueConverter.requireFinite(((Value.Float64) value).value());
+      case FLOAT32 -> ValueConverter.requireFinite(((Value.Float32) value).value());
+      case LIST -> ((Value.Items) value).values().forEach(FieldInput::requireFinite);
+      case MAP -> ((Value.Fields) value).values().values().forEach(FieldInput::requireFinite);
+      case NULL, BOOL, INT, TEXT -> {}
+    }
   }
 
   private static void checkSize(CollectionField field, Value value) {

@@ -1,5 +1,7 @@
 package io.defradb.db.write;
 
+import java.util.Collection;
+import io.defradb.crdt.Counter;
 import io.defradb.acp.AccessControl;
 import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.Principal;
@@ -152,17 +154,15 @@ public final class StoreWriter implements DocumentWriter {
       Map<String, FieldInput.Written> rest,
       EncryptionChoice encryption) {
     byte[] key = key(collection, docId);
-    boolean isStored = overlay.get(ColumnFamilies.STATE, key) != null;
-    if (isStored || isOwnerMissing(collection, docId)) {
+    byte[] stored = overlay.get(ColumnFamilies.STATE, key);
+    if (stored != null || isOwnerMissing(collection, docId)) {
       if (!isAllowed(collection, docId, DocumentAccess.Permission.READ)) {
         access.registerCreated(
             principal, collection, docId); // of another principal: throws the reason
       }
-      throw new DefraException(
-          isStored ? ErrorCode.DOCUMENT_EXISTS : ErrorCode.FORBIDDEN, // callers skip existing ones
-          "a document with the given ID already exists",
-          "DocID",
-          docId);
+      throw stored == null
+          ? exists(ErrorCode.FORBIDDEN, docId)
+          : whyItExists(docId, fields.values(), stored);
     }
     requireWritable();
     checkEncryption(collection, encryption);
@@ -182,6 +182,40 @@ public final class StoreWriter implements DocumentWriter {
           Generations.note(local, content, kinds(fields), collection.collectionId());
           access.registerCreated(principal, collection, docId); // unowned documents are public
         });
+  }
+
+  /** Creates the error for a new document whose DocID a stored document has. */
+  private static DefraException whyItExists(
+      DocId docId, Collection<FieldInput.Written> fields, byte[] stored) {
+    DocumentRecord record = DocumentRecord.decode(stored);
+    if (record.isDeleted()) {
+      return exists(ErrorCode.DOCUMENT_EXISTS, docId)
+          .with(
+              "Reason",
+              "a deleted document was created with the same values, from which the ID is derived;"
+                  + " let one value differ, such as a creation time");
+    }
+    for (FieldInput.Written field : fields) {
+      DocumentRecord.Field other = record.fields().get(field.number());
+      boolean isAnotherList =
+          field.kind().hasNillableElements()
+              && other != null
+              && other.priority() == 1 // as it was created
+              && !ValueCbor.decode(field.kind(), other.value()).equals(field.value());
+      if (isAnotherList) { // not DOCUMENT_EXISTS: imports skip those as stored before
+        return exists(ErrorCode.INVALID_VALUE, docId)
+            .with("Field", field.field().name())
+            .with(
+                "Reason",
+                "the ID depends only on the length of a list that can contain null; declare the"
+                    + " elements with !, or let another value differ");
+      }
+    }
+    return exists(ErrorCode.DOCUMENT_EXISTS, docId);
+  }
+
+  private static DefraException exists(ErrorCode code, DocId docId) {
+    return new DefraException(code, "a document with the given ID already exists", "DocID", docId);
   }
 
   /**
@@ -228,6 +262,16 @@ public final class StoreWriter implements DocumentWriter {
     }
     Map<String, FieldInput.Written> fields = FieldInput.resolve(collection, changes, false);
     var before = new RecordView(stored);
+    for (FieldInput.Written field : fields.values()) {
+      if (field.crdt().isCounter()) {
+        String name = field.field().name();
+        try {
+          Counter.checkIncrement(field.kind(), value(collection, before, name), field.value());
+        } catch (DefraException rejected) {
+          throw rejected.with("Field", name).with("DocID", docId);
+        }
+      }
+    }
     fields.putAll(vectors(collection, fields, name -> value(collection, before, name)));
     RelationRules.check(target, collection, docId, fields.values());
     atomically(

@@ -1,5 +1,6 @@
 package io.defradb.graphql.execution;
 
+import io.defradb.json.PlainJson;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.db.Catalog;
 import io.defradb.db.feed.DocumentFilter;

@@ -1,5 +1,8 @@
 package io.defradb.graphql.parse;
 
+import io.defradb.error.DefraException;
+import io.defradb.document.DocumentJson;
+import io.defradb.document.ValueConverter;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.graphql.schema.Member;
@@ -63,7 +66,14 @@ final class MutationParser {
     var inputs = new ArrayList<Map<String, Value>>();
     InputValue inputValue = arguments.get("input");
     if (inputValue != null) {
-      inputValue.items().forEach(it -> inputs.add(required(collection, it)));
+      List<InputValue> items = inputValue.items();
+      for (InputValue item : items) {
+        try {
+          inputs.add(required(collection, item));
+        } catch (DefraException rejected) {
+          throw DocumentJson.inList(rejected, inputs.size(), items.size());
+        }
+      }
     }
     List<String> encrypted = arguments.texts("encryptFields");
     return new Mutation.Create(
@@ -88,13 +98,24 @@ final class MutationParser {
     var values = new LinkedHashMap<String, Value>();
     inputValue
         .members()
-        .forEach((name, it) -> values.put(name, stored(members.get(name), it.value())));
+        .forEach((name, it) -> values.put(name, stored(name, members.get(name), it.value())));
     return values;
   }
 
-  /** Returns the value to store. Stored JSON has only floats. */
-  private static Value stored(@Nullable Member member, Value value) {
-    boolean isJson = member instanceof Member.Scalar field && field.kind() == FieldKind.JSON;
-    return isJson ? VariableValues.json(value) : value;
+  /**
+   * Returns the value to store. Coercion is not enough for three kinds: JSON arguments can contain
+   * large integers, an ID argument is any string, and a variable can put null into any list.
+   */
+  private static Value stored(String name, @Nullable Member member, Value value) {
+    if (!(member instanceof Member.Scalar field)) {
+      return value;
+    }
+    FieldKind kind = field.kind();
+    // For a damaged DocID, the writer has the error text that clients of the Go node compare.
+    boolean isOtherId =
+        kind == FieldKind.ID && value instanceof Value.Text id && !id.value().startsWith("bae-");
+    return kind == FieldKind.JSON || kind.isArray() || isOtherId
+        ? ValueConverter.EXACT.field(name, kind, ValueConverter.input(value))
+        : value;
   }
 }

@@ -1,6 +1,8 @@
 package io.defradb.graphql.parse;
 
-import io.defradb.document.JsonWriter;
+import io.defradb.graphql.validation.Scalars;
+import io.defradb.document.InputText;
+import io.defradb.document.ValueConverter;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -8,20 +10,17 @@ import io.defradb.graphql.schema.TypeDef;
 import io.defradb.graphql.schema.TypeSystem;
 import io.defradb.graphql.syntax.Document;
 import io.defradb.graphql.syntax.TypeRef;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Coerces the variables of a GraphQL request from parsed JSON to the types that the operation
- * declares. This accepts more than literals do. A variable without value and default has no entry:
- * it reads as null, and object members that use it are absent.
+ * declares. A variable without value and default has no entry: it reads as null, and object members
+ * that use it are absent.
  */
 public final class VariableValues {
   private static final int FAULTS_MAX = 100;
@@ -75,10 +74,11 @@ public final class VariableValues {
       return InputValue.ScalarValue.NULL;
     }
     var faults = new ArrayList<String>();
-    InputValue value = coerce(variable.type(), input, faults);
+    InputValue value = coerce(variable.type(), input, ValueConverter.ARGUMENT, faults);
     if (!faults.isEmpty()) {
       throw refused(
-          variable, "got invalid value " + print(input) + ".\n" + String.join("\n", faults));
+          variable,
+          "got invalid value " + InputText.excerpt(input) + ".\n" + String.join("\n", faults));
     }
     return value;
   }
@@ -88,7 +88,8 @@ public final class VariableValues {
         ErrorCode.INVALID_REQUEST, "Variable \"$" + variable.name() + "\" " + words);
   }
 
-  private InputValue coerce(TypeRef type, @Nullable Object input, List<String> faults) {
+  private InputValue coerce(
+      TypeRef type, @Nullable Object input, ValueConverter converter, List<String> faults) {
     if (input == null) {
       if (type instanceof TypeRef.NonNull) {
         faults.add("Expected \"" + type + "\", found null.");
@@ -96,40 +97,44 @@ public final class VariableValues {
       return InputValue.ScalarValue.NULL;
     }
     if (type instanceof TypeRef.NonNull nonNull) {
-      return coerce(nonNull.inner(), input, faults);
+      return coerce(nonNull.inner(), input, converter, faults);
     }
     if (type instanceof TypeRef.ListOf list) {
-      return new InputValue.ListValue(elements(list.element(), input, faults));
+      return new InputValue.ListValue(elements(list.element(), input, converter, faults));
     }
     TypeDef named = types.base(type);
     if (named instanceof TypeDef.InputType object) {
       return members(object, input, faults);
     }
-    Value value = named == null ? null : ofNamed(named, input);
-    if (value == null) {
-      faults.add("Expected type \"" + type + "\", found \"" + LooseScalars.print(input) + "\".");
+    if (!(named instanceof TypeDef.EnumType choice)) {
+      return scalar(type, input, converter, faults);
+    }
+    if (input instanceof String name && choice.values().containsKey(name)) {
+      return new InputValue.ScalarValue(new Value.Text(name));
+    }
+    faults.add(Scalars.fault(type, InputText.excerpt(input), null));
+    return InputValue.ScalarValue.NULL;
+  }
+
+  private static InputValue scalar(
+      TypeRef type, @Nullable Object input, ValueConverter converter, List<String> faults) {
+    try {
+      return new InputValue.ScalarValue(Scalars.ofVariable(type.baseName(), input, converter));
+    } catch (DefraException rejected) {
+      faults.add(Scalars.fault(type, InputText.excerpt(input), rejected));
       return InputValue.ScalarValue.NULL;
     }
-    return new InputValue.ScalarValue(value);
   }
 
-  private static @Nullable Value ofNamed(TypeDef named, Object input) {
-    if (named instanceof TypeDef.EnumType choice) {
-      return input instanceof String name && choice.values().containsKey(name)
-          ? new Value.Text(name)
-          : null;
-    }
-    return LooseScalars.coerce(named.name(), input);
-  }
-
-  private List<InputValue> elements(TypeRef element, Object input, List<String> faults) {
+  private List<InputValue> elements(
+      TypeRef element, Object input, ValueConverter converter, List<String> faults) {
     if (!(input instanceof List<?> list)) {
-      return List.of(coerce(element, input, faults));
+      return List.of(coerce(element, input, converter, faults));
     }
     var elements = new ArrayList<InputValue>(list.size());
     for (Object item : list) {
       var inner = new ArrayList<String>();
-      elements.add(coerce(element, item, inner));
+      elements.add(coerce(element, item, converter, inner));
       for (int i = 0; i < inner.size() && faults.size() < FAULTS_MAX; i++) {
         faults.add("In element #" + elements.size() + ": " + inner.get(i));
       }
@@ -157,14 +162,16 @@ public final class VariableValues {
       TypeDef.Input field = type.fields().get(String.valueOf(member.getKey()));
       String name = String.valueOf(member.getKey());
       if (field != null) {
-        members.put(name, member(field, member.getValue(), faults));
+        members.put(name, member(type, field, member.getValue(), faults));
       } else if (isEquality(name)) {
-        members.put(name, new InputValue.ScalarValue(LooseScalars.json(member.getValue())));
+        members.put(
+            name,
+            scalar(TypeRef.named("JSON"), member.getValue(), ValueConverter.ARGUMENT, faults));
       }
     }
     for (TypeDef.Input field : type.fields().values()) {
       if (field.type() instanceof TypeRef.NonNull && !object.containsKey(field.name())) {
-        member(field, null, faults);
+        member(type, field, null, faults);
       }
     }
     return new InputValue.ObjectValue(members);
@@ -174,46 +181,13 @@ public final class VariableValues {
     return isFilter && (name.equals("_eq") || name.equals("_ne"));
   }
 
-  private InputValue member(TypeDef.Input field, @Nullable Object input, List<String> faults) {
+  private InputValue member(
+      TypeDef.InputType type, TypeDef.Input field, @Nullable Object input, List<String> faults) {
     var inner = new ArrayList<String>();
-    InputValue value = coerce(field.type(), input, inner);
+    InputValue value = coerce(field.type(), input, Scalars.converter(type), inner);
     for (int i = 0; i < inner.size() && faults.size() < FAULTS_MAX; i++) {
       faults.add("In field \"" + field.name() + "\": " + inner.get(i));
     }
     return value;
-  }
-
-  /** Returns the JSON text of an input value. */
-  private static String print(Object input) {
-    byte[] json = new JsonWriter().value(json(LooseScalars.json(input))).toBytes();
-    return new String(json, StandardCharsets.UTF_8);
-  }
-
-  /** Converts a coerced value to stored JSON, where every number is a float. */
-  static Value json(Value value) {
-    return json(value, Value.Float64::new);
-  }
-
-  /**
-   * Converts a coerced value to JSON.
-   *
-   * @param whole converts the value of an Int
-   */
-  static Value json(Value value, LongFunction<Value> whole) {
-    return switch (value.type()) {
-      case INT -> whole.apply(((Value.Int) value).value());
-      case FLOAT32 -> new Value.Float64(((Value.Float32) value).value());
-      case LIST -> {
-        var items = new ArrayList<Value>();
-        ((Value.Items) value).values().forEach(it -> items.add(json(it, whole)));
-        yield new Value.Items(items);
-      }
-      case MAP -> {
-        var fields = new TreeMap<String, Value>();
-        ((Value.Fields) value).values().forEach((name, it) -> fields.put(name, json(it, whole)));
-        yield new Value.Fields(fields);
-      }
-      case NULL, BOOL, FLOAT64, TEXT -> value;
-    };
   }
 }

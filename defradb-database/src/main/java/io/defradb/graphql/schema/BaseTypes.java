@@ -43,7 +43,7 @@ final class BaseTypes {
             "CRDTType",
             "How concurrent changes of a field are merged.",
             "lww",
-            "The last write wins.",
+            "Of concurrent writes, the one with more writes before it wins, then the greater value.",
             "pcounter",
             "A counter that only grows.",
             "pncounter",

@@ -1,16 +1,17 @@
 package io.defradb.graphql.sdl;
 
+import io.defradb.graphql.validation.Scalars;
+import io.defradb.document.ValueConverter;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import io.defradb.graphql.parse.Literals;
+
 import io.defradb.graphql.syntax.Literal;
 import io.defradb.graphql.syntax.Node;
 import io.defradb.graphql.syntax.SdlDocument;
 import io.defradb.graphql.syntax.TypeRef;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * Parses the {@code @default} directive in a GraphQL schema (SDL) into the default value of a
@@ -63,9 +64,16 @@ final class DefaultDirectiveReader {
           "Arg",
           argumentName);
     }
-    return typeName.equals("JSON")
-        ? json(argument.value())
-        : Literals.scalar(typeName, argument.value());
+    try {
+      return Scalars.ofLiteral(
+          typeName, argument.value(), name -> Value.NULL, ValueConverter.EXACT);
+    } catch (DefraException rejected) {
+      throw new DefraException(
+          ErrorCode.INVALID_SCHEMA,
+          "default value is invalid",
+          Map.of("Field", field.name()),
+          rejected);
+    }
   }
 
   private static DefraException mismatch(String field, String expected, String actual) {
@@ -75,18 +83,5 @@ final class DefaultDirectiveReader {
     context.put("Actual", actual);
     return new DefraException(
         ErrorCode.INVALID_SCHEMA, "default value type must match field type", context, null);
-  }
-
-  /** Converts a JSON literal. Strings stay strings; all numbers become floats. */
-  private static Value json(Literal literal) {
-    if (literal instanceof Literal.ListValue list) {
-      return new Value.Items(list.values().stream().map(DefaultDirectiveReader::json).toList());
-    }
-    if (literal instanceof Literal.ObjectValue object) {
-      var fields = new TreeMap<String, Value>();
-      object.members().forEach(member -> fields.put(member.name(), json(member.value())));
-      return new Value.Fields(fields);
-    }
-    return Literals.scalar("", literal);
   }
 }

@@ -25,12 +25,11 @@ final class DirectiveCheck {
       Set.of("constraints", "crdt", "default", "policy", "relation");
 
   private final TypeSystem own;
-  private final LiteralCheck literals;
+
   private final List<String> faults = new ArrayList<>();
 
   private DirectiveCheck(TypeSystem own) {
     this.own = own;
-    this.literals = new LiteralCheck(own, Integer.MAX_VALUE);
   }
 
   /**
@@ -80,6 +79,9 @@ final class DirectiveCheck {
   }
 
   private void arguments(Node.Directive directive, TypeDef.Directive known, String place) {
+    var literals =
+        new LiteralCheck(
+            own, directive.name().equals("default") ? Long.MAX_VALUE : Integer.MAX_VALUE);
     var names = new HashSet<String>();
     for (Node.Argument argument : directive.arguments()) {
       TypeDef.Input input = known.arguments().get(argument.name());

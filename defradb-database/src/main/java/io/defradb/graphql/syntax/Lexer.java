@@ -1,6 +1,5 @@
 package io.defradb.graphql.syntax;
 
-import io.defradb.text.HalfSurrogates;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -147,7 +146,7 @@ final class Lexer {
       }
       at++;
       if (c == '"') {
-        return new Token(Token.Kind.STRING, HalfSurrogates.escape(text.toString()), start);
+        return new Token(Token.Kind.STRING, text.toString(), start);
       }
       if (c == '\\') {
         escape(text);

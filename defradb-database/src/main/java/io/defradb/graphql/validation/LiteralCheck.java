@@ -1,5 +1,8 @@
 package io.defradb.graphql.validation;
 
+import io.defradb.error.DefraException;
+import io.defradb.document.ValueConverter;
+import io.defradb.document.Value;
 import io.defradb.graphql.schema.TypeDef;
 import io.defradb.graphql.schema.TypeSystem;
 import io.defradb.graphql.syntax.Literal;
@@ -43,19 +46,23 @@ public final class LiteralCheck {
    * @param literal the literal; null if absent
    */
   public List<String> faults(TypeRef type, @Nullable Literal literal) {
+    return faults(type, literal, ValueConverter.ARGUMENT);
+  }
+
+  private List<String> faults(TypeRef type, @Nullable Literal literal, ValueConverter converter) {
     if (type instanceof TypeRef.NonNull nonNull) {
       if (literal == null || literal instanceof Literal.Null) {
         return List.of("Expected \"" + type + "\", found null.");
       }
-      return faults(nonNull.inner(), literal);
+      return faults(nonNull.inner(), literal, converter);
     }
     if (literal == null || literal instanceof Literal.Null || literal instanceof Literal.Variable) {
       return List.of();
     }
     if (type instanceof TypeRef.ListOf list) {
       return literal instanceof Literal.ListValue listValue
-          ? elementFaults(list.element(), listValue)
-          : faults(list.element(), literal);
+          ? elementFaults(list.element(), listValue, converter)
+          : faults(list.element(), literal, converter);
     }
     TypeDef named = types.base(type);
     if (named instanceof TypeDef.InputType input) {
@@ -63,21 +70,34 @@ public final class LiteralCheck {
           ? memberFaults(input, object)
           : List.of("Expected \"" + input.name() + "\", found not an object.");
     }
-    boolean isValid =
-        named instanceof TypeDef.EnumType choice
-            ? literal instanceof Literal.EnumValue enumValue
-                && choice.values().containsKey(enumValue.name())
-            : ScalarLiterals.isOf(type.baseName(), literal, integerMax);
-    return isValid ? List.of() : List.of("Expected type \"" + type + "\", found " + literal + ".");
+    try {
+      boolean isValid =
+          named instanceof TypeDef.EnumType choice
+              ? literal instanceof Literal.EnumValue enumValue
+                  && choice.values().containsKey(enumValue.name())
+              : isInRange(
+                  Scalars.ofLiteral(type.baseName(), literal, name -> Value.NULL, converter));
+      return isValid ? List.of() : List.of(Scalars.fault(type, literal, null));
+    } catch (DefraException rejected) {
+      return List.of(Scalars.fault(type, literal, rejected));
+    }
   }
 
-  private List<String> elementFaults(TypeRef element, Literal.ListValue listValue) {
+  private boolean isInRange(Value value) {
+    return !(value instanceof Value.Int number)
+        || (number.value() <= integerMax && number.value() >= -integerMax - 1);
+  }
+
+  private List<String> elementFaults(
+      TypeRef element, Literal.ListValue listValue, ValueConverter converter) {
     var faults = new ArrayList<String>();
+    int position = 0;
     for (Literal item : listValue.values()) {
-      // The numbers in the text count the errors of an element, not the elements.
-      int number = 1;
-      for (String fault : faults(element, item)) {
-        faults.add("In element #" + number++ + ": " + fault);
+      position++;
+      // The Go node calls every element #1. Its text is kept where it shows the element itself.
+      int number = item instanceof Literal.ObjectValue ? position : 1;
+      for (String fault : faults(element, item, converter)) {
+        faults.add("In element #" + number + ": " + fault);
       }
       if (faults.size() >= FAULTS_MAX) {
         break;
@@ -88,6 +108,7 @@ public final class LiteralCheck {
 
   private List<String> memberFaults(TypeDef.InputType input, Literal.ObjectValue object) {
     var faults = new ArrayList<String>();
+    ValueConverter converter = Scalars.converter(input);
     var given = new HashMap<String, Literal>();
     for (Literal.Member member : object.members()) {
       given.put(member.name(), member.value());
@@ -99,7 +120,7 @@ public final class LiteralCheck {
       if (faults.size() >= FAULTS_MAX) {
         break;
       }
-      for (String fault : faults(field.type(), given.get(field.name()))) {
+      for (String fault : faults(field.type(), given.get(field.name()), converter)) {
         faults.add("In field \"" + field.name() + "\": " + fault);
       }
     }

@@ -1,8 +1,8 @@
 package io.defradb.query.filter;
 
+import io.defradb.document.ValueConverter;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
-import io.defradb.document.ValueCbor;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.request.Filter.Condition;
@@ -68,20 +68,13 @@ public final class FieldTests {
   }
 
   /**
-   * Returns the operand as a document would store it, so that a filter by a written value finds it.
+   * Returns the operand as a document would store it. An integer that JSON cannot hold is rejected,
+   * because it would match its neighbours.
    */
   private static Value stored(FieldKind kind, Condition.Compare compare) {
-    Value operand = compare.operand();
-    if (kind != FieldKind.DATE_TIME) {
-      return operand;
-    }
-    if (operand instanceof Value.Items items) {
-      return new Value.Items(
-          items.values().stream()
-              .map(item -> ValueCbor.isWrittenAsNull(kind, item) ? Value.NULL : item)
-              .toList());
-    }
-    return ValueCbor.isWrittenAsNull(kind, operand) ? Value.NULL : operand;
+    return kind == FieldKind.JSON
+        ? ValueConverter.EXACT.value(kind, ValueConverter.input(compare.operand()))
+        : compare.operand();
   }
 
   /**

@@ -2,7 +2,6 @@ package io.defradb.query.rule;
 
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
-import io.defradb.document.ValueCbor;
 import io.defradb.query.filter.Numbers;
 import io.defradb.query.plan.Expression;
 import io.defradb.query.plan.PlanNode;
@@ -41,8 +40,8 @@ final class IndexRangeRule implements PlanRule {
       return null;
     }
     FieldKind kind = field.valueKind();
-    Value low = bound(kind, value.written(), "_ge", "_gt");
-    Value high = bound(kind, value.written(), "_le", "_lt");
+    Value low = bound(value.written(), "_ge", "_gt");
+    Value high = bound(value.written(), "_le", "_lt");
     boolean isBounded = !low.isNull() || !high.isNull();
     return isBounded && isOrdered(kind, low) && isOrdered(kind, high)
         ? new PlanNode.IndexRange(
@@ -68,14 +67,11 @@ final class IndexRangeRule implements PlanRule {
         .anyMatch(index -> index.fields().get(0).name().equals(name));
   }
 
-  /**
-   * Returns the operand of the first required comparison, or {@code Value.NULL} without one. The
-   * zero time is not a bound, because it also matches unset fields.
-   */
-  private static Value bound(FieldKind kind, Condition written, String... operators) {
+  /** Returns the operand of the first required comparison, or {@code Value.NULL} without one. */
+  private static Value bound(Condition written, String... operators) {
     for (String operator : operators) {
       Condition.Compare compare = Conjunction.demanded(written, operator);
-      if (compare != null && !ValueCbor.isWrittenAsNull(kind, compare.operand())) {
+      if (compare != null && !compare.operand().isNull()) {
         return compare.operand();
       }
     }

@@ -8,7 +8,6 @@ import io.defradb.cli.command.Console;
 import io.defradb.document.JsonValueReader;
 import io.defradb.error.DefraException;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
@@ -106,25 +105,28 @@ final class DocumentArguments implements AutoCloseable {
     }
   }
 
+  /** Returns the line in which the last document begins, from 1. */
+  int line() {
+    return values.line();
+  }
+
   private static byte @Nullable [] request(byte[] body) throws IOException {
     if (body.length < 100 && EMPTY_LIST.matcher(new String(body, UTF_8)).matches()) {
       return JsonBody.utf8("null"); // as the reference's command; a node accepts [], too
     }
     var values = new JsonValueReader(new ByteArrayInputStream(body));
-    var array = new ByteArrayOutputStream(body.length + 2);
-    int count = 0;
+    var array = new DocumentBatch(1);
     boolean isSequence = true;
     try {
       for (byte[] next = values.next(); next != null; next = values.next()) {
         isSequence &= !values.isArray() && next[0] == '{';
-        array.write(count++ == 0 ? '[' : ',');
-        array.write(next);
+        array.add(next, values.line());
       }
     } catch (DefraException broken) {
       return body; // the node reports the error
     }
-    array.write(']');
-    return count > DOCUMENTS_MAX ? null : isSequence && count > 1 ? array.toByteArray() : body;
+    int count = array.count();
+    return count > DOCUMENTS_MAX ? null : isSequence && count > 1 ? array.finish() : body;
   }
 
   @Override

@@ -5,7 +5,6 @@ import io.defradb.cli.command.CommandException;
 import io.defradb.client.NodeAnswer;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -32,12 +31,14 @@ final class DocumentUpload {
   /** Matches the position of a rejected document in the node's error message. */
   private static final Pattern PLACE = Pattern.compile("\\bDocument: (\\d+) of \\d+");
 
+  private static final Pattern LINE = Pattern.compile("(, Line: | in line )(\\d{1,9})\\b");
+
   private final NodeCall node;
   private final String path;
   private final Map<String, String> parameters;
   private final PrintStream out;
   private final Duration firstPause;
-  private final ByteArrayOutputStream batch = new ByteArrayOutputStream(2 * BATCH_BYTES_MAX);
+
   private long shownNanos = System.nanoTime();
   private long stored;
   private long existing;
@@ -66,41 +67,46 @@ final class DocumentUpload {
 
   void send(DocumentArguments documents) throws IOException, InterruptedException {
     try {
-      int count = 0;
+      DocumentBatch batch = null;
       for (byte[] next = documents.next(); next != null; next = documents.next()) {
-        batch.write(count == 0 ? '[' : ',');
-        batch.write(next);
-        count++;
-        if (count == BATCH_DOCUMENTS_MAX || batch.size() > BATCH_BYTES_MAX) {
-          sendBatch(count);
-          count = 0;
+        if (batch == null) { // begins a line early, because the node does not name line 1
+          batch = new DocumentBatch(Math.max(documents.line() - 1, 1));
+        }
+        batch.add(next, documents.line());
+        if (batch.count() == BATCH_DOCUMENTS_MAX || batch.bytes() > BATCH_BYTES_MAX) {
+          sendBatch(batch);
+          batch = null;
         }
       }
-      if (count > 0) {
-        sendBatch(count);
+      if (batch != null) {
+        sendBatch(batch);
       }
     } catch (DefraException refused) {
       throw new CommandException(
-          state()
-              + "; repeat the command to create the others: "
-              + withPlaceInAll(String.valueOf(refused.getMessage())),
-          refused);
+          state() + "; repeat the command to create the others: " + refused.getMessage(), refused);
     }
     show();
   }
 
   /** Converts the document's position in an error message from the batch to the whole input. */
-  private String withPlaceInAll(String error) {
-    return PLACE
-        .matcher(error)
-        .replaceAll(found -> "Document: " + (stored + Long.parseLong(found.group(1))));
+  private String withPlaceInAll(String error, int linesBefore) {
+    String counted =
+        PLACE
+            .matcher(error)
+            .replaceAll(found -> "Document: " + (stored + Long.parseLong(found.group(1))));
+    return LINE.matcher(counted)
+        .replaceAll(found -> found.group(1) + (linesBefore + Long.parseLong(found.group(2))));
   }
 
-  private void sendBatch(int count) throws IOException, InterruptedException {
-    batch.write(']');
-    byte[] answer = post(batch.toByteArray());
-    batch.reset();
-    stored += count;
+  private void sendBatch(DocumentBatch batch) throws IOException, InterruptedException {
+    byte[] answer;
+    try {
+      answer = post(batch.finish());
+    } catch (CommandException rejected) {
+      throw new CommandException(
+          withPlaceInAll(String.valueOf(rejected.getMessage()), batch.firstLine() - 1));
+    }
+    stored += batch.count();
     if (answer.length > 0) {
       JsonNode counts = NodeCall.parse(answer);
       existing += counts.path("Existing").asLong();

@@ -9,7 +9,7 @@ const KINDS = {
   0: 'None', 1: 'ID', 2: 'Boolean', 3: '[Boolean!]', 4: 'Int', 5: '[Int!]', 6: 'Float64', 7: '[Float64!]', 8: 'Float32', 9: '[Float32!]',
   10: 'DateTime', 11: 'String', 12: '[String!]', 13: 'Blob', 14: 'JSON', 18: '[Boolean]', 19: '[Int]', 20: '[Float64]', 21: '[String]', 22: '[Float32]',
 };
-const MERGES = { 0: '', 1: 'last write', 4: 'counter', 5: 'growing counter' };
+const MERGES = { 0: '', 1: 'most edits, then greater value', 4: 'counter', 5: 'growing counter' };
 
 export async function show(page) {
   const found = await collections();

@@ -69,7 +69,7 @@ class DocumentUploadTest {
     answers.add(Map.entry(502, "<html>"));
     upload();
     assertThat(bodies).hasSize(REQUESTS + 2);
-    assertThat(bodies.get(1)).startsWith("[{\"n\":1000}").isEqualTo(bodies.get(3));
+    assertThat(bodies.get(1)).startsWith("[\n{\"n\":1000},\n{").isEqualTo(bodies.get(3));
   }
 
   /** Unlike other requests, it must not run twice. */
@@ -85,11 +85,12 @@ class DocumentUploadTest {
   void givenADocumentThatIsRefused_thenItsPlaceIsThatAmongAllDocuments() {
     answers.add(accepted());
     answers.add(accepted());
-    answers.add(Map.entry(400, "{\"error\":\"wrong type. Field: n, Document: 12 of 1000\"}"));
+    answers.add(
+        Map.entry(400, "{\"error\":\"wrong type. Field: n, Document: 12 of 1000, Line: 13\"}"));
     assertThatThrownBy(this::upload)
         .hasMessage(
             "2000 documents are stored; repeat the command to create the others: wrong type. Field:"
-                + " n, Document: 2012");
+                + " n, Document: 2012, Line: 2012");
   }
 
   private static Map.Entry<Integer, String> accepted() {

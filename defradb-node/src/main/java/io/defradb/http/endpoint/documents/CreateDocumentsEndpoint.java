@@ -69,12 +69,12 @@ record CreateDocumentsEndpoint() implements Endpoint {
     var creation = new Creation(call, transaction.writer(call.principal()), collection);
     if (takesElementsInTurn(body)) {
       int count = count(body);
-      forEach(documents(body, fields), count, document -> {});
-      forEach(documents(body, fields), count, creation::create);
+      forEach(body, documents(body, fields), count, document -> {});
+      forEach(body, documents(body, fields), count, creation::create);
     } else if (DocumentJson.isArray(body)) {
       List<Map<String, Value>> documents = DocumentJson.parseAll(body, fields);
-      documents.forEach(CreateDocumentsEndpoint::checked);
-      forEach(documents.iterator()::next, documents.size(), creation::create);
+      forEach(body, documents.iterator()::next, documents.size(), JsonFields::requireNoDocId);
+      forEach(body, documents.iterator()::next, documents.size(), creation::create);
     } else {
       creation.create(checked(DocumentJson.parse(body, fields)));
     }
@@ -83,12 +83,15 @@ record CreateDocumentsEndpoint() implements Endpoint {
 
   /** Applies an action to each document. A failure says which document it is about. */
   private static void forEach(
-      Supplier<Map<String, Value>> documents, int count, Consumer<Map<String, Value>> action) {
+      byte[] array,
+      Supplier<Map<String, Value>> documents,
+      int count,
+      Consumer<Map<String, Value>> action) {
     for (int i = 0; i < count; i++) {
       try {
         action.accept(documents.get());
       } catch (DefraException failure) {
-        throw DocumentJson.inList(failure, i, count);
+        throw DocumentJson.inArray(failure, array, i, count);
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.defradb.http.endpoint.documents;
 
+import io.defradb.document.JsonText;
 import io.defradb.db.json.JsonDocuments;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
@@ -25,7 +26,7 @@ record UpdateDocumentEndpoint() implements Endpoint {
         false,
         (transaction, collection) -> {
           new JsonDocuments(transaction, call.principal(), collection)
-              .update(call.pathParameter("docID"), call.body());
+              .update(call.pathParameter("docID"), JsonText.parse(call.body()));
           return Response.empty();
         });
   }

@@ -57,7 +57,7 @@ record UpdateMatchingEndpoint(DocumentFinder finder) implements Endpoint {
           ErrorCode.INVALID_ARGUMENT,
           "unexpected type. Property: data[_docID], Expected: string, Actual: <nil>");
     }
-    if (!matching.isEmpty() && !updater.startsWith("[")) { // a JSON patch has no effect
+    if (!matching.isEmpty()) {
       Map<String, Value> wanted = changes.get();
       JsonFields.requireNoDocId(wanted);
       transaction.checkCapacity(matching.size());
@@ -74,7 +74,12 @@ record UpdateMatchingEndpoint(DocumentFinder finder) implements Endpoint {
   private static Supplier<Map<String, Value>> changes(
       String updater, CollectionVersion collection) {
     boolean isJson = isJson(updater);
-    if (isJson && !updater.startsWith("{") && !updater.startsWith("[")) {
+    if (isJson && updater.startsWith("[")) {
+      throw new DefraException(
+          ErrorCode.INVALID_ARGUMENT,
+          "the updater is a list; give an object with the new values, not a JSON Patch");
+    }
+    if (isJson && !updater.startsWith("{")) {
       throw new DefraException(
           ErrorCode.INVALID_ARGUMENT, "the updater of a document is of invalid type");
     }

@@ -7,7 +7,7 @@ import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.graphql.GraphqlParser;
-import io.defradb.graphql.execution.PlainJson;
+import io.defradb.json.PlainJson;
 import io.defradb.http.endpoint.documents.DocumentFinder;
 import io.defradb.query.RequestRunner;
 import io.defradb.request.Mutation;

@@ -3,7 +3,7 @@ package io.defradb.http.endpoint.graphql;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.defradb.graphql.execution.GraphqlRequest;
-import io.defradb.graphql.execution.PlainJson;
+import io.defradb.json.PlainJson;
 import io.defradb.http.HttpCall;
 import io.defradb.http.JsonBody;
 import io.defradb.json.JsonMembers;

@@ -65,12 +65,21 @@ final class BatchParser {
    * @throws DefraException INVALID_JSON, INVALID_ARGUMENT, TOO_LARGE
    */
   static IngestBatch parse(byte[] body) {
-    try (JsonParser json = FACTORY.createParser(body)) {
+    return parse(body, body);
+  }
+
+  /**
+   * Parses a batch.
+   *
+   * @param structure the text that is parsed; field values are copied from {@code body}
+   */
+  private static IngestBatch parse(byte[] body, byte[] structure) {
+    try (JsonParser json = FACTORY.createParser(structure)) {
       return new BatchParser(body, json).batch();
     } catch (IOException notJson) {
-      byte[] escaped = HalfSurrogates.escapeJson(body);
-      if (escaped != body) {
-        return parse(escaped);
+      byte[] masked = HalfSurrogates.maskJson(structure); // only their operations are rejected
+      if (masked != structure) {
+        return parse(body, masked);
       }
       JsonBody.parse(body); // throws an error that names the cause
       throw new DefraException(ErrorCode.INVALID_JSON, "invalid JSON", notJson);

@@ -1,5 +1,6 @@
-package io.defradb.graphql.execution;
+package io.defradb.json;
 
+import java.math.BigDecimal;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.AbstractMap;
 import java.util.ArrayList;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts Jackson JSON trees, such as GraphQL variables, filters and results, to plain Java maps,
- * lists and scalars. The GraphQL parser accepts values in this form.
+ * lists and scalars. The conversion of field values accepts this form.
  */
 public final class PlainJson {
   private PlainJson() {}
@@ -64,6 +65,11 @@ public final class PlainJson {
     if (node.isIntegralNumber()) {
       return node.canConvertToLong() ? (Number) node.longValue() : node.bigIntegerValue();
     }
-    return node.doubleValue();
+    if (!node.isBigDecimal()) {
+      return node.doubleValue();
+    }
+    // A number that was written with a fraction or an exponent must not look like an integer.
+    BigDecimal decimal = node.decimalValue();
+    return decimal.scale() == 0 ? decimal.setScale(1) : decimal;
   }
 }

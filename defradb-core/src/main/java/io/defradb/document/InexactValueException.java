@@ -1,0 +1,16 @@
+package io.defradb.document;
+
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+
+/**
+ * Thrown for a value that has the right type, but would be changed by storing it. The message names
+ * the cause and the remedy.
+ */
+public final class InexactValueException extends DefraException {
+  private static final long serialVersionUID = 1L;
+
+  InexactValueException(String text) {
+    super(ErrorCode.INVALID_VALUE, text);
+  }
+}
