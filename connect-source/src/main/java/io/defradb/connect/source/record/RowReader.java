@@ -1,13 +1,16 @@
 package io.defradb.connect.source.record;
 
+import java.io.StringWriter;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.client.ImageReader;
 import io.defradb.connect.source.record.EventSchemas.Column;
 import io.defradb.document.DateTimes;
@@ -26,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RowReader implements ImageReader<Struct> {
   private static final Logger LOG = LoggerFactory.getLogger(RowReader.class);
+  private static final JsonFactory JSON = new JsonFactory();
 
   private final VersionSchemas schemas;
   private final Set<List<String>> warned = ConcurrentHashMap.newKeySet();
@@ -76,11 +80,26 @@ public final class RowReader implements ImageReader<Struct> {
               ? Double.parseDouble(json.getText())
               : json.getDoubleValue();
       case FLOAT32 -> Float.parseFloat(json.getText()); // a double would be rounded twice
-      case JSON -> json.<JsonNode>readValueAsTree().toString();
+      case JSON -> jsonText(json);
       case BLOB -> schemas.eventFormat().binary().of(json.getText());
       case DATE_TIME -> time(json.getText(), types, field);
       default -> json.getText();
     };
+  }
+
+  /** Returns a JSON value with the node's digits; Java would print 2e23 as 1.9999999999999998E23. */
+  private static String jsonText(JsonParser json) throws IOException {
+    var text = new StringWriter();
+    try (JsonGenerator copy = JSON.createGenerator(text)) {
+      do {
+        if (json.currentToken().isNumeric()) {
+          copy.writeNumber(json.getText());
+        } else {
+          copy.copyCurrentEvent(json);
+        }
+      } while (!copy.getOutputContext().inRoot() && json.nextToken() != null);
+    }
+    return text.toString();
   }
 
   private Object time(String text, EventSchemas types, String field) {
@@ -88,7 +107,7 @@ public final class RowReader implements ImageReader<Struct> {
       return text;
     }
     Instant time = DateTimes.instant(text);
-    if (time.getNano() % 1_000_000 != 0) {
+    if (!time.equals(time.truncatedTo(ChronoUnit.MILLIS))) {
       warnOnce(
           types,
           field,

@@ -1,5 +1,6 @@
 package io.defradb.connect.source.record;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -145,6 +146,14 @@ class EventMapperTest {
     assertThat(fields(Map.of("field.include.list", "boss"), "{}")).containsExactly("boss_id");
     VersionSchemas schemas = schemas(source(Map.of("field.exclude.list", "boss")));
     assertThat(schemas.isSent("v1", "boss_id")).as("in conflicts").isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"2e+23", "\"a\\n\"", "[]", "{\"a\":[0.00007,-0,{\"b\":null}],\"c\":1e+21}"})
+  void givenAJsonField_whenMapped_thenItsTextIsTheNodes(String json) {
+    Struct value = (Struct) map(Map.of(), "c", "{\"j\":" + json + ",\"n\":7}").get(0).value();
+    assertThat(value.getStruct("after").get("j")).isEqualTo(json);
+    assertThat(value.getStruct("after").get("n")).isEqualTo(7L);
   }
 
   /** The nearest double of the second number lies midway between two floats. */

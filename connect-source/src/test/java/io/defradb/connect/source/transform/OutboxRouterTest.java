@@ -180,7 +180,7 @@ class OutboxRouterTest {
         .hasMessageContainingAll("bae-1", "collection.expand.json.payload");
     event.getStruct("after").put("payload", "[19.90,2e23]");
     assertThat(apply(Map.of("collection.expand.json.payload", "true"), event).value())
-        .isEqualTo(List.of(19.9, 2e23));
+        .isEqualTo(List.of(19.9, Double.parseDouble("2e23")));
   }
 
   @ParameterizedTest
