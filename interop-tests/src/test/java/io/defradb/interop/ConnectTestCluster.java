@@ -1,5 +1,8 @@
 package io.defradb.interop;
 
+import org.apache.kafka.connect.util.FutureCallback;
+import org.apache.kafka.connect.runtime.Herder;
+import org.apache.kafka.connect.runtime.rest.entities.ConnectorInfo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.testing.BrokerSettings;
@@ -11,7 +14,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import kafka.server.KafkaConfig;
 import kafka.server.KafkaRaftServer;
@@ -56,21 +58,16 @@ final class ConnectTestCluster implements AutoCloseable {
   void start(String name, Map<String, String> settings) throws Exception {
     Map<String, String> config = new HashMap<>(settings);
     config.put(ConnectorConfig.NAME_CONFIG, name);
-    var taken = new CompletableFuture<Void>();
-    worker
-        .herder()
-        .putConnectorConfig(
-            name,
-            config,
-            true,
-            (error, created) -> {
-              if (error == null) {
-                taken.complete(null);
-              } else {
-                taken.completeExceptionally(error);
-              }
-            });
+    var taken = new FutureCallback<Herder.Created<ConnectorInfo>>();
+    worker.herder().putConnectorConfig(name, config, true, taken);
     taken.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+  }
+
+  /** Stops and removes a connector. */
+  void delete(String name) throws Exception {
+    var deleted = new FutureCallback<Herder.Created<ConnectorInfo>>();
+    worker.herder().deleteConnectorConfig(name, deleted);
+    deleted.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
   }
 
   /** Throws with the stack trace of a failed task. */

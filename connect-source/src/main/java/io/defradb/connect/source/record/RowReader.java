@@ -87,7 +87,9 @@ public final class RowReader implements ImageReader<Struct> {
     };
   }
 
-  /** Returns a JSON value with the node's digits; Java would print 2e23 as 1.9999999999999998E23. */
+  /**
+   * Returns a JSON value with the node's digits; Java would print 2e23 as 1.9999999999999998E23.
+   */
   private static String jsonText(JsonParser json) throws IOException {
     var text = new StringWriter();
     try (JsonGenerator copy = JSON.createGenerator(text)) {

@@ -149,7 +149,8 @@ class EventMapperTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"2e+23", "\"a\\n\"", "[]", "{\"a\":[0.00007,-0,{\"b\":null}],\"c\":1e+21}"})
+  @ValueSource(
+      strings = {"2e+23", "\"a\\n\"", "[]", "{\"a\":[0.00007,-0,{\"b\":null}],\"c\":1e+21}"})
   void givenAJsonField_whenMapped_thenItsTextIsTheNodes(String json) {
     Struct value = (Struct) map(Map.of(), "c", "{\"j\":" + json + ",\"n\":7}").get(0).value();
     assertThat(value.getStruct("after").get("j")).isEqualTo(json);
