@@ -50,29 +50,38 @@ public record IndexRequest(
     if (fields.stream().anyMatch(field -> field.name().isEmpty())) {
       throw new DefraException(ErrorCode.INVALID_INDEX, "index field missing name");
     }
-    List<IndexDescription.IndexedField> stored = storedFields(collection.schema());
+    List<IndexDescription.IndexedField> stored = storedFields(collection);
     return new IndexDescription(nameOn(collection, stored), id, stored, isUnique);
   }
 
-  private List<IndexDescription.IndexedField> storedFields(Schema schema) {
+  private List<IndexDescription.IndexedField> storedFields(CollectionVersion collection) {
     var stored = new ArrayList<IndexDescription.IndexedField>(fields.size());
     for (IndexDescription.IndexedField field : fields) {
       SchemaField found =
-          schema
+          collection
+              .schema()
               .field(field.name())
-              .orElseThrow(
-                  () ->
-                      new DefraException(
-                          ErrorCode.INVALID_INDEX,
-                          "creating an index on a non-existing property",
-                          "Field",
-                          field.name()));
+              .orElseThrow(() -> notStored(collection, field.name()));
       stored.add(
           found.kind().isRelation()
               ? new IndexDescription.IndexedField(field.name() + "_id", field.isDescending())
               : field);
     }
     return stored;
+  }
+
+  private static DefraException notStored(CollectionVersion collection, String fieldName) {
+    var missing =
+        new DefraException(
+            ErrorCode.INVALID_INDEX,
+            "creating an index on a non-existing property",
+            "Field",
+            fieldName);
+    return collection.place(fieldName) < 0
+        ? missing
+        : missing
+            .with("Place", collection.name() + "." + fieldName)
+            .with("Remedy", "this side of the relation stores nothing, index the other side");
   }
 
   private String nameOn(CollectionVersion collection, List<IndexDescription.IndexedField> stored) {

@@ -246,6 +246,36 @@ class MigrationTest {
   }
 
   @Test
+  void givenLaterRelationsAndAChainOfStoredViews_whenMigrated_thenAllShowTheirRows()
+      throws Exception {
+    start();
+    var there = new MigrationWorkload(address(old), 0);
+    there.send("POST", "/schema", "type Note {text: String}");
+    there.send("POST", "/schema", "type Tag {word: String}");
+    there.send("POST", "/schema", "extend type Tag {note: Note} extend type Note {tags: [Tag]}");
+    String note =
+        there
+            .graphql("mutation {create_Note(input: {text: \"x\"}) {_docID}}")
+            .findValue("_docID")
+            .asText();
+    there.send("POST", "/collections/Tag", "{\"word\":\"w\",\"note\":\"" + note + "\"}");
+    String query = "Note {tags {word}}";
+    for (int i = 0; i < 5; i++) {
+      there.send(
+          "POST",
+          "/view",
+          "{\"Query\":\"%s\",\"SDL\":\"type C%d {tags: JSON}\"}".formatted(query, i));
+      query = "C" + i + " {tags}";
+    }
+
+    MigrationRun run = migrate();
+
+    assertThat(run.exit()).as(run.toString()).isZero();
+    assertThat(new MigrationWorkload(address(here), 0).graphql("{C4 {tags}}").toString())
+        .contains("[{\"word\":\"w\"}]");
+  }
+
+  @Test
   void givenAViewWithoutItsLensModuleHere_whenMigrated_thenTheRestIsMovedAndTheViewIsNamed()
       throws Exception {
     start();

@@ -112,13 +112,14 @@ class SameWritesTest {
   }
 
   @Test
-  void givenASizeForRelatedDocuments_whenDescribed_thenItIsNone() throws Exception {
+  void givenASizeForRelatedDocuments_whenAdded_thenItIsRefused() throws Exception {
     assertThat(
             send(
                 "POST",
                 "/schema",
                 "type B {a: B l: [B] @constraints(size: 3) n: [Int] @constraints(size: 3)}"))
-        .contains("\"RelationName\":\"b_b\",\"DefaultValue\":null,\"Size\":0")
+        .contains("the number of related documents cannot be limited. Place: B.l");
+    assertThat(send("POST", "/schema", "type B {a: B l: [B] n: [Int] @constraints(size: 3)}"))
         .containsOnlyOnce("\"Size\":3");
   }
 

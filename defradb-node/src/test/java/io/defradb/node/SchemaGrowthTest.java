@@ -1,5 +1,6 @@
 package io.defradb.node;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import static org.awaitility.Awaitility.await;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Relations and views of types that are added in several steps. */
+@Tag("slow")
 class SchemaGrowthTest {
 
   private static final String CUSTOMER = "type Customer {name: String}";
@@ -152,6 +154,9 @@ class SchemaGrowthTest {
     assertThat(node.patch("Customer", "invoices", "Int").rejected()).contains("duplicate field");
     assertThat(node.patch("Names", "age", "Int").rejected()).contains("a view cannot be patched");
     assertThat(node.patch("").rejected()).contains("the patch is empty");
+    assertThat(node.patch("[]").rejected()).contains("the patch is empty");
+    assertThat(node.patch("[{'op':'remove','path':'/Invoice'}]").rejected())
+        .contains("a patch cannot remove a type");
     assertThat(
             node.patch(
                     "[{'op':'add','path':'/Customer/Fields/age','value':{'Kind':'Int','DefaultValue':1}}]")
@@ -247,6 +252,18 @@ class SchemaGrowthTest {
           .atMost(Duration.ofMinutes(1))
           .untilAsserted(() -> assertThat(target.text(INVOICES)).isEqualTo(ANN_WITH_INVOICE));
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"upsert", "delete"})
+  void givenAView_whenARecordIsIngested_thenItIsRejected(String operation) throws Exception {
+    node.addView("Customer {name}", "type Names {name: String}").accepted();
+    String batch =
+        "{'position':{'sink':'s','clusterId':'c','topicId':'t','topic':'t','partition':0},"
+            + "'operations':[{'op':'%s','offset':0,'collection':'Names','key':{'name':'bob'}}]}";
+
+    assertThat(node.send("POST", "/ingest", batch.formatted(operation)).rejected())
+        .contains("a view cannot be written");
   }
 
   @Test

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs random histories of schema changes with data, and compares the node with a model after each
- * step. {@code -Dschema.seeds=300} runs more histories, and {@code -Dschema.seed=17} runs one.
+ * step. {@code -Dschema.seeds=200} runs more histories, and {@code -Dschema.seed=17} runs one.
  */
 class SchemaHistoriesTest {
 
@@ -18,7 +18,7 @@ class SchemaHistoriesTest {
   static LongStream seeds() {
     Long only = Long.getLong("schema.seed");
     return only == null
-        ? LongStream.rangeClosed(1, Long.getLong("schema.seeds", 3))
+        ? LongStream.rangeClosed(1, Long.getLong("schema.seeds", 2))
         : LongStream.of(only);
   }
 

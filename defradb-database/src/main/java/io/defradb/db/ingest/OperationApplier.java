@@ -1,5 +1,6 @@
 package io.defradb.db.ingest;
 
+import io.defradb.schema.CollectionVersion;
 import io.defradb.acp.Principal;
 import io.defradb.crdt.Counter;
 import io.defradb.db.DocumentReader;
@@ -62,7 +63,9 @@ final class OperationApplier {
   }
 
   private IngestCollection collection(String name) {
-    return new IngestCollection(transaction.catalog().requireByName(name));
+    CollectionVersion version = transaction.catalog().requireByName(name);
+    version.requireNoView();
+    return new IngestCollection(version);
   }
 
   private Outcome applyByDocId(IngestOperation operation, IngestCollection collection, String id) {

@@ -2,7 +2,6 @@ package io.defradb.graphql.collection;
 
 import io.defradb.schema.change.AddedRelations;
 import io.defradb.schema.change.SchemaChange;
-import java.util.HashSet;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.defradb.db.Catalog;
@@ -54,13 +53,7 @@ final class TypeExtension {
     if (extended.isView()) {
       throw fault("a view cannot be extended: drop it and add it again", extension.name());
     }
-    var names = new HashSet<String>();
-    for (CollectionDraft.Field field : extension.fields()) {
-      SchemaChange.requireNewName(extended, field.name());
-      if (!names.add(field.name())) {
-        throw fault("duplicate field", field.name()).with("Collection", extension.name());
-      }
-    }
+    extension.fields().forEach(field -> SchemaChange.requireNewName(extended, field.name()));
   }
 
   private static DefraException fault(String text, String name) {

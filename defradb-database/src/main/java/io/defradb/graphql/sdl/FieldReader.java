@@ -36,6 +36,9 @@ final class FieldReader {
         size = size(typeName, field, kind, directive);
       }
     }
+    if (crdt == CrdtType.P_COUNTER && isNegative(defaultValue)) {
+      throw error("a pcounter cannot start below 0", typeName, field, "use a pncounter");
+    }
     String given = givenRelationName(field);
     String relationName =
         given == null && kind instanceof SchemaFieldKind.Named named
@@ -50,6 +53,12 @@ final class FieldReader {
         has(field, "primary"),
         defaultValue,
         size);
+  }
+
+  private static boolean isNegative(@Nullable Value value) {
+    return (value instanceof Value.Int integer && integer.value() < 0)
+        || (value instanceof Value.Float64 wide && wide.value() < 0)
+        || (value instanceof Value.Float32 narrow && narrow.value() < 0);
   }
 
   private static boolean has(SdlDocument.Field field, String directive) {

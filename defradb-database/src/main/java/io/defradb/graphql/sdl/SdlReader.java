@@ -1,5 +1,6 @@
 package io.defradb.graphql.sdl;
 
+import java.util.HashSet;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.graphql.schema.TypeSystem;
@@ -52,7 +53,17 @@ public final class SdlReader {
     var fields = new ArrayList<CollectionDraft.Field>();
     var indexes = new ArrayList<IndexRequest>();
     var embeddings = new ArrayList<VectorEmbedding>();
+    var names = new HashSet<String>();
     for (SdlDocument.Field field : type.fields()) {
+      if (!names.add(field.name())) {
+        throw new DefraException(
+            ErrorCode.INVALID_SCHEMA,
+            "duplicate field",
+            "Name",
+            field.name(),
+            "Place",
+            field.place(type.name()));
+      }
       fields.add(FieldReader.read(type.name(), field));
       for (Node.Directive directive : field.directives()) {
         if (directive.name().equals("index")) {

@@ -1,5 +1,7 @@
 package io.defradb.schema.change;
 
+import java.util.Set;
+import java.util.TreeSet;
 import io.defradb.crdt.CrdtType;
 import io.defradb.document.FieldKind;
 import io.defradb.error.DefraException;
@@ -100,6 +102,7 @@ public final class SchemaChange {
         versions.activate(to.versionId());
       }
     }
+    requireNoneRemoved(existing.keySet(), proposed);
     lists.addTo(new AddedRelations(versions), rules);
     return versions.changes();
   }
@@ -113,6 +116,18 @@ public final class SchemaChange {
             "View",
             version.name());
       }
+    }
+  }
+
+  private static void requireNoneRemoved(Set<String> names, List<Schema> proposed) {
+    var removed = new TreeSet<>(names);
+    proposed.forEach(schema -> removed.remove(schema.name()));
+    if (!removed.isEmpty()) {
+      throw new DefraException(
+          ErrorCode.INVALID_SCHEMA,
+          "a patch cannot remove a type: drop the collection",
+          "Name",
+          removed.first());
     }
   }
 

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * A collection definition as a user wrote it in a GraphQL schema, before it is completed, hashed
  * and validated. It can also hold the additions to an existing type.
  *
- * @param fields fields in the order written, without {@code _docID} and relation keys
+ * @param fields fields with distinct names in the order written, without {@code _docID} and
+ *     relation keys
  * @param policy policy that controls access to the documents; null if there is none
  * @param source query of a view; null for a collection
  */

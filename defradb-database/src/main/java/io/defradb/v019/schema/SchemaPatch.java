@@ -54,6 +54,9 @@ public final class SchemaPatch {
         .filter(CollectionVersion::isActive)
         .forEach(version -> existing.put(version.schema().name(), version.schema()));
     JsonPatch patch = JsonPatch.parse(patchText);
+    if (patch.operations().isEmpty()) {
+      throw JsonPatch.fault("the patch is empty, give at least one operation");
+    }
     new FieldNames(existing).resolve(patch);
     ObjectNode tree = JsonNodeFactory.instance.objectNode();
     existing.forEach((name, schema) -> tree.set(name, SchemaJson.tree(schema)));

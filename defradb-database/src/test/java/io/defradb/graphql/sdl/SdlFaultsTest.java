@@ -69,6 +69,15 @@ class SdlFaultsTest {
         of(
             "type A @index(includes: [{field: \"nope\"}]) { x: String }",
             "creating an index on a non-existing property. Field: nope"),
+        of(
+            "type A { a: A\n as: [A]\n as: Int }",
+            "duplicate field. Name: as, Place: A.as (line 3)"),
+        of(
+            "type A { x: Int @crdt(type: pcounter) @default(int: -1) }",
+            "a pcounter cannot start below 0. Place: A.x (line 1), Remedy: use a pncounter"),
+        of(
+            "type A { a: A as: [A] @index }",
+            "creating an index on a non-existing property. Field: as, Place: A.as, Remedy: this side of the relation stores nothing, index the other side"),
         of("type A @index { x: String }", "index missing fields"),
         of("type A { x: String @index(name: \"1 bad\") }", "index with invalid name. Name: 1 bad"),
         of(
