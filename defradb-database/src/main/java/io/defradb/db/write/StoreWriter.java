@@ -336,6 +336,7 @@ public final class StoreWriter implements DocumentWriter {
    * indexes.
    */
   private void requireChangeable(CollectionVersion collection) {
+    collection.requireNoView();
     if (collection.indexes().isEmpty()) {
       requireWritable();
     } else {

@@ -52,11 +52,6 @@ record UpdateMatchingEndpoint(DocumentFinder finder) implements Endpoint {
     Supplier<Map<String, Value>> changes = changes(updater, collection);
     List<DocId> matching =
         finder.find(transaction, call.principal(), collection, body.get("filter"));
-    if (!matching.isEmpty() && collection.isView()) {
-      throw new DefraException(
-          ErrorCode.INVALID_ARGUMENT,
-          "unexpected type. Property: data[_docID], Expected: string, Actual: <nil>");
-    }
     if (!matching.isEmpty()) {
       Map<String, Value> wanted = changes.get();
       JsonFields.requireNoDocId(wanted);
