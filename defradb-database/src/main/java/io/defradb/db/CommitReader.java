@@ -9,6 +9,7 @@ import io.defradb.schema.CollectionVersion;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,6 +89,12 @@ public interface CommitReader {
    * @param to the end, exclusive; {@code null} = the end of the collection
    */
   void scanHeads(CollectionVersion collection, DocId from, @Nullable DocId to, HeadVisitor visitor);
+
+  /**
+   * Passes each document for which an encryption key is stored to {@code visitor}, once per key,
+   * until it returns false.
+   */
+  void scanEncrypted(Predicate<DocId> visitor);
 
   /** Returns the heads of a branchable collection's own chain. */
   List<Cid> collectionHeads(CollectionVersion collection);

@@ -60,7 +60,8 @@ public abstract sealed class DatabaseSession permits EmbeddedDatabase, EmbeddedT
    * @param variables values of the request's variables by name, without {@code $}, of the types
    *     that {@link DocumentCollection} accepts
    * @throws TransactionConflictException if others changed the same documents at the same time
-   * @throws DefraException if the database is too busy; the same request may succeed later
+   * @throws DefraException if the database is too busy or its store fails; the same request may
+   *     succeed later
    */
   public final GraphqlResponse execute(
       String request, Map<String, ? extends @Nullable Object> variables) {
@@ -71,7 +72,8 @@ public abstract sealed class DatabaseSession permits EmbeddedDatabase, EmbeddedT
     try {
       run(!graphql.canWrite(), transaction -> execute(graphql, transaction, json));
     } catch (DefraException failure) {
-      if (failure.code().category() == ErrorCode.Category.RETRY) {
+      if (failure.code().category() == ErrorCode.Category.RETRY
+          || failure.code().isStoreFailure()) {
         throw failure;
       }
       ErrorResponse.write(failure, json);

@@ -1,16 +1,18 @@
 package io.defradb.embedded;
 
-import java.util.stream.Stream;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.RetryingTransactions;
 import io.defradb.db.Transaction;
+import io.defradb.db.backup.UnfinishedExports;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.FeedReader;
 import io.defradb.engine.DatabaseEngine;
 import io.defradb.error.DefraException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,10 +42,13 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
   private final DatabaseEngine engine;
   private final RetryingTransactions transactions;
   private final Feed feed;
+  private final UnfinishedExports exports;
   private final OpenResources open = new OpenResources();
 
-  EmbeddedDatabase(DatabaseEngine engine, Feed feed, RequestServices services) {
+  EmbeddedDatabase(
+      DatabaseEngine engine, Feed feed, UnfinishedExports exports, RequestServices services) {
     super(services);
+    this.exports = exports;
     this.engine = engine;
     this.feed = feed;
     this.transactions = new RetryingTransactions(engine.database(), RETRIES_MAX);
@@ -131,22 +136,22 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
 
   /**
    * Writes all documents to a JSON file, as of one moment. An existing file is replaced when the
-   * new one is complete.
+   * new one is complete. What the file leaves out, such as owners and encryption, is logged.
    *
    * @throws DefraException if the file cannot be written
    */
   public void exportTo(Path file) {
     open.use(
         () -> {
-          DatabaseBackup.export(file, transactions, services().principal());
+          DatabaseBackup.export(file, exports, engine.database(), services().principal());
           return file;
         });
   }
 
   /**
    * Creates the documents of a file that {@link #exportTo} or a node has written. Their collections
-   * must exist. A file of up to 8 MiB is imported completely or not at all. A larger one is
-   * imported in parts: documents that exist are skipped, so an interrupted import can be repeated.
+   * must exist. A failed import changes nothing, unless its error says what is stored. In a file of
+   * more than 8 MiB, documents that exist are skipped.
    *
    * @throws DefraException if the file is invalid, or if one of its documents cannot be created
    */
@@ -156,6 +161,15 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
           DatabaseBackup.restore(file, transactions, services().principal());
           return file;
         });
+  }
+
+  /**
+   * Returns why the store does not work fully, or nothing if it does. With the code {@code
+   * STORAGE_FULL} or {@code STORAGE_FAILED} it recovers by itself when the cause ends; {@code
+   * CORRUPT} needs a backup.
+   */
+  public Optional<DefraException> storeFailure() {
+    return open.use(() -> engine.store().failure());
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.defradb.embedded;
 
 import io.defradb.acp.Principal;
+import io.defradb.db.backup.UnfinishedExports;
 import io.defradb.db.feed.Feed;
 import io.defradb.engine.DatabaseEngine;
 import io.defradb.engine.EngineSettings;
@@ -33,6 +34,7 @@ public final class EmbeddedDatabaseBuilder {
   private @Nullable Bytes encryptionKey;
   private @Nullable Identity identity;
   private Durability durability = Durability.OS;
+  private boolean isLossAccepted;
 
   EmbeddedDatabaseBuilder() {}
 
@@ -84,10 +86,20 @@ public final class EmbeddedDatabaseBuilder {
   }
 
   /**
-   * Opens the database.
+   * Chooses whether a folder whose write-ahead log is damaged is opened with the changes before the
+   * damage. Earlier {@link ChangePosition}s are then no longer valid. Without this, such a folder
+   * is rejected and stays unchanged.
+   */
+  public EmbeddedDatabaseBuilder acceptLostWrites(boolean isAccepted) {
+    this.isLossAccepted = isAccepted;
+    return this;
+  }
+
+  /**
+   * Opens the database. On a full disk it can be read, and written as soon as there is space.
    *
    * @throws DefraException if another process uses the folder, if the encryption key is wrong or
-   *     missing, or if the folder contains something else
+   *     missing, or if the folder contains something else or has lost acknowledged changes
    */
   public EmbeddedDatabase open() {
     var location = directory == null ? StoreLocation.MEMORY : new StoreLocation(directory, null);
@@ -107,7 +119,8 @@ public final class EmbeddedDatabaseBuilder {
     DatabaseEngine engine;
     try {
       engine =
-          DatabaseEngine.open(location.openFiles(), settings, events, clock, new SecureRandom());
+          DatabaseEngine.open(
+              location.openFiles(isLossAccepted), settings, events, clock, new SecureRandom());
     } catch (DefraException failure) {
       throw failure.code() == ErrorCode.ENCRYPTION_KEY_MISMATCH && encryptionKey == null
           ? failure.with(
@@ -116,9 +129,12 @@ public final class EmbeddedDatabaseBuilder {
                   + " `defradb keyring export encryption-key` prints the key in hexadecimal")
           : failure;
     }
+    var exports = new UnfinishedExports(directory);
+    exports.deleteAbandoned();
     return new EmbeddedDatabase(
         engine,
         new Feed(engine.database(), engine.feedState(), events, clock),
+        exports,
         services(signer == null ? Principal.ANONYMOUS : new Principal(signer.did())));
   }
 

@@ -43,6 +43,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -404,6 +405,9 @@ public final class FakeStore
   public Iterator<DocumentHeads> allHeads() {
     return heads.values().iterator();
   }
+
+  @Override
+  public void scanEncrypted(Predicate<DocId> visitor) {}
 
   @Override
   public List<Cid> collectionHeads(CollectionVersion collection) {

@@ -25,6 +25,18 @@ public sealed interface Response {
   /** A response without a body: {@code Content-Length: 0}. */
   record Empty(int status) implements Response {}
 
+  /** A successful response without a body, with a header {@code Defra-Warning} for each warning. */
+  record Warned(List<String> warnings) implements Response {
+    public Warned {
+      warnings = List.copyOf(warnings);
+    }
+
+    @Override
+    public int status() {
+      return 200;
+    }
+  }
+
   /**
    * A complete body: the first {@code length} bytes of {@code bytes}, which belong to the response
    * from then on. The server appends the final newline to JSON.

@@ -44,6 +44,7 @@ final class ResponseWriter {
   private static final AsciiString RETRY_AFTER = AsciiString.cached("Retry-After");
   private static final AsciiString TRANSFER_ENCODING = AsciiString.cached("Transfer-Encoding");
   private static final AsciiString VARY = AsciiString.cached("Vary");
+  private static final AsciiString WARNING = AsciiString.cached("Defra-Warning");
 
   private static final String CONTINUE = "HTTP/1.1 100 Continue\r\n";
   private static final String END = "\r\n";
@@ -82,6 +83,11 @@ final class ResponseWriter {
     if (answer.status() == 405) {
       Router.Match match = server.served().get().router().find(request.method(), request.path());
       match.allowed().forEach(m -> response.headers().add(ALLOW, m.name()));
+    }
+    if (answer instanceof Response.Warned warned) {
+      for (String warning : warned.warnings()) {
+        response.headers().add(WARNING, warning.replaceAll("[^ -~]", "?"));
+      }
     }
     response.headers().set(CONTENT_LENGTH, "0");
     common(request, response.headers(), isKept);

@@ -119,7 +119,8 @@ public final class TransactionSession {
     close();
   }
 
-  private synchronized void invalidate() {
+  /** Makes the transaction unusable, so that a half-done change in it is never committed. */
+  public synchronized void invalidate() {
     isInvalidated = true;
   }
 

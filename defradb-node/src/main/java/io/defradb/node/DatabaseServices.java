@@ -3,6 +3,7 @@ package io.defradb.node;
 import io.defradb.acp.NodeAccess;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
+import io.defradb.db.backup.UnfinishedExports;
 import io.defradb.db.feed.FeedConsumer;
 import io.defradb.engine.DatabaseEngine;
 import io.defradb.engine.EngineSettings;
@@ -110,6 +111,7 @@ final class DatabaseServices implements AutoCloseable {
         Runtime.getRuntime()::gc);
   }
 
+  /** Returns the places for backups, after removing what killed exports have left there. */
   private static BackupPaths backups(NodeConfig config) {
     var own = new ArrayList<Path>();
     own.add(config.rootDirectory());
@@ -118,7 +120,9 @@ final class DatabaseServices implements AutoCloseable {
     if (keyring != null) {
       own.add(keyring.directory());
     }
-    return new BackupPaths(own, config.api().backupFolder());
+    var unfinished = new UnfinishedExports(config.rootDirectory());
+    unfinished.deleteAbandoned();
+    return new BackupPaths(own, config.api().backupFolder(), unfinished);
   }
 
   KeyValueStore store() {

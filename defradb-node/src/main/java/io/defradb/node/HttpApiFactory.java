@@ -121,7 +121,7 @@ record HttpApiFactory(
     endpoints.addAll(TxEndpoints.all(sessions));
     endpoints.addAll(ChangesEndpoints.all(feed(), graphqlParser, clock));
     endpoints.addAll(IngestEndpoints.all(new Ingest(database, feedState::feedId, clock)));
-    endpoints.addAll(BackupEndpoints.all(backups));
+    endpoints.addAll(BackupEndpoints.all(backups, database));
     endpoints.addAll(BlockEndpoints.all());
     endpoints.addAll(ViewEndpoints.all(editor, views, runner));
     endpoints.addAll(LensEndpoints.all(editor, lenses));

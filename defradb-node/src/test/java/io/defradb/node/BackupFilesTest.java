@@ -171,23 +171,24 @@ class BackupFilesTest {
   }
 
   @Test
-  void givenALargeFileWithANumberThatNobodyCanHold_whenImported_thenTheAnswerSaysWhatIsStored()
-      throws Exception {
+  void
+      givenALargeFileWithANumberThatNobodyCanHold_whenImported_thenTheResponseSaysThatNothingIsStored()
+          throws Exception {
     assertThat(backup("import", largeFile(",{\"n\":1e400}")).body())
-        .contains("the import stopped, repeat it", "Documents: 4", "Field: n, Value: 1E+400");
+        .contains("the import failed and changed nothing", "Field: n, Value: 1E+400");
   }
 
   @Test
-  void givenALargeFileWithAnError_whenImported_thenTheAnswerSaysHowManyDocumentsAreStored()
-      throws Exception {
+  void givenALargeFileWithAnError_whenImported_thenNothingIsStored() throws Exception {
     Path file = largeFile(",{\"m\":1}");
-    String repeat = "the import stopped, repeat it to import the other documents: ";
+    String failed = "the import failed and changed nothing: ";
     HttpResponse<String> answer = backup("import", file);
     assertThat(answer.statusCode()).isEqualTo(400);
-    assertThat(answer.body()).contains(repeat, "the given field does not exist", "Documents: 4");
+    assertThat(answer.body()).contains(failed, "the given field does not exist");
 
     String body = "{\"filepath\":\"" + file + "\",\"progress\":true}";
     String events = sendRequest(node, "POST", "/api/v0/backup/import", body).body();
-    assertThat(events).startsWith("data: {\"documents\":").contains("\"error\":\"" + repeat);
+    assertThat(events).startsWith("data: {\"documents\":").contains("\"error\":\"" + failed);
+    assertThat(TestNodes.graphql(node, "{T{n}}")).contains("\"T\":[]");
   }
 }

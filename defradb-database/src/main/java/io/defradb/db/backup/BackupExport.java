@@ -40,13 +40,14 @@ public final class BackupExport {
   /**
    * Returns the collections to export. Call it before the first byte is written.
    *
-   * @param names empty: every active collection, sorted by version ID
+   * @param names empty: every active collection except views, sorted by version ID
    * @throws DefraException COLLECTION_NOT_FOUND
    */
   public List<CollectionVersion> collections(List<String> names) {
     Catalog catalog = transaction.catalog();
     if (names.isEmpty()) {
       return catalog.active().stream()
+          .filter(collection -> !collection.isView())
           .sorted(Comparator.comparing(CollectionVersion::versionId))
           .toList();
     }
@@ -67,19 +68,24 @@ public final class BackupExport {
                     name));
   }
 
-  /** Writes the complete export; does not close {@code out}. */
-  public void write(List<CollectionVersion> collections, OutputStream out) throws IOException {
+  /** Writes the complete export, and returns what it leaves out; does not close {@code out}. */
+  public BackupWarnings write(List<CollectionVersion> collections, OutputStream out)
+      throws IOException {
     DocumentReader documents = transaction.documents(principal);
+    var omissions = new ExportOmissions(transaction, principal, collections);
+    omissions.noteEncrypted();
     try (var newIds = new NewDocIds(documents, collections)) {
       newIds.findEqual();
-      write(collections, documents, newIds, out);
+      write(collections, documents, newIds, omissions, out);
     }
+    return omissions.warnings();
   }
 
   private void write(
       List<CollectionVersion> collections,
       DocumentReader documents,
       NewDocIds newIds,
+      ExportOmissions omissions,
       OutputStream out)
       throws IOException {
     text(out, isPretty ? "{\n" : "{");
@@ -89,16 +95,22 @@ public final class BackupExport {
       separator = isPretty ? ",\n" : ",";
       String name = '"' + collection.name() + '"';
       text(out, isPretty ? "  " + name + ": [\n" : name + ":[");
-      writeDocuments(collection, documents, newIds, out);
+      writeDocuments(collection, documents, newIds, omissions, out);
       text(out, isPretty ? "\n  ]" : "]");
     }
     text(out, isPretty ? "\n}" : "}");
   }
 
   private void writeDocuments(
-      CollectionVersion collection, DocumentReader documents, NewDocIds newIds, OutputStream out)
+      CollectionVersion collection,
+      DocumentReader documents,
+      NewDocIds newIds,
+      ExportOmissions omissions,
+      OutputStream out)
       throws IOException {
     var fields = new BackupFields(collection);
+    List<String> outwardKeys = omissions.outwardKeys(fields);
+    boolean hasNewIds = false;
     String separator = "";
     try (DocumentCursor cursor = documents.scan(collection, null, false)) {
       for (StoredDocument document = cursor.next(); document != null; document = cursor.next()) {
@@ -106,10 +118,15 @@ public final class BackupExport {
         separator = isPretty ? ",\n" : ",";
         var values = fields.values(document);
         String newId = newIds.rewrite(document.docId(), fields, values).text();
+        hasNewIds |= !newId.equals(document.docId().text());
+        omissions.noteLinks(fields, outwardKeys, values);
         values.put(DOC_ID, new Value.Text(document.docId().text()));
         values.put(DOC_ID_NEW, new Value.Text(newId));
         writeDocument(values, out);
       }
+    }
+    if (hasNewIds) {
+      omissions.noteNewDocIds(collection);
     }
   }
 

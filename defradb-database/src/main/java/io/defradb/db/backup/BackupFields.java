@@ -56,6 +56,11 @@ final class BackupFields implements FieldKinds {
     return keys;
   }
 
+  /** Returns the name of a key's relation for messages, such as {@code Post.author}. */
+  String linkName(String key) {
+    return collection.name() + "." + key.substring(0, key.length() - KEY_SUFFIX.length());
+  }
+
   /** Returns the values that are set, by name. */
   TreeMap<String, Value> values(StoredDocument document) {
     var values = new TreeMap<String, Value>();

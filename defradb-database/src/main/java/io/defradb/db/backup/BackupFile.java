@@ -3,6 +3,7 @@ package io.defradb.db.backup;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.error.FileReason;
+import io.defradb.file.FileSync;
 import io.defradb.file.PrivateFiles;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -13,56 +14,76 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * A database backup file on the local disk, which an export writes atomically and an import reads.
  */
 public record BackupFile(Path path) implements BackupSource {
-  private static final Logger LOG = LoggerFactory.getLogger("db");
-
-  /** Writes the content of a file. */
+  /** Writes the content of a file, and returns what it leaves out. */
   @FunctionalInterface
   public interface Content {
-    void write(OutputStream out) throws IOException;
+    BackupWarnings write(OutputStream out) throws IOException;
   }
 
   /**
-   * Writes the file under a temporary name first. An existing file is replaced when the new one is
-   * complete.
+   * Writes the file under a temporary name first. An existing file is replaced in one step, when
+   * the new one is complete and on disk.
    *
-   * @param id unique among running exports, which may write the same file
+   * @return the warnings of the content, which are logged
    * @throws DefraException INVALID_ARGUMENT
    */
-  public void write(Content content, long id) {
-    Path part = Path.of(path + "." + id + ".temp");
+  public List<String> write(Content content, UnfinishedExports unfinished) {
+    long id = ThreadLocalRandom.current().nextLong(1_000_000_000_000L);
+    Path part = unfinished.begin(path, id);
     Path told = Path.of(path + ".temp"); // the name in error messages
-    try {
-      fill(part, content, told);
-      Files.move(part, path, StandardCopyOption.REPLACE_EXISTING);
+    try (FileChannel file = create(part, told)) {
+      BackupWarnings warnings = fill(file, content, told);
+      Files.move(part, path, StandardCopyOption.ATOMIC_MOVE);
+      syncFolder();
+      return warnings.report(path);
     } catch (IOException failure) {
       throw failed("failed to rename file", "rename", told, failure);
     } finally {
-      remove(part);
+      unfinished.end(part, id);
     }
   }
 
-  private static void fill(Path part, Content content, Path told) {
-    try (FileChannel file = create(part, told);
-        var out = new BufferedOutputStream(Channels.newOutputStream(file), 1 << 16)) {
-      content.write(out);
+  private static BackupWarnings fill(FileChannel file, Content content, Path told) {
+    try {
+      lock(file);
+      var out = new BufferedOutputStream(Channels.newOutputStream(file), 1 << 16);
+      BackupWarnings warnings = content.write(out);
       out.flush();
       file.force(true); // sync before the rename: a power failure leaves no partial backup
+      return warnings;
     } catch (IOException failure) {
       throw failed("failed to write file", "write", told, failure);
+    }
+  }
+
+  /** Shows {@link UnfinishedExports} that the file is in use. */
+  private static void lock(FileChannel file) {
+    try {
+      file.tryLock();
+    } catch (IOException unsupported) {
+      // On such a file system, no process can lock the file to delete it either.
+    }
+  }
+
+  private void syncFolder() {
+    try {
+      FileSync.sync(Objects.requireNonNull(path.toAbsolutePath().getParent()));
+    } catch (IOException unsupported) {
+      // Some network file systems, and folders that can only be written, cannot be synced.
     }
   }
 
@@ -70,23 +91,10 @@ public record BackupFile(Path path) implements BackupSource {
     try {
       return FileChannel.open(
           part,
-          Set.of(
-              StandardOpenOption.CREATE,
-              StandardOpenOption.TRUNCATE_EXISTING,
-              StandardOpenOption.WRITE,
-              LinkOption.NOFOLLOW_LINKS),
+          Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
           PrivateFiles.file());
     } catch (IOException failure) {
       throw failed("failed to create file", "open", told, failure);
-    }
-  }
-
-  /** Removes the incomplete file of a failed export. */
-  private static void remove(Path part) {
-    try {
-      Files.deleteIfExists(part);
-    } catch (IOException another) {
-      LOG.warn("Cannot remove the incomplete file of a failed export", another);
     }
   }
 
@@ -107,6 +115,25 @@ public record BackupFile(Path path) implements BackupSource {
       return new BufferedInputStream(Files.newInputStream(path), 1 << 16);
     } catch (IOException failure) {
       throw failed("failed to open file", "open", path, failure);
+    }
+  }
+
+  /**
+   * Rejects a file of values that is to be restored as a history, and the reverse.
+   *
+   * @throws DefraException INVALID_ARGUMENT, also if it cannot be read
+   */
+  public void requireKind(boolean isHistory) {
+    try (InputStream in = open()) {
+      if (isHistory ? in.read() == '{' : ExistingBackup.isHistory(in)) {
+        String text =
+            isHistory
+                ? "not a complete history file: it is a JSON file, import it without --history"
+                : "the file is an export with history: import it with --history";
+        throw new DefraException(ErrorCode.INVALID_ARGUMENT, text, "Filepath", path);
+      }
+    } catch (IOException failure) {
+      throw unreadable(failure);
     }
   }
 

@@ -8,8 +8,7 @@ import java.io.IOException;
 
 /**
  * Imports a JSON backup in one transaction, completely or not at all, and restores the references
- * between documents. DocIDs are derived from the values. Use {@link BatchedImport} for larger
- * files.
+ * between documents. DocIDs are derived from the values. Use {@link LargeImport} for larger files.
  */
 public final class BackupImport {
   /**
@@ -45,15 +44,18 @@ public final class BackupImport {
    * @param wording words the errors of the file's JSON
    * @throws DefraException INVALID_JSON, COLLECTION_NOT_FOUND, and the errors of a create
    */
-  public static void read(
+  public static BackupWarnings read(
       Transaction transaction, Principal principal, BackupSource file, JsonWording wording)
       throws IOException {
+    var warnings = new BackupWarnings();
     try (var imported = new ImportedDocuments()) {
       var documents = new DocumentImport(transaction, principal, imported, null);
       try (BackupReader reader = reader(transaction, file, wording)) {
         for (BackupDocument next = reader.next(); next != null; next = reader.next()) {
           documents.create(next);
           imported.keep();
+          warnings.noteCreated(
+              BackupExport.collection(transaction.catalog(), next.collection()), principal);
         }
       }
       if (imported.hasMoved()) {
@@ -64,6 +66,7 @@ public final class BackupImport {
         }
       }
     }
+    return warnings;
   }
 
   private static BackupReader reader(

@@ -8,15 +8,13 @@ import io.defradb.json.JsonWording;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Imports a JSON backup of any size, with one transaction for each batch of documents. Existing
- * documents stay unchanged, so an interrupted import can be completed by repeating it. For one
- * thread at a time.
+ * Imports a JSON backup of any size in batches of documents, for which {@link LargeImport} provides
+ * the transactions. Existing documents stay unchanged, so an import can be repeated. For one thread
+ * at a time.
  */
 public final class BatchedImport implements AutoCloseable {
   private static final int BATCH_DOCUMENTS_MAX = 500;
@@ -28,7 +26,7 @@ public final class BatchedImport implements AutoCloseable {
   private final JsonWording wording;
   private final long documents;
   private final ImportedDocuments imported = new ImportedDocuments();
-
+  private final BackupWarnings warnings = new BackupWarnings();
   private final ChangedDocuments changed = new ChangedDocuments();
   private BackupReader reader;
   private boolean isCorrecting;
@@ -38,7 +36,7 @@ public final class BatchedImport implements AutoCloseable {
   /**
    * The progress of an import.
    *
-   * @param documents number of stored documents
+   * @param documents number of imported documents
    * @param existing how many of them existed before
    * @param total number of documents in the file
    */
@@ -50,7 +48,7 @@ public final class BatchedImport implements AutoCloseable {
    * @param wording words the errors of the file's JSON
    * @throws DefraException INVALID_JSON, COLLECTION_NOT_FOUND
    */
-  public BatchedImport(
+  BatchedImport(
       BackupSource file,
       HistoryRestore.Transactions transactions,
       Principal principal,
@@ -93,16 +91,20 @@ public final class BatchedImport implements AutoCloseable {
         wording);
   }
 
-  public Progress progress() {
+  BackupWarnings warnings() {
+    return warnings;
+  }
+
+  Progress progress() {
     return new Progress(isCorrecting ? documents : read, existing, documents);
   }
 
   /**
    * Imports the next batch. Returns false after the last one.
    *
-   * @throws DefraException as {@link BackupImport#read}, with the number of documents stored so far
+   * @throws DefraException the errors of {@link BackupImport#read}
    */
-  public boolean step() throws IOException {
+  boolean step() throws IOException {
     try {
       List<BackupDocument> batch = batch();
       if (batch.isEmpty()) {
@@ -118,8 +120,6 @@ public final class BatchedImport implements AutoCloseable {
       return true;
     } catch (UncheckedIOException failure) {
       throw failure.getCause();
-    } catch (DefraException refused) {
-      throw stopped(refused);
     }
   }
 
@@ -160,7 +160,12 @@ public final class BatchedImport implements AutoCloseable {
     int found = 0;
     try {
       for (BackupDocument document : batch) {
-        found += creating.create(document) ? 0 : 1;
+        if (creating.create(document)) {
+          warnings.noteCreated(
+              BackupExport.collection(transaction.catalog(), document.collection()), principal);
+        } else {
+          found++;
+        }
       }
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
@@ -178,17 +183,6 @@ public final class BatchedImport implements AutoCloseable {
       throw new UncheckedIOException(failure);
     }
     return true;
-  }
-
-  private DefraException stopped(DefraException refused) {
-    Map<String, Object> context = new LinkedHashMap<>();
-    context.put("Stored", progress().documents());
-    context.put("Documents", documents);
-    return new DefraException(
-        refused.code(),
-        "the import stopped, repeat it to import the other documents",
-        context,
-        refused);
   }
 
   @Override

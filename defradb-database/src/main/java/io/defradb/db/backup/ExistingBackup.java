@@ -30,6 +30,12 @@ public final class ExistingBackup {
 
   private static boolean isHistory(Path file) throws IOException {
     try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
+      return isHistory(in);
+    }
+  }
+
+  static boolean isHistory(InputStream in) throws IOException {
+    try {
       var history = new CarReader(in);
       history.header();
       CarReader.Section first = history.next();

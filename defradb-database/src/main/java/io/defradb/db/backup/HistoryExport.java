@@ -7,20 +7,23 @@ import io.defradb.dag.DagLink;
 import io.defradb.db.CommitAccess;
 import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
+import io.defradb.db.backup.BackupWarnings.Kind;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,21 +44,35 @@ public final class HistoryExport {
     this.principal = principal;
   }
 
-  /** Writes the complete export; does not close {@code out}. */
-  public void write(List<CollectionVersion> collections, OutputStream out) throws IOException {
+  /** Writes the complete export, and returns what it leaves out; does not close {@code out}. */
+  public BackupWarnings write(List<CollectionVersion> collections, OutputStream out)
+      throws IOException {
     var car = new CarWriter(out);
     byte[] start = new HistoryMark.Start().encode();
     car.header(List.of(BlockCodec.cid(start)));
     car.block(BlockCodec.cid(start), start);
-    Set<String> wanted =
-        collections.stream().map(CollectionVersion::collectionId).collect(Collectors.toSet());
+    byte[] names =
+        new HistoryMark.Collections(collections.stream().map(this::entry).toList()).encode();
+    car.block(BlockCodec.cid(names), names);
+    var omissions = new ExportOmissions(transaction, principal, collections);
+    Map<String, String> wanted = new HashMap<>();
+    for (CollectionVersion collection : collections) {
+      wanted.put(collection.collectionId(), collection.name());
+      var fields = new BackupFields(collection);
+      for (String key : omissions.outwardKeys(fields)) {
+        omissions.warnings().add(Kind.LINK_TARGETS, fields.linkName(key));
+      }
+    }
     long units = 0;
     Iterator<CommitReader.DocumentHeads> documents = commits.allHeads();
     while (documents.hasNext()) {
       CommitReader.DocumentHeads document = documents.next();
-      if (wanted.contains(document.collectionId()) && access.isVisible(document.docId())) {
+      String name = wanted.get(document.collectionId());
+      if (name != null && access.isVisible(document.docId())) {
         String docId = document.docId().text();
-        unit(car, document.collectionId(), docId, document.composite());
+        if (unit(car, document.collectionId(), docId, document.composite())) {
+          omissions.warnings().add(Kind.KEYS, name);
+        }
         units++;
       }
     }
@@ -69,13 +86,28 @@ public final class HistoryExport {
     }
     byte[] end = new HistoryMark.End(units, car.blocks()).encode();
     car.block(BlockCodec.cid(end), end);
+    return omissions.warnings();
   }
 
-  private void unit(CarWriter car, String collectionId, @Nullable String docId, List<Cid> heads)
+  private HistoryMark.Collections.Entry entry(CollectionVersion collection) {
+    CollectionVersion first =
+        transaction.catalog().byVersionId(collection.collectionId()).orElse(collection);
+    List<String> fields =
+        first.fields().stream()
+            .map(CollectionField::name)
+            .filter(name -> !name.equals("_docID"))
+            .toList();
+    return new HistoryMark.Collections.Entry(
+        collection.collectionId(), collection.name(), collection.policy() != null, fields);
+  }
+
+  /** Writes a unit, and returns whether it has encrypted commits. */
+  private boolean unit(CarWriter car, String collectionId, @Nullable String docId, List<Cid> heads)
       throws IOException {
     Set<Cid> seen = new HashSet<>();
     Deque<Cid> open = new ArrayDeque<>();
     heads.forEach(head -> add(head, seen, open));
+    boolean isEncrypted = false;
     while (!open.isEmpty()) {
       Cid cid = open.remove();
       Bytes raw = raw(cid);
@@ -87,6 +119,7 @@ public final class HistoryExport {
       Cid encryption = block.encryption();
       if (encryption != null && seen.add(encryption)) {
         key(car, encryption);
+        isEncrypted = true;
       }
       Cid signature = block.signature();
       if (signature != null) {
@@ -103,6 +136,7 @@ public final class HistoryExport {
     }
     byte[] mark = new HistoryMark.Unit(collectionId, docId, heads).encode();
     car.block(BlockCodec.cid(mark), mark);
+    return isEncrypted;
   }
 
   private static void add(Cid cid, Set<Cid> seen, Deque<Cid> open) {

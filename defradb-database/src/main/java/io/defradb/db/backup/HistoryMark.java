@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * {"defradb-history": {"version": 1}}                                first, and the file's root
+ * {"collections": [[id, name, has a policy, [field..]]..]}           second; older files lack it
  * {"unit": {"docID": text or null, "heads": [link..], "collection": text}}   after its blocks
  * {"end": {"units": n, "blocks": n}}                                 last, if the file is complete
  * </pre>
@@ -37,6 +38,28 @@ sealed interface HistoryMark {
           .text("version")
           .integer(VERSION)
           .toBytes();
+    }
+  }
+
+  /** Describes the exported collections, so that a restore can name those that it lacks. */
+  record Collections(List<Entry> entries) implements HistoryMark {
+    /**
+     * One collection.
+     *
+     * @param name empty if the file does not have it
+     * @param firstFields the field names of its first version, from which its ID is derived
+     */
+    record Entry(String id, String name, boolean hasPolicy, List<String> firstFields) {}
+
+    @Override
+    public byte[] encode() {
+      var out = new CborWriter(256).mapHeader(1).text("collections").arrayHeader(entries.size());
+      for (Entry entry : entries) {
+        out.arrayHeader(4).text(entry.id).text(entry.name).bool(entry.hasPolicy);
+        out.arrayHeader(entry.firstFields.size());
+        entry.firstFields.forEach(out::text);
+      }
+      return out.toBytes();
     }
   }
 
@@ -94,6 +117,7 @@ sealed interface HistoryMark {
       String kind = in.text();
       return switch (kind) {
         case "defradb-history" -> start(in);
+        case "collections" -> collections(in);
         case "unit" -> unit(in);
         case "end" -> end(in);
         default -> null;
@@ -110,6 +134,22 @@ sealed interface HistoryMark {
       throw CarReader.corrupt("the version is unknown");
     }
     return new Start();
+  }
+
+  private static Collections collections(CborReader in) {
+    List<Collections.Entry> entries = new ArrayList<>();
+    for (int left = in.arrayHeader(); left > 0; left--) {
+      in.arrayHeader();
+      String id = in.text();
+      String name = in.text();
+      boolean hasPolicy = in.bool();
+      List<String> fields = new ArrayList<>();
+      for (int names = in.arrayHeader(); names > 0; names--) {
+        fields.add(in.text());
+      }
+      entries.add(new Collections.Entry(id, name, hasPolicy, fields));
+    }
+    return new Collections(entries);
   }
 
   private static Unit unit(CborReader in) {

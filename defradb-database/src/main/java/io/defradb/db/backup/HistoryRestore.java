@@ -5,6 +5,8 @@ import io.defradb.dag.BlockCodec;
 import io.defradb.db.BlockMerger;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
+import io.defradb.db.UnshownField;
+import io.defradb.db.backup.BackupWarnings.Kind;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
 import io.defradb.error.DefraException;
@@ -17,6 +19,7 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,29 +30,39 @@ import org.jspecify.annotations.Nullable;
  * Restores documents with their full commit history from a backup in the IPLD CAR format, by
  * merging its commits. The commits are applied like those of a peer: all CIDs and signatures are
  * checked, and documents keep their DocIDs. Existing commits stay unchanged, so a restore can be
- * repeated, or continued after an interruption. Each transaction stores many complete documents.
- * Call {@link #check} on the whole file first.
+ * repeated, or continued after an interruption. Each part holds many complete documents. {@link
+ * HistoryImport} checks the file first, and decides which transactions the parts get.
  */
 public final class HistoryRestore {
   private static final int UNITS_MAX = 100;
   private static final long BYTES_MAX = 16L << 20;
   private static final int COMMITS_MAX = 5_000;
+  private static final int COLLECTIONS_MAX = 100_000;
 
   private final Transactions transactions;
   private final Principal principal;
+  private final BackupWarnings warnings;
   private final Map<Cid, Bytes> fetched = new HashMap<>();
   private final List<Bytes> keys = new ArrayList<>();
   private final Set<Cid> keysExpected = new HashSet<>();
   private final List<HistoryMark.Unit> units = new ArrayList<>();
   private long bytes;
 
-  /** Runs work in its own transaction, and repeats it after a conflict. */
+  /** Runs a part of a restore in a transaction. It may repeat the part after a conflict. */
   @FunctionalInterface
   public interface Transactions {
     <T> T transact(Function<Transaction, T> work);
   }
 
-  public HistoryRestore(Transactions transactions, Principal principal) {
+  /**
+   * The result of {@link #check}.
+   *
+   * @param collections those that have a unit
+   */
+  public record Contents(List<HistoryMark.Collections.Entry> collections, long units) {}
+
+  HistoryRestore(Transactions transactions, Principal principal, BackupWarnings warnings) {
+    this.warnings = warnings;
     this.transactions = transactions;
     this.principal = principal;
   }
@@ -59,7 +72,7 @@ public final class HistoryRestore {
    *
    * @throws DefraException INVALID_ARGUMENT
    */
-  public static void check(InputStream in) throws IOException {
+  public static Contents check(InputStream in) throws IOException {
     var car = new CarReader(in);
     List<Cid> roots = car.header();
     CarReader.Section section = car.next();
@@ -73,12 +86,22 @@ public final class HistoryRestore {
     long blocks = 0;
     long unitsRead = 0;
     HistoryMark last = null;
+    Map<String, HistoryMark.Collections.Entry> described = new HashMap<>();
+    Set<String> used = new LinkedHashSet<>();
     for (; section != null; section = car.next()) {
       if (last instanceof HistoryMark.End) {
         throw CarReader.corrupt("it continues after its end");
       }
       last = HistoryMark.read(section.bytes());
-      unitsRead += last instanceof HistoryMark.Unit ? 1 : 0;
+      if (last instanceof HistoryMark.Collections collections) {
+        described.clear();
+        collections.entries().forEach(entry -> described.put(entry.id(), entry));
+      } else if (last instanceof HistoryMark.Unit unit) {
+        unitsRead++;
+        if (used.add(unit.collectionId()) && used.size() > COLLECTIONS_MAX) {
+          throw CarReader.corrupt("it has too many collections");
+        }
+      }
       blocks++;
     }
     if (!(last instanceof HistoryMark.End end)) {
@@ -87,10 +110,16 @@ public final class HistoryRestore {
     if (end.blocks() != blocks - 1 || end.units() != unitsRead) {
       throw CarReader.corrupt("blocks are missing");
     }
+    return new Contents(used.stream().map(id -> entry(described, id)).toList(), unitsRead);
+  }
+
+  private static HistoryMark.Collections.Entry entry(
+      Map<String, HistoryMark.Collections.Entry> described, String id) {
+    return described.getOrDefault(id, new HistoryMark.Collections.Entry(id, "", false, List.of()));
   }
 
   /** Applies all commits of the file. */
-  public void read(InputStream in) throws IOException {
+  void read(InputStream in) throws IOException {
     var car = new CarReader(in);
     car.header();
     for (CarReader.Section section = car.next(); section != null; section = car.next()) {
@@ -160,28 +189,54 @@ public final class HistoryRestore {
     for (int i = from; i < units.size(); i++) {
       HistoryMark.Unit unit = units.get(i);
       CollectionVersion collection = collection(transaction, unit.collectionId());
-      var rights = new RestoreRights(transaction, principal, collection, docId(unit.docId()));
-      boolean isWhole =
-          unit.heads().stream()
-              .allMatch(
-                  head ->
-                      isComplete(
-                          merger.merge(collection, head, fetched, COMMITS_MAX, rights::require)));
-      rights.registerNew();
-      if (!isWhole) {
-        return i;
+      try {
+        if (!apply(transaction, merger, collection, unit)) {
+          return i;
+        }
+      } catch (DefraException failure) {
+        DefraException named = failure.with("Collection", collection.name());
+        throw unit.docId() == null ? named : named.with("DocID", unit.docId());
       }
     }
     return units.size();
+  }
+
+  /** Applies as much of a unit as fits into one part. Returns whether it is complete. */
+  private boolean apply(
+      Transaction transaction,
+      BlockMerger merger,
+      CollectionVersion collection,
+      HistoryMark.Unit unit) {
+    DocId docId = docId(unit.docId());
+    var rights = new RestoreRights(transaction, principal, collection, docId);
+    boolean isWhole = true;
+    for (int i = 0; isWhole && i < unit.heads().size(); i++) {
+      MergeOutcome.Applied applied =
+          applied(
+              merger.merge(collection, unit.heads().get(i), fetched, COMMITS_MAX, rights::require));
+      if (!applied.violations().isEmpty()) {
+        warnings.add(Kind.NOT_UNIQUE, collection.name());
+      }
+      isWhole = applied.isComplete();
+    }
+    if (rights.registerNew()) {
+      warnings.noteCreated(collection, principal);
+    }
+    if (docId != null) {
+      for (UnshownField unshown : merger.unshownFields(collection, docId)) {
+        warnings.add(Kind.UNSHOWN, collection.name() + "." + unshown.field());
+      }
+    }
+    return isWhole;
   }
 
   private static @Nullable DocId docId(@Nullable String text) {
     return text == null ? null : DocIds.parse(text);
   }
 
-  private static boolean isComplete(MergeOutcome outcome) {
+  private static MergeOutcome.Applied applied(MergeOutcome outcome) {
     if (outcome instanceof MergeOutcome.Applied done) {
-      return done.isComplete();
+      return done;
     }
     throw CarReader.corrupt(
         outcome instanceof MergeOutcome.MissingKeys

@@ -83,15 +83,18 @@ final class RestoreRights {
   /**
    * Registers the owner of a new document. Call it in the transaction that stores its first part,
    * because everyone can access a document without an owner.
+   *
+   * @return whether the document is new
    */
-  void registerNew() {
+  boolean registerNew() {
     if (docId == null || !isNew) {
-      return;
+      return false;
     }
     if (!isHere(docId)) {
       throw CarReader.corrupt("a document without commits");
     }
     transaction.access().registerCreated(principal, collection, docId);
+    return true;
   }
 
   private DefraException forbidden() {

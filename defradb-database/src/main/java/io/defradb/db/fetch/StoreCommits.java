@@ -2,6 +2,7 @@ package io.defradb.db.fetch;
 
 import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
+import io.defradb.dag.EncryptionBlock;
 import io.defradb.db.CommitReader;
 import io.defradb.db.apply.CommitList;
 import io.defradb.db.apply.HeadList;
@@ -21,11 +22,13 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.Cursor;
+import io.defradb.storage.KeyRange;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +78,15 @@ public final class StoreCommits implements CommitReader {
       return Optional.empty();
     }
     return Optional.of(BlockCodec.read(raw.unsafeArray()));
+  }
+
+  @Override
+  public void scanEncrypted(Predicate<DocId> visitor) {
+    try (Cursor keys = overlay.snapshot().cursor(ColumnFamilies.ENCRYPTION, KeyRange.ALL, false)) {
+      while (keys.next() && visitor.test(EncryptionBlock.decode(keys.value()).docId())) {
+        overlay.check();
+      }
+    }
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.defradb.db.Catalog;
 import io.defradb.db.CommitAccess;
 import io.defradb.db.CommitReader;
 import io.defradb.db.LocalState;
+import io.defradb.db.apply.CommitList;
 import io.defradb.db.keys.BlockLocation;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.log.LogEntry;
@@ -32,6 +33,7 @@ final class MergeSource {
   private final Overlay overlay;
   private final Catalog catalog;
   private final CommitReader stored;
+  private final CommitList own;
   private final LocalState local;
   private final CommitDecoder decoder;
   private final RemovedCommits removed;
@@ -42,11 +44,13 @@ final class MergeSource {
       Overlay overlay,
       Catalog catalog,
       CommitReader stored,
+      CommitList own,
       LocalState local,
       CommitDecoder decoder) {
     this.overlay = overlay;
     this.catalog = catalog;
     this.stored = stored;
+    this.own = own;
     this.local = local;
     this.decoder = decoder;
     this.removed = new RemovedCommits(catalog, stored);
@@ -57,7 +61,7 @@ final class MergeSource {
   }
 
   boolean isApplied(Cid cid) {
-    if (appliedHere.containsKey(cid)) {
+    if (appliedHere.containsKey(cid) || own.block(cid) != null) {
       return true;
     }
     byte[] location = overlay.getUntracked(ColumnFamilies.CID, BlockLocation.key(cid));

@@ -75,7 +75,9 @@ public final class StoreMerger implements BlockMerger {
     this.reader = commits;
     this.local = local;
     this.decoder = decoder;
-    this.source = new MergeSource(target.overlay(), target.catalog(), commits, local, decoder);
+    this.source =
+        new MergeSource(
+            target.overlay(), target.catalog(), commits, target.commits(), local, decoder);
     this.context =
         new MergeContext(target.overlay(), source, signatures, new DeferredFields(local));
   }

@@ -548,8 +548,7 @@ class BackupRoundTripTest {
     int third = 3 + 2; // after one for each time the file is opened
     assertThatThrownBy(() -> readInBatches(to, file, third))
         .isInstanceOf(DefraException.class)
-        .hasMessageContaining("repeat it")
-        .hasMessageContaining("Stored: 1000, Documents: 1200");
+        .hasMessage("disk full");
     assertThat(readInBatches(to, file, Integer.MAX_VALUE))
         .isEqualTo(new BatchedImport.Progress(1_200, 1_000, 1_200));
 

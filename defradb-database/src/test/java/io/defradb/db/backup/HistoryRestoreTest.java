@@ -105,7 +105,8 @@ class HistoryRestoreTest {
           }
         };
 
-    new HistoryRestore(transactions, OWNER).read(new ByteArrayInputStream(exported()));
+    new HistoryRestore(transactions, OWNER, new BackupWarnings())
+        .read(new ByteArrayInputStream(exported()));
 
     assertThat(looks).isGreaterThan(1);
     assertThat(to.heads()).isEqualTo(from.heads());

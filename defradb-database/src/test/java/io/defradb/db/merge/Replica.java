@@ -26,6 +26,7 @@ import io.defradb.db.log.LogImage;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
 import io.defradb.db.txn.StoreDatabase;
+import io.defradb.db.txn.TransactionLimits;
 import io.defradb.db.write.BlockFactory;
 import io.defradb.db.write.IdleCoreExecutor;
 import io.defradb.db.write.StoreWriter.WriteSettings;
@@ -144,6 +145,11 @@ public final class Replica {
   /** Restarts the database like after a kill: unsaved data are lost. */
   public void restart() {
     database = StoreDatabase.open(store, Durability.OS, settings, events);
+  }
+
+  /** Restarts the database with other limits of transactions. */
+  public void restart(TransactionLimits limits) {
+    database = StoreDatabase.open(store, Durability.OS, settings, events, limits);
   }
 
   public DocId create(String collection, String json, EncryptionChoice encryption) {

@@ -42,26 +42,32 @@ final class BackupCommands {
         JsonBody.object()
             .text("filepath", call.arguments().get(0))
             .flag("history", call.isOn("history"))
-            .flag("progress", true);
+            .flag("progress", true)
+            .flag("warnings", true);
     try (OneShotClient.Opened opened =
         NodeCall.of(call).openResult("POST", "/backup/import", Map.of(), body.bytes())) {
       new ImportProgress(call.console().err()).follow(opened.body());
     }
   }
 
-  private static void export(Call call) {
+  private static void export(Call call) throws IOException {
     String format = call.word("format").orElse("json").toLowerCase(Locale.ROOT);
     if (!format.equals("json")) {
       throw new CommandException("invalid export format");
     }
-    NodeCall.of(call)
-        .post(
-            "/backup/export",
-            JsonBody.object()
-                .text("filepath", call.arguments().get(0))
-                .text("format", format)
-                .flag("pretty", call.isOn("pretty"))
-                .flag("history", call.isOn("history"))
-                .texts("collections", call.list("collections")));
+    byte[] response =
+        NodeCall.of(call)
+            .post(
+                "/backup/export",
+                JsonBody.object()
+                    .text("filepath", call.arguments().get(0))
+                    .text("format", format)
+                    .flag("pretty", call.isOn("pretty"))
+                    .flag("history", call.isOn("history"))
+                    .flag("warnings", true)
+                    .texts("collections", call.list("collections")));
+    if (response.length > 0) {
+      ImportProgress.printWarnings(NodeCall.parse(response), call.console().err());
+    }
   }
 }

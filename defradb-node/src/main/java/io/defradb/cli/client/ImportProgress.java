@@ -11,12 +11,11 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * Prints the progress of {@code defradb client backup import} from the server-sent events that the
- * node sends while it imports a large file. The node sends no events for a small one.
+ * node sends while it imports a large file. For a small one it sends only its warnings.
  */
 final class ImportProgress {
   private static final String EVENT = "data: ";
-  private static final String INTERRUPTED =
-      "the node stopped during the import: repeat it to import the other documents";
+  private static final String INTERRUPTED = "the node stopped during the import: repeat it";
   private static final long LINE_MILLIS = 10_000;
 
   private final PrintStream out;
@@ -36,6 +35,9 @@ final class ImportProgress {
           JsonNode event = NodeCall.parse(JsonBody.utf8(line.substring(EVENT.length())));
           isWhole = event.path("done").asBoolean();
           show(event, isWhole);
+          printWarnings(event, out);
+        } else if (line.startsWith("{")) {
+          printWarnings(NodeCall.parse(JsonBody.utf8(line)), out);
         }
       }
     } catch (IOException cut) {
@@ -44,6 +46,11 @@ final class ImportProgress {
     if (!isWhole) {
       throw new CommandException(INTERRUPTED);
     }
+  }
+
+  /** Prints the warnings in the response to an export or import. */
+  static void printWarnings(JsonNode response, PrintStream err) {
+    response.path("warnings").forEach(warning -> err.println("Warning: " + warning.asText()));
   }
 
   private void show(JsonNode event, boolean isDone) {
@@ -58,7 +65,7 @@ final class ImportProgress {
           event.path("documents").asLong()
               + " of "
               + event.path("total").asLong()
-              + " documents are stored"
+              + (isDone ? " documents are stored" : " documents are read")
               + (existing == 0 ? "" : ", " + existing + " of them existed before"));
     }
   }

@@ -7,9 +7,11 @@ import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,16 +24,23 @@ import java.util.Map;
 final class DocIdReader implements AutoCloseable {
   private static final String EVENT = "data:";
 
-  private final Path file;
+  private final FileChannel file;
   private final BufferedReader docIds;
 
   DocIdReader(NodeApi node, String collection) throws IOException {
-    this.file = Files.createTempFile("defradb-migrate", ".txt");
+    // On Linux and macOS the file loses its name at once, so a kill leaves nothing behind.
+    this.file =
+        FileChannel.open(
+            Files.createTempFile("defradb-migrate", ".txt"),
+            StandardOpenOption.READ,
+            StandardOpenOption.WRITE,
+            StandardOpenOption.DELETE_ON_CLOSE);
     try {
       copy(node, collection);
-      this.docIds = Files.newBufferedReader(file);
+      this.docIds =
+          new BufferedReader(Channels.newReader(file.position(0), StandardCharsets.UTF_8));
     } catch (IOException | RuntimeException failure) {
-      Files.deleteIfExists(file);
+      file.close();
       throw failure;
     }
   }
@@ -40,8 +49,8 @@ final class DocIdReader implements AutoCloseable {
     String path = "/collections/" + OneShotClient.escape(collection);
     try (OneShotClient.Opened opened = node.open(path, Map.of("show_deleted", "true"));
         var lines =
-            new BufferedReader(new InputStreamReader(opened.body(), StandardCharsets.UTF_8));
-        BufferedWriter out = Files.newBufferedWriter(file)) {
+            new BufferedReader(new InputStreamReader(opened.body(), StandardCharsets.UTF_8))) {
+      var out = new BufferedWriter(Channels.newWriter(file, StandardCharsets.UTF_8));
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         if (line.startsWith(EVENT)) {
           JsonNode event = NodeApi.JSON.readTree(line.substring(EVENT.length()));
@@ -53,6 +62,7 @@ final class DocIdReader implements AutoCloseable {
           out.newLine();
         }
       }
+      out.flush();
     }
   }
 
@@ -72,6 +82,5 @@ final class DocIdReader implements AutoCloseable {
   @Override
   public void close() throws IOException {
     docIds.close();
-    Files.deleteIfExists(file);
   }
 }

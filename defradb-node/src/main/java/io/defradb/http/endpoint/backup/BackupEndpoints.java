@@ -1,5 +1,6 @@
 package io.defradb.http.endpoint.backup;
 
+import io.defradb.db.Database;
 import io.defradb.http.Endpoint;
 import java.util.List;
 
@@ -10,7 +11,7 @@ import java.util.List;
 public final class BackupEndpoints {
   private BackupEndpoints() {}
 
-  public static List<Endpoint> all(BackupPaths places) {
-    return List.of(new ExportEndpoint(places), new ImportEndpoint(places));
+  public static List<Endpoint> all(BackupPaths places, Database database) {
+    return List.of(new ExportEndpoint(places), new ImportEndpoint(places, database));
   }
 }

@@ -2,6 +2,7 @@ package io.defradb.http.endpoint.backup;
 
 import io.defradb.db.backup.BackupFile;
 import io.defradb.db.backup.ExistingBackup;
+import io.defradb.db.backup.UnfinishedExports;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.io.IOException;
@@ -17,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param own folders of the node, in which no export is written
  * @param only the only folder for backups; {@code null} = any but the node's own
+ * @param unfinished keeps track of the temporary files of exports
  */
-public record BackupPaths(List<Path> own, @Nullable Path only) {
+public record BackupPaths(List<Path> own, @Nullable Path only, UnfinishedExports unfinished) {
   public BackupPaths {
     own = List.copyOf(own);
   }

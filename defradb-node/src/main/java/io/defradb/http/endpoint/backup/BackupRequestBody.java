@@ -17,6 +17,7 @@ final class BackupRequestBody {
           .flag("pretty")
           .flag("progress")
           .flag("history")
+          .flag("warnings")
           .texts("collections");
 
   private BackupRequestBody() {}

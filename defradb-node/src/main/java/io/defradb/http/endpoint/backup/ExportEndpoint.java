@@ -25,7 +25,8 @@ record ExportEndpoint(BackupPaths places) implements Endpoint {
       "{\"type\":\"object\",\"properties\":{\"filepath\":{\"type\":\"string\"},"
           + "\"format\":{\"type\":\"string\"},\"pretty\":{\"type\":\"boolean\"},"
           + "\"collections\":{\"type\":\"array\",\"items\":{\"type\":\"string\"}},"
-          + "\"history\":{\"type\":\"boolean\",\"description\":\"All commits as a CAR file\"}}}";
+          + WarningResponses.PROPERTY
+          + ",\"history\":{\"type\":\"boolean\",\"description\":\"All commits as a CAR file\"}}}";
 
   @Override
   public Operation operation() {
@@ -53,13 +54,12 @@ record ExportEndpoint(BackupPaths places) implements Endpoint {
         transaction -> {
           var export = new BackupExport(transaction, call.principal(), isPretty);
           List<CollectionVersion> collections = export.collections(names);
-          if (body.flag("history")) {
-            var history = new HistoryExport(transaction, call.principal());
-            file.write(out -> history.write(collections, out), transaction.id());
-          } else {
-            file.write(out -> export.write(collections, out), transaction.id());
-          }
-          return Response.empty();
+          var history = new HistoryExport(transaction, call.principal());
+          BackupFile.Content content =
+              body.flag("history")
+                  ? out -> history.write(collections, out)
+                  : out -> export.write(collections, out);
+          return WarningResponses.of(body, file.write(content, places.unfinished()));
         });
   }
 }

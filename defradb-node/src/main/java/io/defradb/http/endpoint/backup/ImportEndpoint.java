@@ -1,11 +1,13 @@
 package io.defradb.http.endpoint.backup;
 
 import io.defradb.acp.NodeAccess.Permission;
+import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.backup.BackupFile;
 import io.defradb.db.backup.BackupImport;
-import io.defradb.db.backup.BatchedImport;
-import io.defradb.db.backup.HistoryRestore;
+import io.defradb.db.backup.BackupWarnings;
+import io.defradb.db.backup.HistoryImport;
+import io.defradb.db.backup.LargeImport;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.http.Endpoint;
@@ -16,15 +18,12 @@ import io.defradb.http.Response;
 import io.defradb.json.JsonMembers;
 import io.defradb.v019.json.GoJsonWording;
 import java.io.IOException;
-import java.io.InputStream;
-import java.util.function.Function;
 
 /**
  * The HTTP endpoint {@code POST /api/v0/backup/import}, which loads documents or their commit
- * history from a backup file on the node's machine. It creates all documents or none, or works in
- * batches if there are many.
+ * history from a backup file on the node's machine. It creates all documents or none.
  */
-record ImportEndpoint(BackupPaths places) implements Endpoint {
+record ImportEndpoint(BackupPaths places, Database database) implements Endpoint {
   @Override
   public Operation operation() {
     return Operation.guarded(
@@ -37,7 +36,8 @@ record ImportEndpoint(BackupPaths places) implements Endpoint {
         .jsonBody(
             "{\"type\":\"object\",\"properties\":{\"filepath\":{\"type\":\"string\"},"
                 + "\"history\":{\"type\":\"boolean\",\"description\":\"A CAR file with commits\"},"
-                + "\"progress\":{\"type\":\"boolean\",\"description\":\"Events while a large file"
+                + WarningResponses.PROPERTY
+                + ",\"progress\":{\"type\":\"boolean\",\"description\":\"Events while a large file"
                 + " is imported\"}}}");
   }
 
@@ -45,76 +45,60 @@ record ImportEndpoint(BackupPaths places) implements Endpoint {
   public Response handle(HttpCall call) {
     JsonMembers body = call.bodyJson(BackupRequestBody.SHAPE);
     var file = new BackupFile(places.source(BackupRequestBody.path(body)));
-    if (body.flag("history")) {
+    boolean isHistory = body.flag("history");
+    if (isHistory) {
       requireNoTransaction(call);
-      restore(call, file);
-      return Response.empty();
     }
+    file.requireKind(isHistory);
     try {
-      if (call.hasTransaction() || file.isSmall()) {
-        return call.transact(false, transaction -> importAll(call, transaction, file));
+      if (!isHistory && !call.hasTransaction() && !file.isSmall()) {
+        return importLarge(call, file, body.flag("progress"));
       }
-      return importInBatches(call, file, body.flag("progress"));
+      BackupWarnings warnings =
+          isHistory
+              ? HistoryImport.read(file, database, call.principal())
+              : call.transact(false, transaction -> importAll(call, transaction, file));
+      return WarningResponses.of(body, warnings.report(file.path()));
     } catch (IOException failure) {
       throw file.unreadable(failure);
     }
   }
 
-  private static Response importAll(HttpCall call, Transaction transaction, BackupFile file) {
+  private static BackupWarnings importAll(HttpCall call, Transaction transaction, BackupFile file) {
+    boolean isComplete = false;
     try {
-      BackupImport.read(transaction, call.principal(), file, new GoJsonWording());
-      return Response.empty();
+      BackupWarnings warnings =
+          BackupImport.read(transaction, call.principal(), file, new GoJsonWording());
+      isComplete = true;
+      return warnings;
     } catch (IOException failure) {
       throw file.unreadable(failure);
+    } finally {
+      if (!isComplete && call.hasTransaction() && !transaction.isReadOnly()) {
+        call.requiredSession().invalidate();
+      }
     }
   }
 
-  private static Response importInBatches(HttpCall call, BackupFile file, boolean isProgressShown)
+  private Response importLarge(HttpCall call, BackupFile file, boolean isProgressShown)
       throws IOException {
-    var batches =
-        new BatchedImport(file, transactions(call), call.principal(), new GoJsonWording());
+    var batches = new LargeImport(file, database, call.principal(), new GoJsonWording());
     if (isProgressShown) {
       return Response.events(new ImportProgressStream(batches, file), false);
     }
     try (batches) {
       while (batches.step()) {
-        // Each step stores a batch.
+        // Each step imports a batch.
       }
-      return Response.json(ImportProgressStream.json(batches.progress()).endObject());
+      return Response.json(ImportProgressStream.result(batches, file).endObject());
     }
   }
 
-  /**
-   * Rejects explicit transactions: a restore commits its own, and continues from what they
-   * committed.
-   */
+  /** Rejects explicit transactions, because a very large restore needs several of its own. */
   private static void requireNoTransaction(HttpCall call) {
     if (call.hasTransaction()) {
       throw new DefraException(
           ErrorCode.INVALID_ARGUMENT, "a restore uses its own transactions: omit x-defradb-tx");
     }
-  }
-
-  /** Checks the whole file before the first commit is applied. */
-  private static void restore(HttpCall call, BackupFile file) {
-    try (InputStream in = file.open()) {
-      HistoryRestore.check(in);
-    } catch (IOException failure) {
-      throw file.unreadable(failure);
-    }
-    try (InputStream in = file.open()) {
-      new HistoryRestore(transactions(call), call.principal()).read(in);
-    } catch (IOException failure) {
-      throw file.unreadable(failure);
-    }
-  }
-
-  private static HistoryRestore.Transactions transactions(HttpCall call) {
-    return new HistoryRestore.Transactions() {
-      @Override
-      public <T> T transact(Function<Transaction, T> work) {
-        return call.transact(false, work);
-      }
-    };
   }
 }

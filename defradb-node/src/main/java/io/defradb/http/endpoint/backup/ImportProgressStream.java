@@ -2,6 +2,7 @@ package io.defradb.http.endpoint.backup;
 
 import io.defradb.db.backup.BackupFile;
 import io.defradb.db.backup.BatchedImport;
+import io.defradb.db.backup.LargeImport;
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.http.StreamBuffer;
@@ -13,13 +14,13 @@ import java.io.UncheckedIOException;
  * Runs a large backup import batch by batch and streams its progress to the HTTP client as
  * server-sent events. A batch is imported each time the client has received the event of the
  * previous one. The last event has {@code done} or {@code error}; if the client disconnects, the
- * import ends after a batch.
+ * import is abandoned.
  */
 final class ImportProgressStream implements StreamSource {
-  private final BatchedImport batches;
+  private final LargeImport batches;
   private final BackupFile file;
 
-  ImportProgressStream(BatchedImport batches, BackupFile file) {
+  ImportProgressStream(LargeImport batches, BackupFile file) {
     this.batches = batches;
     this.file = file;
   }
@@ -40,7 +41,7 @@ final class ImportProgressStream implements StreamSource {
     boolean isDone;
     try {
       isDone = !batches.step();
-      event = json(batches.progress()).name("done").bool(isDone);
+      event = (isDone ? result(batches, file) : json(batches.progress())).name("done").bool(isDone);
     } catch (DefraException refused) {
       isDone = true;
       event = json(batches.progress()).name("error").string(refused.getMessage());
@@ -53,8 +54,13 @@ final class ImportProgressStream implements StreamSource {
     return isDone ? Progress.END : Progress.MORE;
   }
 
+  /** Writes the result of a complete import as an object that is still open. */
+  static JsonWriter result(LargeImport batches, BackupFile file) {
+    return WarningResponses.add(json(batches.progress()), batches.warnings().report(file.path()));
+  }
+
   /** Writes the progress as an object that is still open. */
-  static JsonWriter json(BatchedImport.Progress progress) {
+  private static JsonWriter json(BatchedImport.Progress progress) {
     return new JsonWriter()
         .beginObject()
         .name("documents")
