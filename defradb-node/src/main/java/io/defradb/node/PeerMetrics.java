@@ -1,5 +1,7 @@
 package io.defradb.node;
 
+import java.util.HashMap;
+import io.defradb.replication.Problem;
 import io.defradb.libp2p.protocol.bitswap.BitswapStats;
 import io.defradb.libp2p.protocol.gossipsub.GossipStats;
 import io.defradb.replication.PeerStatus;
@@ -30,20 +32,23 @@ final class PeerMetrics {
           MetricNames.REPLICATOR_SUCCESS, PeerMetrics::lastSuccess);
 
   private final Supplier<@Nullable PeerServices> peers;
-  private final Map<MultiGauge, ToDoubleFunction<PeerStatus>> replicators;
+  private final Map<MultiGauge, Rows> replicators;
+
+  /** Computes the rows of one gauge for one replicator. */
+  private interface Rows {
+    Map<Tags, Double> of(PeerStatus status);
+  }
 
   /**
    * @param peers current services; a purge replaces them
    */
-  private PeerMetrics(
-      Supplier<@Nullable PeerServices> peers,
-      Map<MultiGauge, ToDoubleFunction<PeerStatus>> replicators) {
+  private PeerMetrics(Supplier<@Nullable PeerServices> peers, Map<MultiGauge, Rows> replicators) {
     this.peers = peers;
     this.replicators = replicators;
   }
 
   static PeerMetrics register(Supplier<@Nullable PeerServices> peers, MeterRegistry page) {
-    Map<MultiGauge, ToDoubleFunction<PeerStatus>> replicators = new LinkedHashMap<>();
+    Map<MultiGauge, Rows> replicators = new LinkedHashMap<>();
     if (peers.get() != null) {
       gauge(MetricNames.PEER_CONNECTIONS, peers, PeerServices::connections, page);
       gauge(MetricNames.PENDING_COMMITS, peers, PeerServices::countPendingCommits, page);
@@ -52,7 +57,21 @@ final class PeerMetrics {
       registerGossip(peers, page);
       registerBitswap(peers, page);
       REPLICATORS.forEach(
-          (name, value) -> replicators.put(MultiGauge.builder(name).register(page), value));
+          (name, value) ->
+              replicators.put(
+                  MultiGauge.builder(name).register(page),
+                  status -> Map.of(peer(status), value.applyAsDouble(status))));
+      replicators.put(
+          MultiGauge.builder(MetricNames.REPLICATOR_PROBLEMS).register(page),
+          PeerMetrics::problems);
+      for (Problem.Cause cause : Problem.Cause.values()) {
+        count(
+            MetricNames.PEER_PROBLEMS,
+            Tags.of(MetricNames.CAUSE, cause.label()),
+            peers,
+            services -> services.countProblems(cause),
+            page);
+      }
     }
     return new PeerMetrics(peers, replicators);
   }
@@ -131,16 +150,31 @@ final class PeerMetrics {
     if (services != null && !replicators.isEmpty()) {
       List<PeerStatus> statuses = services.replication().status();
       replicators.forEach(
-          (gauge, value) ->
+          (gauge, rows) ->
               gauge.register(
-                  statuses.stream().<MultiGauge.Row<?>>map(status -> row(status, value)).toList(),
+                  statuses.stream()
+                      .flatMap(status -> rows.of(status).entrySet().stream())
+                      .<MultiGauge.Row<?>>map(row -> MultiGauge.Row.of(row.getKey(), row::getValue))
+                      .toList(),
                   true));
     }
   }
 
-  private static MultiGauge.Row<?> row(PeerStatus status, ToDoubleFunction<PeerStatus> value) {
-    double now = value.applyAsDouble(status);
-    return MultiGauge.Row.of(Tags.of(MetricNames.PEER, status.peerId()), () -> now);
+  private static Tags peer(PeerStatus status) {
+    return Tags.of(MetricNames.PEER, status.peerId());
+  }
+
+  private static Map<Tags, Double> problems(PeerStatus status) {
+    Map<Tags, Double> counts = new HashMap<>();
+    for (Problem problem : status.problems()) {
+      Tags tags =
+          peer(status)
+              .and(MetricNames.CAUSE, problem.cause().label())
+              .and("collection", problem.collection())
+              .and("field", problem.field());
+      counts.merge(tags, 1.0, Double::sum);
+    }
+    return counts;
   }
 
   private static double lastSuccess(PeerStatus status) {

@@ -46,6 +46,15 @@ public final class MetricNames {
   /** The label for a peer ID. */
   public static final String PEER = "peer";
 
+  /** Labelled with {@link #PEER}, {@link #CAUSE}, {@code collection} and {@code field}. */
+  public static final String REPLICATOR_PROBLEMS = "defradb.replicator.problems";
+
+  /** Labelled with {@link #CAUSE}. */
+  public static final String PEER_PROBLEMS = "defradb.peer.problems";
+
+  /** The label for the cause of a problem of replication. */
+  public static final String CAUSE = "cause";
+
   public static final String PENDING_COMMITS = "defradb.peer.wants";
   public static final String LOGS_REFUSED = "defradb.peer.logs.refused";
   public static final String COMMITS_REFUSED = "defradb.peer.commits.refused";
@@ -90,8 +99,10 @@ public final class MetricNames {
           entry(HEAP_BYTES, "Used Java heap in bytes"),
           entry(UPTIME, "Seconds since the process started"),
           entry(PEER_CONNECTIONS, "Open connections to peers"),
-          entry(REPLICATOR_LAG, "Log entries that the replicator has not processed yet"),
-          entry(REPLICATOR_PENDING, "Documents whose push failed and will be retried"),
+          entry(REPLICATOR_LAG, "Unprocessed log entries, plus owed and refused documents"),
+          entry(REPLICATOR_PENDING, "Documents whose push failed, or that the peer does not show"),
+          entry(REPLICATOR_PROBLEMS, "Problems that the status of the replicator lists"),
+          entry(PEER_PROBLEMS, "Problems of commits that were received from peers"),
           entry(REPLICATOR_CONNECTED, "Whether the peer is connected, 0 or 1"),
           entry(REPLICATOR_SUCCESS, "Time of the last acknowledgement, in seconds since 1970"),
           entry(PENDING_COMMITS, "Received commits that wait for blocks or keys"),

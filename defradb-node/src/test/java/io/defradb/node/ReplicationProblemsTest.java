@@ -3,6 +3,14 @@ package io.defradb.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.defradb.schema.CollectionVersion;
+import io.defradb.db.Transaction;
+import io.defradb.acp.Principal;
+import io.defradb.multiformats.Bytes;
+import io.defradb.ipld.CborWriter;
+import io.defradb.replication.problem.ProblemCodec;
+import io.defradb.replication.rpc.RpcClient;
+import io.defradb.replication.problem.UnshownDocuments;
 import io.defradb.replication.Problem.Cause;
 import org.junit.jupiter.params.provider.CsvSource;
 import io.defradb.db.merge.DeferredChanges;
@@ -22,7 +30,8 @@ import io.defradb.node.SimulatedNode.Proof;
 
 /** The status of a replicator is clean only if its peer shows the data. */
 class ReplicationProblemsTest {
-  private static final String SDL = "type Reading { n: Int stock: Int @crdt(type: pncounter) }";
+  private static final String SDL =
+      "type Reading { n: Int stock: Int @crdt(type: pncounter) }" + ProtectedNotes.SDL;
 
   private final MemoryNetwork network = new MemoryNetwork(new Random(1));
   private final SimulatedNode edge = node("edge", 1);
@@ -58,9 +67,9 @@ class ReplicationProblemsTest {
     new DeferredChanges(node.replica().database()).apply();
   }
 
-  private static String digest(SimulatedNode node, MemoryNetwork network) {
+  private String digest(SimulatedNode node) {
     var digests = node.replication().digest(List.of("Reading")).toCompletableFuture();
-    network.schedule().runFor(Duration.ofSeconds(1));
+    run(1);
     return digests.join().get(0).digest();
   }
 
@@ -86,7 +95,7 @@ class ReplicationProblemsTest {
     assertThat(status().lastFailure()).isNull();
     assertThat(status().lag()).isZero();
     assertThat(hub.replica().state()).isEqualTo(edge.replica().state());
-    assertThat(digest(hub, network)).isEqualTo(digest(edge, network));
+    assertThat(digest(hub)).isEqualTo(digest(edge));
     assertThat(compare(edge, hub)).isEmpty();
   }
 
@@ -163,7 +172,7 @@ class ReplicationProblemsTest {
     assertProblem(Cause.FIELD_KIND, updated, "x");
     assertProblem(Cause.FIELD_KIND, created, "x");
     assertThat(hub.countProblems(Cause.FIELD_KIND)).isEqualTo(2);
-    assertThat(digest(hub, network)).isNotEqualTo(digest(edge, network));
+    assertThat(digest(hub)).isNotEqualTo(digest(edge));
     assertThat(compare(edge, hub)).hasSize(2).allMatch(next -> next.error().contains("Field: x"));
     assertThat(compare(hub, edge)).hasSize(2).allMatch(next -> next.error().contains("Field: x"));
 
@@ -230,6 +239,27 @@ class ReplicationProblemsTest {
     hub.replica().addSchema("type Alarm { n: Int }");
     run(15);
     assertClean();
+  }
+
+  @Test
+  void givenAnInactiveCollectionOnThePeer_thenTheStatusNamesItUntilItIsActive() {
+    setActive(false);
+    DocId docId = create(edge, "{\"n\":1}");
+    replicate();
+    assertProblem(Cause.INACTIVE_COLLECTION, docId, "");
+
+    setActive(true);
+    run(25);
+    assertClean();
+  }
+
+  private void setActive(boolean isActive) {
+    try (Transaction transaction = hub.replica().database().begin(false)) {
+      CollectionVersion version =
+          transaction.catalog().byVersionId(edge.replica().collectionId("Reading")).orElseThrow();
+      transaction.catalog().put(List.of(version.withActive(isActive)));
+      transaction.commit();
+    }
   }
 
   @Test
@@ -313,5 +343,39 @@ class ReplicationProblemsTest {
     edge.replication().sync("Reading", List.of(docId.text()), Duration.ofSeconds(5));
     run(5);
     assertClean();
+  }
+
+  @Test
+  void givenAProtectedDocumentWithAnUnshownField_whenAStrangerAsks_thenItIsNotNamed() {
+
+    DocId docId =
+        hub.replica().create(new Principal(edge.did()), "Note", "{}", EncryptionChoice.NONE);
+
+    hub.replication().setReplicator(edge.asTarget(true));
+    run(5);
+    edge.replica().addSchema("extend type Note { x: Int }");
+    edge.replica().update("Note", docId, "{\"x\":1}");
+    replicate();
+    SimulatedNode stranger = node("stranger", 3);
+
+    assertThat(unshown(edge)).extracting(Problem::field).containsExactly("x");
+    assertThat(unshown(stranger)).isEmpty();
+  }
+
+  private List<Problem> unshown(SimulatedNode caller) {
+    caller.host().connect(hub.addresses());
+    run(2);
+    var request =
+        new CborWriter(128).arrayHeader(2).text(hub.replica().collectionId("Note")).bool(false);
+    var reply =
+        new RpcClient(caller.host())
+            .call(
+                hub.id(),
+                UnshownDocuments.METHOD,
+                Bytes.wrap(request.toBytes()),
+                Duration.ofSeconds(5))
+            .toCompletableFuture();
+    run(5);
+    return ProblemCodec.decode(reply.join());
   }
 }

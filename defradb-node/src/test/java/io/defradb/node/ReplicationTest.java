@@ -294,6 +294,32 @@ class ReplicationTest {
     }
   }
 
+  @Test
+  void givenAPeerThatLacksAField_thenStatusAndMetricsNameItAndADropWarns() throws Exception {
+    try (DefraNode source = start("source");
+        DefraNode target = start("target")) {
+      sendRequest(source, "POST", "/api/v0/schema", "extend type User { city: String }");
+      graphql(source, "mutation { create_User(input: {city: \\\"Oslo\\\"}) { _docID } }");
+      setReplicator(source, target);
+      await()
+          .atMost(PATIENCE)
+          .untilAsserted(
+              () ->
+                  assertThat(sendRequest(source, "GET", "/api/v0/p2p/status", "").body())
+                      .contains(
+                          "\"Lag\":1,",
+                          "\"Cause\":\"missing_field\",\"Collection\":\"User\",\"DocID\":\"bae-"));
+      assertThat(sendRequest(source, "GET", "/metrics", "").body())
+          .containsPattern(
+              "defradb_replicator_problems\\{cause=\"missing_field\",collection=\"User\",field=\"city\",.*} 1");
+      assertThat(sendRequest(target, "GET", "/metrics", "").body())
+          .contains("defradb_peer_problems_total{cause=\"missing_field\"} 1");
+
+      assertThat(removeUsers(source).body())
+          .contains("no longer pushes User", "The changes of User that it lacks are discarded");
+    }
+  }
+
   private static HttpResponse<String> removeUsers(DefraNode node) throws Exception {
     return sendRequest(node, "DELETE", "/api/v0/collections?name=User&force=true", "");
   }

@@ -1,5 +1,6 @@
 package io.defradb.connect.sink;
 
+import io.defradb.db.ingest.StoredPosition;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -209,7 +210,7 @@ final class HttpIngestClient implements IngestClient {
           new PeerProgress(
               peer.path("AcknowledgedSeq").asLong(),
               peer.path("LastSeq").asLong(),
-              peer.path("OwedDocuments").asInt()));
+              peer.path("OwedDocuments").asInt() + peer.path("RefusedDocuments").asInt()));
     }
     return peers;
   }

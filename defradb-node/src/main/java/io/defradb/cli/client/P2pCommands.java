@@ -21,6 +21,8 @@ import java.util.Map;
 final class P2pCommands {
   private static final int WITHOUT_NETWORK = 400;
 
+  private static final String PUBLIC_ON_PEER =
+      "Warning: owners and relationships are not replicated. A protected document is public on the peer, unless it is registered there: every client and every peer of that node can read and change it";
   private static final Arguments ONE_LIST = Arguments.exactly(1, "<one[,another...]>");
 
   private P2pCommands() {}
@@ -210,6 +212,9 @@ final class P2pCommands {
               }
               NodeCall node = NodeCall.of(call);
               node.send(method, "/p2p/replicators", Map.of(), body.bytes());
+              if (call.text("trusted").isPresent() && call.isOn("trusted")) {
+                call.console().err().println(PUBLIC_ON_PEER);
+              }
               if (method.equals("POST") && peer.equals(peer(given, List.of()))) {
                 reportLookup(call, node, given);
               }

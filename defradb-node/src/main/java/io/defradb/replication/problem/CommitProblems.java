@@ -1,5 +1,7 @@
 package io.defradb.replication.problem;
 
+import java.util.stream.Collectors;
+import java.util.Map;
 import java.util.ArrayList;
 import io.defradb.dag.Block;
 import io.defradb.replication.Problem.Cause;
@@ -39,6 +41,15 @@ public record CommitProblems(Transaction transaction, CollectionVersion collecti
   public List<Problem> of(@Nullable DocId docId, Cid cid) {
     if (!transaction.merger().isApplied(cid)) {
       return List.of(missingKey(docId, cid));
+    }
+    if (transaction.catalog().activeById(collection.collectionId()).isEmpty()) {
+      return List.of(
+          problem(
+              Cause.INACTIVE_COLLECTION,
+              docId,
+              "",
+              cid,
+              "the receiving node has no active version of the collection. Activate one there"));
     }
     if (docId == null) {
       return List.of();
@@ -106,14 +117,17 @@ public record CommitProblems(Transaction transaction, CollectionVersion collecti
   }
 
   /** Describes the violation of a unique index, without the values. */
-  public Problem of(DefraException violation) {
-    List<String> fields = new ArrayList<>(violation.context().keySet());
-    fields.remove("DocID");
+  public Problem of(@Nullable DocId docId, DefraException violation) {
+    Map<String, Object> context = violation.context();
+    String fields =
+        context.containsKey("DocID")
+            ? context.keySet().stream().skip(1).collect(Collectors.joining(","))
+            : String.valueOf(context.get("Fields"));
     return new Problem(
         Cause.UNIQUE_INDEX,
         collection.name(),
-        String.valueOf(violation.context().get("DocID")),
-        String.join(",", fields),
+        docId == null ? "" : docId.text(),
+        fields,
         "",
         "the document violates a unique index of the receiving node, which shows it all the same. Change or delete one of the documents with this value");
   }

@@ -38,7 +38,9 @@ final class ReceivedProblems {
               transaction, MergeQueue.collection(transaction.catalog(), commit.collectionId()));
       List<Problem> found = new ArrayList<>(problems.of(commit.docId(), commit.cid()));
       if (outcome instanceof MergeOutcome.Applied applied) {
-        applied.violations().forEach(violation -> found.add(problems.of(violation)));
+        applied
+            .violations()
+            .forEach(violation -> found.add(problems.of(commit.docId(), violation)));
       }
       return found;
     }

@@ -29,6 +29,7 @@ final class PushAuthorizer {
   private final @Nullable ReplicatorStore replicators;
   private volatile Known known = new Known(-1, false, false, Principal.ANONYMOUS);
   private volatile boolean isWithholdingLogged;
+  private volatile boolean isExposureLogged;
 
   /**
    * The known properties of the peer.
@@ -117,7 +118,7 @@ final class PushAuthorizer {
    */
   boolean mayRead(Transaction transaction, String collectionId, @Nullable DocId docId) {
     Known now = known;
-    if (!now.hasPolicies || now.isTrusted) {
+    if (!now.hasPolicies || (now.isTrusted && isExposureLogged)) {
       return true;
     }
     CollectionVersion collection = collection(transaction, collectionId);
@@ -125,8 +126,23 @@ final class PushAuthorizer {
       return true;
     }
     boolean mayRead =
-        docId != null
-            && transaction.access().isAllowed(now.identity, Permission.READ, collection, docId);
+        now.isTrusted
+            || (docId != null
+                && transaction
+                    .access()
+                    .isAllowed(now.identity, Permission.READ, collection, docId));
+    if (mayRead
+        && !isExposureLogged
+        && docId != null
+        && transaction.access().owner(collection, docId) != null) {
+      isExposureLogged = true;
+      LOG.atWarn()
+          .addKeyValue("Peer", peer)
+          .addKeyValue("Collection", collection.name())
+          .addKeyValue("DocID", docId)
+          .log(
+              "Pushing protected documents without their owners. They are public on the peer, unless they are registered there");
+    }
     if (!mayRead && !isWithholdingLogged && replicators != null) {
       isWithholdingLogged = true;
       LOG.atWarn()

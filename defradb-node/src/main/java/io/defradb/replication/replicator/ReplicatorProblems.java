@@ -141,10 +141,11 @@ final class ReplicatorProblems {
     log.add(store.peer(), problem);
   }
 
-  /** Empties the list. Problems that still exist return with the next attempt. */
+  /** Empties the list, except for unshown documents. Failed pushes return with the next attempt. */
   synchronized void clear() {
     Map<String, List<Problem>> none = new HashMap<>();
     listed.keySet().forEach(name -> none.put(name, List.of()));
+    none.keySet().removeAll(unshown(listed));
     store(Set.of(), Set.of(), none);
   }
 

@@ -1,5 +1,6 @@
 package io.defradb.replication.restore;
 
+import io.defradb.db.LocalState;
 import java.util.ArrayList;
 import io.defradb.replication.Problem.Cause;
 import io.defradb.schema.CollectionVersion;
@@ -154,8 +155,27 @@ public final class CommitReturn {
           .addKeyValue("Count", applied)
           .log(
               "Fetched documents back that this node had sent and lost, as after a restore from an older copy");
+      warnOfSinks(collection);
     }
     return applied == lost.size();
+  }
+
+  /**
+   * Logs that a sink, which continues from its position in the copy, repeats returned increments.
+   */
+  private void warnOfSinks(CollectionVersion collection) {
+    try (Transaction transaction = database.begin(true)) {
+      if (collection.fields().stream().anyMatch(field -> field.crdt().isCounter())
+          && !transaction
+              .local()
+              .list(LocalState.Space.INGEST_POSITION, new byte[0], 1)
+              .isEmpty()) {
+        LOG.atWarn()
+            .addKeyValue("Collection", collection.name())
+            .log(
+                "Increments that have come back from a peer count twice if a sink writes them again");
+      }
+    }
   }
 
   private void warn(PeerId peer, SentCommit commit, String reason) {

@@ -1,5 +1,8 @@
 package io.defradb.http.endpoint.collection;
 
+import io.defradb.document.JsonWriter;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -16,9 +19,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP endpoint {@code DELETE /api/v0/collections}, which drops the named collections and views
- * from this node.
+ * from this node. The response is empty, or has {@code Warnings} if replicators are affected.
  */
 final class DeleteCollectionsEndpoint implements Endpoint {
+  private static final Logger LOG = LoggerFactory.getLogger("net");
+
   private final CollectionEditor editor;
   private final @Nullable Replication replication;
 
@@ -53,12 +58,26 @@ final class DeleteCollectionsEndpoint implements Endpoint {
     return call.transact(
         false,
         transaction -> {
-          Set<String> removed =
-              editor.remove(transaction, call.principal(), List.of(names.split(",")), isForced);
-          if (replication != null) {
-            transaction.afterCommit(() -> replication.forget(removed));
+          List<String> all = List.of(names.split(","));
+          List<String> warnings =
+              replication == null ? List.of() : new DropWarnings(transaction, all).of(replication);
+          Set<String> removed = editor.remove(transaction, call.principal(), all, isForced);
+          if (replication == null) {
+            return Response.empty();
           }
-          return Response.empty();
+          transaction.afterCommit(
+              () -> {
+                warnings.forEach(
+                    warning -> LOG.warn("Dropped a replicated collection: {}", warning));
+                replication.forget(removed);
+              });
+          return warnings.isEmpty() ? Response.empty() : response(warnings);
         });
+  }
+
+  private static Response response(List<String> warnings) {
+    var json = new JsonWriter().beginObject().name("Warnings").beginArray();
+    warnings.forEach(json::string);
+    return Response.json(json.endArray().endObject());
   }
 }
