@@ -1,6 +1,5 @@
 package io.defradb.connect.sink;
 
-import io.defradb.db.ingest.StoredPosition;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;

@@ -188,7 +188,12 @@ final class CollectionCommands {
     if (call.isOn("force")) {
       parameters.put("force", "true");
     }
-    NodeCall.of(call).send("DELETE", "/collections", parameters, null);
+    byte[] response = NodeCall.of(call).send("DELETE", "/collections", parameters, null);
+    if (response.length > 0) {
+      NodeCall.parse(response)
+          .path("Warnings")
+          .forEach(warning -> call.console().err().println("Warning: " + warning.asText()));
+    }
   }
 
   private static void describe(Call call) throws IOException {
