@@ -62,8 +62,16 @@ record ColumnType(
               "%s::float8",
               random -> "" + (float) real(random, 30),
               "1e-45",
-              "3.4028235e38"),
-          of("float8", "%s::float8", random -> "" + real(random, 300), "5e-324"),
+              "3.4028235e38",
+              "NaN",
+              "Infinity"),
+          of(
+              "float8",
+              "%s::float8",
+              random -> "" + real(random, 300),
+              "5e-324",
+              "NaN",
+              "-Infinity"),
           of("numeric(12,2)", "trim_scale(%s::numeric)", random -> decimal(random, 36, 2), "NaN"),
           of(
               "numeric",
