@@ -2,10 +2,12 @@ package io.defradb.connect.sink.mapping;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.defradb.document.Decimals;
+import io.defradb.document.DocumentJson;
 import io.defradb.document.FieldKind;
+import io.defradb.error.DefraException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -62,7 +64,7 @@ final class NumberValues {
 
   private static UnmappableRecordException noInteger() {
     return new UnmappableRecordException(
-        "a number does not fit an Int field, and fields keep their kind: give it a Float64 field of"
+        "a number does not fit an Int field, and fields keep their kind: give it a Float64 or String field of"
             + " another name (field.rename)");
   }
 
@@ -77,36 +79,50 @@ final class NumberValues {
     if (!(Math.abs(number.doubleValue()) <= max)) { // also rejects NaN
       throw new UnmappableRecordException("a number is beyond what its field can hold");
     }
-    return ConnectValues.plain(null, number);
+    JsonNode json = ConnectValues.plain(null, number);
+    if (!isStoredExactly(json, kind)) {
+      throw new UnmappableRecordException(
+          "a number has more digits than its field keeps: give it a String field of another name"
+              + " (field.rename)");
+    }
+    return json;
   }
 
   /**
-   * Returns a value of a JSON field unchanged, or rejects it if a whole number in it, such as an
-   * ID, would get other digits: the node stores all numbers of JSON fields with double precision.
+   * Returns a value of a JSON field unchanged, or rejects it if a number in it, such as an ID or an
+   * amount, would get other digits: the node stores numbers of JSON fields with double precision.
    */
   static JsonNode exact(JsonNode json) {
     for (JsonNode item : json) {
       exact(item);
     }
-    if (isWhole(json) && !isStoredExactly(json)) {
+    if (json.isNumber() && !isStoredExactly(json, FieldKind.FLOAT64)) {
       throw new UnmappableRecordException(
-          "a whole number in JSON has more digits than its field keeps: a String field gets the"
-              + " JSON as text",
+          "a number in JSON has more digits than its field keeps, or is not finite: a declared"
+              + " String field gets the JSON as text, and field.rename can choose it",
           Map.of("Number", json.asText()));
     }
     return json;
   }
 
-  /** Returns whether the node stores a number without changing its digits. */
-  private static boolean isStoredExactly(JsonNode number) {
-    double stored = number.doubleValue();
-    return Double.isFinite(stored)
-        && number.decimalValue().compareTo(new BigDecimal(Decimals.messageText(stored))) == 0;
-  }
-
-  private static boolean isWhole(JsonNode json) {
-    return json.isIntegralNumber()
-        || json.isBigDecimal() && json.decimalValue().stripTrailingZeros().scale() <= 0;
+  /**
+   * Returns whether the node stores a number without changing its digits.
+   *
+   * @param kind Float64 or Float32
+   */
+  private static boolean isStoredExactly(JsonNode number, FieldKind kind) {
+    if (number.isFloat() || number.isDouble() && kind == FieldKind.FLOAT64) {
+      return Double.isFinite(number.doubleValue());
+    }
+    if (number.isInt() && kind == FieldKind.FLOAT64) {
+      return true;
+    }
+    try {
+      DocumentJson.parseValue(kind, number.asText().getBytes(StandardCharsets.US_ASCII));
+      return true;
+    } catch (DefraException inexact) {
+      return false;
+    }
   }
 
   private static Number number(Object value) {

@@ -34,7 +34,7 @@ class FieldValuesTest {
         "Float64  | \"12.50\"                    | 12.50",
         "Float64  | 10                           | 10",
         "JSON     | {\"id\":1234567890123456800}   | {\"id\":1234567890123456800}",
-        "JSON     | [0.12345678901234567890, 1E+30] | [0.12345678901234567890,1E+30]",
+        "JSON     | [0.1, 19.990, 1E+30]         | [0.1,19.990,1E+30]",
         "DateTime | \"2026-01-02T03:04:05+0000\" | \"2026-01-02T03:04:05Z\"",
         "DateTime | \"2026-01-02T03:04:05.120+0530\" | \"2026-01-02T03:04:05.12+05:30\"",
         "DateTime | \"2026-01-02 03:04:05+02\"   | \"2026-01-02T03:04:05+02:00\"",
@@ -67,6 +67,11 @@ class FieldValuesTest {
         "Float64   | \"NaN\"                       | not a number",
         "JSON      | {\"a\":[9007199254740993]}    | has more digits",
         "JSON      | 18446744073709551615          | has more digits",
+        "JSON      | [0.12345678901234567890]      | has more digits",
+        "JSON      | [1234567890123456.78]         | has more digits",
+        "Float64   | 9007199254740993              | has more digits",
+        "Float32   | 0.123456789                   | field.rename",
+        "Boolean   | 3                             | field.rename",
         "JSON      | [1E+400]                      | has more digits",
         "DateTime  | \"infinity\"                  | an offset and a year",
         "DateTime  | \"+294247-01-10T04:00:25.2Z\" | an offset and a year",
@@ -97,6 +102,17 @@ class FieldValuesTest {
         .hasMessageContaining("Field: f, Kind: DateTime, Value: 2147483647");
     assertThat(convert("hex", FieldKind.STRING, day, Integer.MAX_VALUE))
         .isEqualTo("+5881580-07-11");
+  }
+
+  /** In nanoseconds, these numbers are also times of the years 2262 and 1677. */
+  @ParameterizedTest
+  @CsvSource({"9223372036825200000, infinity", "-9223372036832400000, -infinity"})
+  void givenAnInfiniteTimestamp_whenConverted_thenItIsRefused_andATextHoldsIt(
+      long amount, String text) {
+    Schema time = SchemaBuilder.int64().name("io.debezium.time.NanoTimestamp").build();
+    assertThatThrownBy(() -> convert("hex", FieldKind.DATE_TIME, time, amount))
+        .isInstanceOf(UnmappableRecordException.class);
+    assertThat(convert("hex", FieldKind.STRING, time, amount)).isEqualTo(text);
   }
 
   @ParameterizedTest
