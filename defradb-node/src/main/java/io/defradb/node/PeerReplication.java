@@ -1,5 +1,8 @@
 package io.defradb.node;
 
+import java.util.function.Function;
+import java.util.Optional;
+import io.defradb.replication.Problem;
 import io.defradb.replication.clone.ClonedPeers;
 import io.defradb.replication.restore.CommitRecovery;
 import io.defradb.acp.Principal;
@@ -58,7 +61,7 @@ final class PeerReplication implements Replication {
   private final DocumentSync documentSync;
   private final Replicators replicators;
   private final CommitRecovery recovery;
-  private final ClonedPeers clones;
+  private final Function<PeerId, Optional<Problem>> peerProblems;
   private final HeadReports reports;
   private final ExecutorService workers;
   private final Ping ping;
@@ -70,8 +73,7 @@ final class PeerReplication implements Replication {
       DocumentSync documentSync,
       Replicators replicators,
       CommitRecovery recovery,
-      ClonedPeers clones,
-      HeadReports reports,
+      Function<PeerId, Optional<Problem>> peerProblems, HeadReports reports,
       ExecutorService workers,
       RandomGenerator random) {
     this.network = network;
@@ -80,7 +82,7 @@ final class PeerReplication implements Replication {
     this.documentSync = documentSync;
     this.replicators = replicators;
     this.recovery = recovery;
-    this.clones = clones;
+    this.peerProblems = peerProblems;
     this.reports = reports;
     this.workers = workers;
     this.ping = new Ping(network.host(), random);
@@ -258,8 +260,7 @@ final class PeerReplication implements Replication {
     return replicators.status().stream()
         .map(
             status ->
-                clones
-                    .problem(PeerId.parse(status.peerId()))
+                peerProblems.apply(PeerId.parse(status.peerId()))
                     .map(status::withProblem)
                     .orElse(status))
         .toList();

@@ -281,8 +281,7 @@ final class PeerServices implements AutoCloseable {
             followed,
             documentSync,
             replicators,
-            recovery,
-            clones,
+            recovery, peer -> clones.problem(peer).or(() -> identities.problem(peer)),
             reports,
             workers,
             random);

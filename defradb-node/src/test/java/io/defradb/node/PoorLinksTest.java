@@ -238,6 +238,23 @@ class PoorLinksTest {
   }
 
   @Test
+  void givenAReaderWithAWrongClock_whenProtectedNotesArePushed_thenTheyArriveOrTheClockIsNamed() {
+    var setup = new PeerPair.Setup(PeerRole.READER, PeerPair.Kind.PROTECTED, SimulatedNode.Proof.SIGNED, false);
+    var pair = new PeerPair(network, setup, EncryptionChoice.NONE);
+    pair.peer.setClockOffset(Duration.ofDays(-7));
+    pair.home.replication().setReplicator(pair.peer.asTarget(false));
+    run(5);
+    PeerStatus behind = pair.home.replication().status().get(0);
+    assertThat(behind.problems()).extracting(Problem::cause).containsExactly(Problem.Cause.WRONG_CLOCK);
+    assertThat(behind.lag()).isPositive();
+
+    pair.peer.setClockOffset(Duration.ofDays(7));
+    run(90);
+    assertThat(pair.peer.replica().heads()).isEqualTo(pair.home.replica().heads());
+    assertThat(pair.home.replication().status().get(0).lag()).isZero();
+  }
+
+  @Test
   void givenTwoNodesWithOnePeerKey_whenBothAreConnected_thenTheStatusNamesThemUntilOneLeaves() {
     connectDirectly();
     SimulatedNode clone = node("clone");

@@ -66,7 +66,8 @@ final class SimulatedNode {
   private NodeConfig.Topics topics = NodeConfig.Topics.DEFAULT;
   private PeerReach.Settings reach = PeerReach.Settings.DEFAULT;
   private List<Duration> retries = RETRIES;
-  private boolean hasHeadExchange = true;
+  private Duration clockOffset = Duration.ZERO;
+private boolean hasHeadExchange = true;
   private boolean hasKeyExchange = true;
   private @Nullable ByteArrayOutputStream sent;
   private @Nullable RunningServices running;
@@ -127,7 +128,7 @@ final class SimulatedNode {
     this.random = new Random(seed);
     this.key = MemoryHosts.key(name);
     this.identity = Identity.generate(KeyType.ED25519, new Random(seed));
-    this.clock = () -> BEGIN.plusNanos(network.schedule().nanoTime());
+    this.clock = () -> BEGIN.plus(clockOffset).plusNanos(network.schedule().nanoTime());
   }
 
   void start() {
@@ -282,6 +283,11 @@ final class SimulatedNode {
   /** Uses another node's peer key from the next start on, like a copy of its device. */
   void useKeyOf(SimulatedNode other) {
     key = other.key;
+  }
+
+  /** Sets how far this node's clock is ahead of those of the others. */
+  void setClockOffset(Duration offset) {
+    clockOffset = offset;
   }
 
   /** Serves no head exchange from the next start on, like version 0.1.0. */

@@ -1,5 +1,11 @@
 package io.defradb.replication.access;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import io.defradb.replication.Problem;
+import io.defradb.identity.UnfitTokenException;
 import io.defradb.acp.Principal;
 import io.defradb.cache.LruMap;
 import io.defradb.error.DefraException;
@@ -34,6 +40,11 @@ import org.jspecify.annotations.Nullable;
 public final class PeerIdentities implements ConnectionListener {
   public static final String METHOD = "GetIdentity";
 
+  private static final Logger LOG = LoggerFactory.getLogger("net");
+
+  /** The errors of a token that is not valid at this node's time. */
+  private static final Pattern TIME_ERROR = Pattern.compile("\"(exp|iat|nbf)\" not satisfied");
+
   private static final Duration LIMIT = Duration.ofSeconds(5);
   private static final Duration TOKEN_LIFETIME = Duration.ofHours(24);
   private static final Duration KEPT = Duration.ofHours(1);
@@ -47,6 +58,9 @@ public final class PeerIdentities implements ConnectionListener {
   private final @Nullable Identity identity;
   private final InstantSource clock;
   private final Map<PeerId, Known> known = new LruMap<>(PEERS_MAX);
+
+  /** The connected peers whose last token failed because of a clock. Guarded by {@code known}. */
+  private final Map<PeerId, Problem> clockProblems = new LruMap<>(PEERS_MAX);
 
   /** A cached result; {@code until} is {@code null} while the request is running. */
   private record Known(CompletableFuture<Principal> principal, @Nullable Instant until) {}
@@ -108,7 +122,7 @@ public final class PeerIdentities implements ConnectionListener {
         .handle(
             (reply, failure) -> {
               if (failure == null) {
-                return principal(reply);
+                return principal(peer, reply);
               }
               Throwable cause =
                   failure instanceof CompletionException ? failure.getCause() : failure;
@@ -119,15 +133,39 @@ public final class PeerIdentities implements ConnectionListener {
             });
   }
 
-  private Principal principal(Bytes reply) {
+  private Principal principal(PeerId peer, Bytes reply) {
     try {
       Bytes token = token(reply);
-      return token == null
-          ? Principal.ANONYMOUS
-          : new Principal(
-              BearerTokens.verify(token.toUtf8(), self.toString(), clock.instant()).did());
+      if (token == null) {
+        return Principal.ANONYMOUS;
+      }
+      String did = BearerTokens.verify(token.toUtf8(), self.toString(), clock.instant()).did();
+      synchronized (known) {
+        clockProblems.remove(peer);
+      }
+      return new Principal(did);
     } catch (DefraException unproved) {
+      if (unproved instanceof UnfitTokenException unfit && TIME_ERROR.matcher(unfit.text()).find()) {
+        noteWrongClock(peer, unfit);
+      }
       return Principal.ANONYMOUS;
+    }
+  }
+
+  private void noteWrongClock(PeerId peer, UnfitTokenException unfit) {
+    Problem problem = Problem.ofConnection(Problem.Cause.WRONG_CLOCK,
+        "the peer cannot prove its identity, and gets no protected documents: " + unfit.explanation() + ". Correct the clocks of both nodes");
+    synchronized (known) {
+      if (clockProblems.put(peer, problem) == null) {
+        LOG.atWarn().addKeyValue("Peer", peer).addKeyValue("Cause", problem.cause().label()).addKeyValue("Error", problem.text()).log("Rejected the identity of a peer");
+      }
+    }
+  }
+
+  /** Returns the problem of a connected peer that counts as anonymous because a clock is wrong. */
+  public Optional<Problem> problem(PeerId peer) {
+    synchronized (known) {
+      return Optional.ofNullable(clockProblems.get(peer));
     }
   }
 
@@ -150,6 +188,7 @@ public final class PeerIdentities implements ConnectionListener {
   public void disconnected(Connection connection) {
     synchronized (known) {
       known.remove(connection.remotePeer());
+clockProblems.remove(connection.remotePeer());
     }
   }
 
@@ -185,7 +224,9 @@ public final class PeerIdentities implements ConnectionListener {
     if (identity == null) {
       reply.nullValue();
     } else {
-      String token = BearerTokens.mint(identity, audience, clock.instant(), TOKEN_LIFETIME);
+      // The token has no beginning, so that a caller whose clock is behind accepts it.
+      Duration untilExpiry = Duration.between(Instant.EPOCH, clock.instant()).plus(TOKEN_LIFETIME);
+      String token = BearerTokens.mint(identity, audience, Instant.EPOCH, untilExpiry);
       reply.bytes(Bytes.utf8(token));
     }
     return Bytes.wrap(reply.toBytes());

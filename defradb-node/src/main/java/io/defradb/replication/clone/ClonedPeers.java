@@ -112,7 +112,7 @@ public final class ClonedPeers implements ConnectionListener {
             id -> {
               if (identified.contains(connection)) {
                 ids.put(connection, id);
-                update(connection.remotePeer());
+compare(connection.remotePeer());
               }
             },
             host.loop());
@@ -122,24 +122,26 @@ public final class ClonedPeers implements ConnectionListener {
   public void disconnected(Connection connection) {
     identified.remove(connection);
     ids.remove(connection);
-    update(connection.remotePeer());
+    if (!compare(connection.remotePeer())) {
+      clones.remove(connection.remotePeer());
+    }
   }
 
-  private void update(PeerId peer) {
+  /** Returns whether a peer's connections have returned different IDs, and records it if so. */
+  private boolean compare(PeerId peer) {
     Map<Bytes, Multiaddr> instances = new LinkedHashMap<>();
     host.connections(peer).stream()
         .filter(ids::containsKey)
         .forEach(open -> instances.put(ids.get(open), open.remoteAddress()));
     if (instances.size() < 2) {
-      clones.remove(peer);
-      return;
+      return false;
     }
     Problem problem =
         Problem.ofConnection(
             Problem.Cause.CLONED_PEER, TEXT + ". Addresses: " + instances.values());
     if (clones.put(peer, problem) != null) {
-      return;
-    }
+return true;
+}
     found.increment();
     if (warnings.tryAcquire(peer, host.loop().nanoTime())) {
       LOG.atWarn()
@@ -147,6 +149,7 @@ public final class ClonedPeers implements ConnectionListener {
           .addKeyValue("Cause", problem.cause().label())
           .addKeyValue("Error", problem.text())
           .log("Found a cloned peer");
-    }
+}
+return true;
   }
 }
