@@ -3,7 +3,6 @@ package io.defradb.node;
 import java.util.function.Function;
 import java.util.Optional;
 import io.defradb.replication.Problem;
-import io.defradb.replication.clone.ClonedPeers;
 import io.defradb.replication.restore.CommitRecovery;
 import io.defradb.acp.Principal;
 import io.defradb.db.Database;
@@ -73,7 +72,8 @@ final class PeerReplication implements Replication {
       DocumentSync documentSync,
       Replicators replicators,
       CommitRecovery recovery,
-      Function<PeerId, Optional<Problem>> peerProblems, HeadReports reports,
+      Function<PeerId, Optional<Problem>> peerProblems,
+      HeadReports reports,
       ExecutorService workers,
       RandomGenerator random) {
     this.network = network;
@@ -260,7 +260,8 @@ final class PeerReplication implements Replication {
     return replicators.status().stream()
         .map(
             status ->
-                peerProblems.apply(PeerId.parse(status.peerId()))
+                peerProblems
+                    .apply(PeerId.parse(status.peerId()))
                     .map(status::withProblem)
                     .orElse(status))
         .toList();

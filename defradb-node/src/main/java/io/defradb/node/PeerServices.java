@@ -281,7 +281,8 @@ final class PeerServices implements AutoCloseable {
             followed,
             documentSync,
             replicators,
-            recovery, peer -> clones.problem(peer).or(() -> identities.problem(peer)),
+            recovery,
+            peer -> clones.problem(peer).or(() -> identities.problem(peer)),
             reports,
             workers,
             random);

@@ -39,12 +39,17 @@ public record PeerStatus(
 
   /**
    * Returns the number of log entries that were not processed yet, plus the owed and refused
-   * documents. It is 0 only if the peer lacks nothing, which is unknown while two nodes use its ID or a clock keeps it from proving its identity.
+   * documents. It is 0 only if the peer lacks nothing, which is unknown while two nodes use its ID
+   * or a clock keeps it from proving its identity.
    */
   public long lag() {
     long lag = Math.max(0, lastSeq - acknowledgedSeq) + owedDocuments + refusedDocuments;
     boolean isUnknown =
-        problems.stream().anyMatch(problem -> problem.cause() == Problem.Cause.CLONED_PEER || problem.cause() == Problem.Cause.WRONG_CLOCK);
+        problems.stream()
+            .anyMatch(
+                problem ->
+                    problem.cause() == Problem.Cause.CLONED_PEER
+                        || problem.cause() == Problem.Cause.WRONG_CLOCK);
     return isUnknown ? Math.max(1, lag) : lag;
   }
 

@@ -1,5 +1,6 @@
 package io.defradb.node;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import java.util.function.BooleanSupplier;
 import io.defradb.document.DocId;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Replication over links that are slow, break, or lead through a relay with limits. */
+@Tag("slow")
 class PoorLinksTest {
   private static final String SDL = "type Photo { name: String data: String }";
   private static final int KIB = 1024;
@@ -239,13 +241,17 @@ class PoorLinksTest {
 
   @Test
   void givenAReaderWithAWrongClock_whenProtectedNotesArePushed_thenTheyArriveOrTheClockIsNamed() {
-    var setup = new PeerPair.Setup(PeerRole.READER, PeerPair.Kind.PROTECTED, SimulatedNode.Proof.SIGNED, false);
+    var setup =
+        new PeerPair.Setup(
+            PeerRole.READER, PeerPair.Kind.PROTECTED, SimulatedNode.Proof.SIGNED, false);
     var pair = new PeerPair(network, setup, EncryptionChoice.NONE);
     pair.peer.setClockOffset(Duration.ofDays(-7));
     pair.home.replication().setReplicator(pair.peer.asTarget(false));
     run(5);
     PeerStatus behind = pair.home.replication().status().get(0);
-    assertThat(behind.problems()).extracting(Problem::cause).containsExactly(Problem.Cause.WRONG_CLOCK);
+    assertThat(behind.problems())
+        .extracting(Problem::cause)
+        .containsExactly(Problem.Cause.WRONG_CLOCK);
     assertThat(behind.lag()).isPositive();
 
     pair.peer.setClockOffset(Duration.ofDays(7));

@@ -67,7 +67,7 @@ final class SimulatedNode {
   private PeerReach.Settings reach = PeerReach.Settings.DEFAULT;
   private List<Duration> retries = RETRIES;
   private Duration clockOffset = Duration.ZERO;
-private boolean hasHeadExchange = true;
+  private boolean hasHeadExchange = true;
   private boolean hasKeyExchange = true;
   private @Nullable ByteArrayOutputStream sent;
   private @Nullable RunningServices running;

@@ -145,7 +145,8 @@ public final class PeerIdentities implements ConnectionListener {
       }
       return new Principal(did);
     } catch (DefraException unproved) {
-      if (unproved instanceof UnfitTokenException unfit && TIME_ERROR.matcher(unfit.text()).find()) {
+      if (unproved instanceof UnfitTokenException unfit
+          && TIME_ERROR.matcher(unfit.text()).find()) {
         noteWrongClock(peer, unfit);
       }
       return Principal.ANONYMOUS;
@@ -153,11 +154,19 @@ public final class PeerIdentities implements ConnectionListener {
   }
 
   private void noteWrongClock(PeerId peer, UnfitTokenException unfit) {
-    Problem problem = Problem.ofConnection(Problem.Cause.WRONG_CLOCK,
-        "the peer cannot prove its identity, and gets no protected documents: " + unfit.explanation() + ". Correct the clocks of both nodes");
+    Problem problem =
+        Problem.ofConnection(
+            Problem.Cause.WRONG_CLOCK,
+            "the peer cannot prove its identity, and gets no protected documents: "
+                + unfit.explanation()
+                + ". Correct the clocks of both nodes");
     synchronized (known) {
       if (clockProblems.put(peer, problem) == null) {
-        LOG.atWarn().addKeyValue("Peer", peer).addKeyValue("Cause", problem.cause().label()).addKeyValue("Error", problem.text()).log("Rejected the identity of a peer");
+        LOG.atWarn()
+            .addKeyValue("Peer", peer)
+            .addKeyValue("Cause", problem.cause().label())
+            .addKeyValue("Error", problem.text())
+            .log("Rejected the identity of a peer");
       }
     }
   }
@@ -188,7 +197,7 @@ public final class PeerIdentities implements ConnectionListener {
   public void disconnected(Connection connection) {
     synchronized (known) {
       known.remove(connection.remotePeer());
-clockProblems.remove(connection.remotePeer());
+      clockProblems.remove(connection.remotePeer());
     }
   }
 

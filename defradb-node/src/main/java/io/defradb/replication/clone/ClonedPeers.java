@@ -112,7 +112,7 @@ public final class ClonedPeers implements ConnectionListener {
             id -> {
               if (identified.contains(connection)) {
                 ids.put(connection, id);
-compare(connection.remotePeer());
+                compare(connection.remotePeer());
               }
             },
             host.loop());
@@ -140,8 +140,8 @@ compare(connection.remotePeer());
         Problem.ofConnection(
             Problem.Cause.CLONED_PEER, TEXT + ". Addresses: " + instances.values());
     if (clones.put(peer, problem) != null) {
-return true;
-}
+      return true;
+    }
     found.increment();
     if (warnings.tryAcquire(peer, host.loop().nanoTime())) {
       LOG.atWarn()
@@ -149,7 +149,7 @@ return true;
           .addKeyValue("Cause", problem.cause().label())
           .addKeyValue("Error", problem.text())
           .log("Found a cloned peer");
-}
-return true;
+    }
+    return true;
   }
 }

@@ -184,7 +184,7 @@ final class PeerDownloads {
 
   /** Returns the block if it is complete. Throws PEER_FAULT if it does not match its CID. */
   @SuppressWarnings("ByteBufferBackingArray") // the buffers come from ByteBuffer.allocate
-private static @Nullable Bytes verified(Download download) {
+  private static @Nullable Bytes verified(Download download) {
     ByteBuffer received = download.received();
     if (received.position() < download.length) {
       return null;
