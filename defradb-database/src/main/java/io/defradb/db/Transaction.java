@@ -35,6 +35,12 @@ public interface Transaction extends AutoCloseable {
    */
   default void check() {}
 
+  /**
+   * Sets an action that runs before and repeatedly while a write waits for an embedding provider,
+   * or removes it ({@code null}). An exception from it ends the write.
+   */
+  default void onWait(@Nullable Runnable action) {}
+
   /** Returns the collections that this transaction sees, including its own changes. */
   Catalog catalog();
 

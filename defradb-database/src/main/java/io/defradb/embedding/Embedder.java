@@ -13,15 +13,16 @@ import java.util.List;
 public interface Embedder {
   /** Rejects every request; for databases without a provider. */
   Embedder NONE =
-      (how, text) -> {
+      (how, text, waiting) -> {
         throw new DefraException(ErrorCode.UNSUPPORTED, "failed to get embedding function");
       };
 
   /**
    * Returns the vector. It is normalized to length 1, unless the provider is expected to do that.
    *
-   * @throws DefraException UNAVAILABLE if the provider does not respond in time or the response
-   *     contains no valid vector
+   * @param waiting runs before and repeatedly during the call; an exception from it ends the call
+   * @throws DefraException INVALID_VALUE if the provider rejects this text; UNAVAILABLE if it fails
+   *     for another reason, does not respond in time or returns no valid vector
    */
-  List<Float> embed(VectorEmbedding how, String text);
+  List<Float> embed(VectorEmbedding how, String text, Runnable waiting);
 }

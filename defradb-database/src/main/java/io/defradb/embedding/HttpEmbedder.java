@@ -1,5 +1,8 @@
 package io.defradb.embedding;
 
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletionException;
+import java.util.LinkedHashMap;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -20,9 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * request is {@code {"model", "prompt"}} and the response {@code {"embedding": [..]}}; for {@code
  * openai} and compatible providers they are {@code {"model", "input"}} and {@code {"data":
  * [{"embedding": [..]}]}}. Vectors from {@code ollama} are normalized to length 1; {@code openai}
- * returns normalized ones. Redirects are not followed.
+ * returns normalized ones. Redirects are not followed. A request that meets a rate limit is
+ * repeated after the pause that the provider asks for.
  */
 public final class HttpEmbedder implements Embedder {
   private static final String OPENAI = "openai";
@@ -40,6 +42,8 @@ public final class HttpEmbedder implements Embedder {
       Map.of("ollama", "http://localhost:11434/api", OPENAI, "https://api.openai.com/v1");
   private static final double LENGTH_TOLERANCE = 1e-6;
   private static final int STATUS_OK = 200;
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
+  private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final Supplier<HttpClient> http;
   private final ApiKey apiKey;
@@ -49,7 +53,8 @@ public final class HttpEmbedder implements Embedder {
   /**
    * The limits for a provider's response.
    *
-   * @param answerMax timeout from the request to the complete response
+   * @param answerMax timeout from a request to its complete response, and the time after the first
+   *     request within which a text is sent again
    */
   public record Limits(Duration answerMax, int answerBytesMax) {
     /** One minute and 4 MiB, enough for a vector of some hundred thousand numbers. */
@@ -83,14 +88,41 @@ public final class HttpEmbedder implements Embedder {
   }
 
   @Override
-  public List<Float> embed(VectorEmbedding how, String text) {
+  public List<Float> embed(VectorEmbedding how, String text, Runnable waiting) {
     boolean isOpenAi = how.provider().equals(OPENAI);
-    HttpResponse<byte[]> answer = send(request(how, isOpenAi, text));
-    if (answer.statusCode() != STATUS_OK) {
-      throw fault("error response from the embedding API: " + answer.statusCode(), null);
+    HttpRequest request = request(how, isOpenAi, text);
+    long pausesEndNanos = System.nanoTime() + limits.answerMax().toNanos();
+    for (Duration backoff = FIRST_PAUSE; ; backoff = backoff.multipliedBy(2)) {
+      HttpResponse<byte[]> response = send(request, waiting);
+      if (response.statusCode() == STATUS_OK) {
+        List<Float> vector = vector(response.body(), isOpenAi);
+        return isOpenAi ? vector : ofLengthOne(vector);
+      }
+      var error = new ProviderError(response);
+      Duration asked = error.retryAfter().orElse(Duration.ZERO);
+      Duration pause = asked.compareTo(backoff) > 0 ? asked : backoff;
+      Duration left = Duration.ofNanos(pausesEndNanos - System.nanoTime());
+      if (!error.isRateLimit() || pause.compareTo(left) > 0) {
+        throw failure(how, error);
+      }
+      await(new CountDownLatch(1), pause, waiting); // nothing but a cancellation ends the pause
     }
-    List<Float> vector = vector(answer.body(), isOpenAi);
-    return isOpenAi ? vector : ofLengthOne(vector);
+  }
+
+  private DefraException failure(VectorEmbedding how, ProviderError error) {
+    var context = new LinkedHashMap<String, String>();
+    context.put("Field", how.fieldName());
+    String message = error.message();
+    if (!message.isEmpty()) {
+      boolean hasSecret = !apiKey.secret().isEmpty();
+      context.put("Reason", hasSecret ? message.replace(apiKey.secret(), "***") : message);
+    }
+    error.retryAfter().ifPresent(it -> context.put("RetryAfter", it.toSeconds() + "s"));
+    return new DefraException(
+        error.isAboutInput() ? ErrorCode.INVALID_VALUE : ErrorCode.UNAVAILABLE,
+        "error response from the embedding API: " + error.status(),
+        context,
+        null);
   }
 
   private HttpRequest request(VectorEmbedding how, boolean isOpenAi, String text) {
@@ -101,6 +133,7 @@ public final class HttpEmbedder implements Embedder {
     try {
       HttpRequest.Builder request =
           HttpRequest.newBuilder(URI.create(base + "/embeddings"))
+              .version(HttpClient.Version.HTTP_1_1) // uvicorn drops the body of an upgrade request
               .header("Content-Type", "application/json")
               .POST(HttpRequest.BodyPublishers.ofString(body.toString()));
       return isOpenAi && apiKey.isFor(base)
@@ -115,23 +148,42 @@ public final class HttpEmbedder implements Embedder {
    * Sends the request with a timeout for the whole response; the client's own timeout ends with the
    * headers.
    */
-  private HttpResponse<byte[]> send(HttpRequest request) {
+  private HttpResponse<byte[]> send(HttpRequest request, Runnable waiting) {
+    waiting.run();
     CompletableFuture<HttpResponse<byte[]>> response =
         client().sendAsync(request, head -> new BoundedBody(limits.answerBytesMax()));
     try {
-      return response.get(limits.answerMax().toMillis(), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException e) {
-      response.cancel(true);
-      throw fault("couldn't send request: the embedding provider did not respond in time", e);
-    } catch (ExecutionException e) {
+      var done = new CountDownLatch(1);
+      var unused = response.whenComplete((result, failure) -> done.countDown());
+      if (!await(done, limits.answerMax(), waiting)) {
+        throw fault("couldn't send request: the embedding provider did not respond in time", null);
+      }
+      return response.join();
+    } catch (CompletionException e) {
       Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
       boolean isAway = cause instanceof ConnectException;
       throw fault(
           "couldn't send request: "
               + (isAway ? "the embedding provider cannot be reached" : cause.getMessage()),
           cause);
-    } catch (InterruptedException e) {
+    } finally {
       response.cancel(true);
+    }
+  }
+
+  /** Waits until {@code done} opens or the time is up, and returns whether it opened. */
+  private static boolean await(CountDownLatch done, Duration timeout, Runnable waiting) {
+
+    long endNanos = System.nanoTime() + timeout.toNanos();
+    try {
+      for (long left = timeout.toNanos(); left > 0; left = endNanos - System.nanoTime()) {
+        if (done.await(Math.min(left, CHECK_NANOS), TimeUnit.NANOSECONDS)) {
+          return true;
+        }
+        waiting.run();
+      }
+      return false;
+    } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw fault("couldn't send request: interrupted", e);
     }

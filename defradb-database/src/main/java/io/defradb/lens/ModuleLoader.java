@@ -160,6 +160,7 @@ final class ModuleLoader {
     var module = new ByteArrayOutputStream();
     CompletableFuture<HttpResponse<Void>> fetched =
         HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1) // some servers fail on an offer to upgrade
             .followRedirects(HttpClient.Redirect.NORMAL)
             .build()
             .sendAsync(

@@ -3,6 +3,9 @@ package io.defradb.embedding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CopyOnWriteArrayList;
+import io.defradb.error.ErrorCode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.defradb.document.Value;
@@ -31,6 +34,8 @@ class HttpEmbedderTest {
   private static final Duration ANSWER_MAX_OF_THE_SLOW = Duration.ofMillis(500);
 
   private final AtomicReference<String> lastRequest = new AtomicReference<>("");
+  private final AtomicBoolean isUpgradeOffered = new AtomicBoolean();
+  private final List<Long> attemptNanos = new CopyOnWriteArrayList<>();
   private final CountDownLatch ended = new CountDownLatch(1);
   private final ExecutorService workers = Executors.newFixedThreadPool(4);
   private HttpServer server;
@@ -66,6 +71,7 @@ class HttpEmbedderTest {
           String key = exchange.getRequestHeaders().getFirst("Authorization");
           String text =
               new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+          isUpgradeOffered.set(exchange.getRequestHeaders().containsKey("Upgrade"));
           lastRequest.set(exchange.getRequestMethod() + " " + key + " " + text);
           byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
           exchange.sendResponseHeaders(status, bytes.length);
@@ -92,7 +98,8 @@ class HttpEmbedderTest {
     Duration answerMax = path.startsWith("/slow") ? ANSWER_MAX_OF_THE_SLOW : ANSWER_MAX;
     var limits = new HttpEmbedder.Limits(answerMax, 1000);
     var key = new HttpEmbedder.ApiKey(apiKey, url("/v1"));
-    return new HttpEmbedder(HttpClient::newHttpClient, key, limits).embed(how, "a\n\"b\"\n");
+    return new HttpEmbedder(HttpClient::newHttpClient, key, limits)
+        .embed(how, "a\n\"b\"\n", () -> {});
   }
 
   private String url(String path) {
@@ -137,12 +144,69 @@ class HttpEmbedderTest {
   }
 
   @Test
+  void givenPlainHttp_whenQueried_thenNoUpgradeIsOffered() {
+    embed("ollama", "/api", "");
+    assertThat(isUpgradeOffered).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "400 | {\"error\": {\"message\": \"too long\"}}        | INVALID_VALUE | , Reason: too long",
+        "413 | too large                                   | INVALID_VALUE | , Reason: too large",
+        "422 | {\"detail\": [{\"msg\": \"no\", \"input\": \"a\"}]} | INVALID_VALUE | , Reason: no",
+        "500 | {\"error\": \"exceeds the context length\"}     | INVALID_VALUE | , Reason: exceeds the context length",
+        "500 | {\"error\": \"out of memory\"}                  | UNAVAILABLE   | , Reason: out of memory",
+        "404 | {\"message\": \"no model for secret\"}          | UNAVAILABLE   | , Reason: no model for ***",
+        "401 | {\"error\": \"wrong key sec***\"}               | UNAVAILABLE   | ''",
+        "502 | <html>Bad Gateway</html>                    | UNAVAILABLE   | ''",
+      })
+  void givenAnErrorResponse_whenQueried_thenOnlyARejectedTextIsPermanent(
+      int status, String body, ErrorCode code, String reason) {
+    answer("/failing/embeddings", status, body);
+    assertThatThrownBy(() -> embed("openai", "/failing", "secret"))
+        .hasMessage("error response from the embedding API: " + status + ". Field: v" + reason)
+        .isInstanceOfSatisfying(DefraException.class, it -> assertThat(it.code()).isEqualTo(code));
+  }
+
+  /** Responds to the first request with 429, and to later ones with a vector. */
+  private void limitRate(String retryAfter) {
+    server.createContext(
+        "/limited/embeddings",
+        exchange -> {
+          attemptNanos.add(System.nanoTime());
+          exchange.getResponseHeaders().set("Retry-After", retryAfter);
+          exchange.sendResponseHeaders(attemptNanos.size() == 1 ? 429 : 200, 0);
+          exchange.getResponseBody().write("{\"embedding\": [1]}".getBytes(StandardCharsets.UTF_8));
+          exchange.close();
+        });
+  }
+
+  @Test
+  void givenARateLimit_whenQueried_thenTheTextIsSentAgainAfterThePause() {
+    limitRate("1");
+    assertThat(embed("ollama", "/limited", "")).containsExactly(1f);
+    assertThat(Duration.ofNanos(attemptNanos.get(1) - attemptNanos.get(0)))
+        .isGreaterThanOrEqualTo(Duration.ofSeconds(1));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3600", "'Fri, 31 Dec 2100 23:59:59 GMT'"})
+  void givenAPauseBeyondTheLimit_whenQueried_thenItFailsAtOnce(String retryAfter) {
+    limitRate(retryAfter);
+    assertThatThrownBy(() -> embed("ollama", "/limited", ""))
+        .hasMessageStartingWith("error response from the embedding API: 429. Field: v, RetryAfter");
+    assertThat(attemptNanos).hasSize(1);
+  }
+
+  @Test
   void givenNobodyThere_whenQueried_thenTheTextSaysWhy() {
     String url = "http://127.0.0.1:" + FreePorts.next();
     var how = new VectorEmbedding("v", List.of("s"), "ollama", "m", url, "");
     var key = new HttpEmbedder.ApiKey("", "");
     var embedder = new HttpEmbedder(HttpClient::newHttpClient, key, HttpEmbedder.Limits.DEFAULT);
-    assertThatThrownBy(() -> embedder.embed(how, "a"))
+    assertThatThrownBy(() -> embedder.embed(how, "a", () -> {}))
         .hasMessageContaining("the embedding provider cannot be reached");
   }
 

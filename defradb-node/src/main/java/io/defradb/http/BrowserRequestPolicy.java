@@ -26,6 +26,20 @@ final class BrowserRequestPolicy {
   }
 
   Verdict of(ReceivedRequest request) {
+    Verdict verdict = ofSender(request);
+    return verdict == Verdict.ALLOWED && isLoaded(request) ? Verdict.READS_ONLY : verdict;
+  }
+
+  /**
+   * Returns whether a browser loads the address as a page or a resource, rather than for a script.
+   * It does so for a link in a mail, and repeats it for a reload, a preview or a restored tab.
+   */
+  private static boolean isLoaded(ReceivedRequest request) {
+    String mode = request.header("Sec-Fetch-Mode");
+    return request.method().equals("GET") && ("navigate".equals(mode) || "no-cors".equals(mode));
+  }
+
+  private Verdict ofSender(ReceivedRequest request) {
     String origin = request.header("Origin");
     String site = request.header("Sec-Fetch-Site"); // pages cannot change this header
     String referrer = request.header("Referer");

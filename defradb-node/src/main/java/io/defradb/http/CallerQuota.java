@@ -17,18 +17,24 @@ public record CallerQuota(Principal principal, Administration administration) {
    * Throws BUSY unless the caller may take one more unit.
    *
    * @param resource the name of the units, in the plural
+   */
+  void require(String resource, int used, int max) {
+    if (!allows(used, max)) {
+      throw new DefraException(ErrorCode.BUSY, "too many open " + resource, "Max", max);
+    }
+  }
+
+  /**
+   * Returns whether the caller may take one more unit.
+   *
    * @param used the units that all callers hold
    * @param max the limit for anonymous callers
    */
-  void require(String resource, int used, int max) {
+  boolean allows(int used, int max) {
     int reserve = max / RESERVE_DIVISOR;
-    boolean isAllowed =
-        used < max
-            || !principal.isAnonymous()
-                && (used < max + reserve || used < max + 2 * reserve && isAdministrator());
-    if (!isAllowed) {
-      throw new DefraException(ErrorCode.BUSY, "too many open " + resource, "Max", max);
-    }
+    return used < max
+        || !principal.isAnonymous()
+            && (used < max + reserve || used < max + 2 * reserve && isAdministrator());
   }
 
   private boolean isAdministrator() {

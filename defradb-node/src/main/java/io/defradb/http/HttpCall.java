@@ -172,7 +172,21 @@ public final class HttpCall {
    * @throws io.defradb.error.DefraException TOO_LARGE, BUSY, UNAVAILABLE if it is aborted
    */
   public void query(Transaction transaction, Runnable work) {
-    query.run(transaction, work);
+    query.run(transaction, quota(), false, work);
+  }
+
+  /**
+   * Runs {@code work}, which writes, under the limits of {@link #query}. If it is aborted in the
+   * client's transaction, that transaction is discarded, because it holds a part of the changes.
+   */
+  public void mutate(Transaction transaction, Runnable work) {
+    try {
+      query.run(transaction, quota(), true, work);
+    } finally {
+      if (session != null && query.wasAborted()) {
+        session.invalidate();
+      }
+    }
   }
 
   /** A transaction that outlives the call, for a stream to read from. */

@@ -37,7 +37,7 @@ final class LongQueryScheduler {
   }
 
   /**
-   * @param queriesMax queries that may run or wait
+   * @param queriesMax queries that may run or wait, without the reserve of {@link CallerQuota}
    * @param queries counter of these queries
    * @param workers pool whose threads run the queries
    * @param nanoClock monotonic, in nanoseconds
@@ -72,10 +72,10 @@ final class LongQueryScheduler {
    * @param check throws if the query was cancelled
    * @throws DefraException BUSY if too many queries run or wait
    */
-  void enter(Runnable check) {
+  void enter(CallerQuota quota, Runnable check) {
     Waiting self;
     synchronized (this) {
-      if (queries.get() >= queriesMax) {
+      if (!quota.allows(queries.get(), queriesMax)) {
         throw new DefraException(
             ErrorCode.BUSY, "the node runs too many long queries, try again", "Max", queriesMax);
       }

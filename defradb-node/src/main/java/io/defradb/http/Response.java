@@ -65,6 +65,19 @@ public sealed interface Response {
     }
   }
 
+  /** A response with a complete body that caches must not store, because its GET changes data. */
+  record Uncached(Response response) implements Response {
+    @Override
+    public int status() {
+      return response.status();
+    }
+
+    @Override
+    public long bytesOnWire() {
+      return response.bytesOnWire();
+    }
+  }
+
   /**
    * A body that is pulled from {@code source} at the client's pace, always with status 200. The
    * server closes the source in every case.

@@ -71,12 +71,13 @@ final class ResponseWriter {
       Response answer,
       boolean isKept,
       Runnable afterwards) {
-    if (answer instanceof Response.Buffered buffered) {
-      writeBody(ctx, request, buffered, buffered.contentType(), body(buffered), isKept, afterwards);
+    Response content = answer instanceof Response.Uncached uncached ? uncached.response() : answer;
+    if (content instanceof Response.Buffered buffered) {
+      writeBody(ctx, request, answer, buffered.contentType(), body(buffered), isKept, afterwards);
       return;
     }
-    if (answer instanceof Response.LongJson json) {
-      writeBody(ctx, request, json, Operation.JSON, body(json), isKept, afterwards);
+    if (content instanceof Response.LongJson json) {
+      writeBody(ctx, request, answer, Operation.JSON, body(json), isKept, afterwards);
       return;
     }
     var response = full(request, answer.status(), Unpooled.EMPTY_BUFFER);
@@ -203,7 +204,7 @@ final class ResponseWriter {
     boolean hasLength = length <= WHOLE_BYTES_MAX || request.isOld();
     if (hasLength && length <= LongBodyWriter.PART_BYTES) {
       var response = full(request, answer.status(), body);
-      describe(answer.status(), contentType, request, response, isKept);
+      describe(answer, contentType, request, response, isKept);
       response.headers().set(CONTENT_LENGTH, Integer.toString(length));
       ctx.writeAndFlush(response);
       afterwards.run();
@@ -211,7 +212,7 @@ final class ResponseWriter {
     }
     var response =
         new DefaultHttpResponse(version(request), HttpResponseStatus.valueOf(answer.status()));
-    describe(answer.status(), contentType, request, response, isKept);
+    describe(answer, contentType, request, response, isKept);
     if (hasLength) {
       response.headers().set(CONTENT_LENGTH, Integer.toString(length));
     } else {
@@ -222,13 +223,17 @@ final class ResponseWriter {
   }
 
   private void describe(
-      int status,
+      Response answer,
       String contentType,
       ReceivedRequest request,
       HttpResponse response,
       boolean isKept) {
     HttpHeaders headers = response.headers();
     headers.set(CONTENT_TYPE, contentType);
+    if (answer instanceof Response.Uncached) {
+      headers.set(CACHE_CONTROL, "no-store");
+    }
+    int status = answer.status();
     if (status == 503) {
       headers.set(RETRY_AFTER, "1");
     }

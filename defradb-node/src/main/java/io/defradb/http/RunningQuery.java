@@ -1,5 +1,6 @@
 package io.defradb.http;
 
+import java.util.Objects;
 import io.defradb.db.Transaction;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -9,11 +10,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Supervises the database query of an HTTP request: aborts it when the client disconnects or the
- * timeout expires, and makes a long query share the CPU in time slices. Its transaction calls
- * {@link #run} before every read. There the query is aborted if its client has disconnected, its
- * time is up or the node stops, and a long query waits for its turn. Only {@link #cancel} and
- * {@link #isRunning} may be called by other threads.
+ * Supervises the database query or mutation of an HTTP request: aborts it when the client
+ * disconnects or the timeout expires, and makes a long one share the CPU in time slices. Its
+ * transaction calls {@link #run()} before every read. There the work is aborted if its client has
+ * disconnected, its time is up or the node stops, and long work waits for its turn. The commit of a
+ * mutation comes afterwards and is never aborted. Only {@link #cancel} and {@link #isRunning} may
+ * be called by other threads.
  */
 final class RunningQuery implements Runnable {
   /**
@@ -30,7 +32,7 @@ final class RunningQuery implements Runnable {
 
   /**
    * The reads after which a query leaves its event loop and starts again on a worker, because the
-   * loop must notice when the client disconnects.
+   * loop must notice when the client disconnects. A mutation leaves only when it becomes long.
    */
   private static final int READS_ON_LOOP_MAX = 32;
 
@@ -54,6 +56,8 @@ final class RunningQuery implements Runnable {
   private boolean hasTurn;
   private boolean wasLong;
   private boolean isOnLoop;
+  private boolean isMutation;
+  private @Nullable CallerQuota quota;
   private long reads;
   private int readsLeft;
   private long beginNanos;
@@ -95,31 +99,53 @@ final class RunningQuery implements Runnable {
     return end == End.NEEDS_WORKER;
   }
 
+  /** Returns whether the last work was aborted. For the thread that ran it. */
+  boolean wasAborted() {
+    return end != null;
+  }
+
   /**
-   * Runs {@code query}, which only reads, on {@code transaction}. A stream runs several, one after
-   * the other.
+   * Runs {@code work} on {@code transaction}. A stream runs several queries, one after the other.
    *
+   * @param isMutation whether the work writes
    * @throws DefraException TOO_LARGE if it took too long, BUSY if the node is overloaded or stops,
    *     UNAVAILABLE if its client has disconnected
    */
-  void run(Transaction transaction, Runnable query) {
+  void run(Transaction transaction, CallerQuota quota, boolean isMutation, Runnable work) {
+    this.quota = quota;
+    this.isMutation = isMutation;
     beginNanos = System.nanoTime();
     turnEndNanos = beginNanos + SHORT_NANOS;
     shortEndCpuNanos = 0;
     end = null;
     isRunning = true;
     transaction.onRead(this);
+    transaction.onWait(isMutation ? this::pause : null);
     try {
-      query.run();
-      throwIfEnded(); // the query may have hidden the exception
+      work.run();
+      throwIfEnded(); // the work may have hidden the exception
     } finally {
       transaction.onRead(null);
+      transaction.onWait(null);
       isRunning = false;
       count();
-      if (hasTurn) {
-        hasTurn = false;
-        server.turns().leave();
-      }
+      leaveTurn();
+    }
+  }
+
+  /** Frees the turn or the event loop for others while a mutation waits for another service. */
+  private void pause() {
+    if (isOnLoop) {
+      end = End.NEEDS_WORKER;
+    }
+    leaveTurn();
+    checkEnd();
+  }
+
+  private void leaveTurn() {
+    if (hasTurn) {
+      hasTurn = false;
+      server.turns().leave();
     }
   }
 
@@ -133,7 +159,7 @@ final class RunningQuery implements Runnable {
 
   @Override
   public void run() {
-    if (++reads > READS_ON_LOOP_MAX && isOnLoop) {
+    if (!isMutation && ++reads > READS_ON_LOOP_MAX && isOnLoop) {
       end = End.NEEDS_WORKER;
     }
     if (isClientDisconnected || end != null || --readsLeft < 0) {
@@ -157,7 +183,7 @@ final class RunningQuery implements Runnable {
     if (hadTurn) {
       server.turns().pass(this::checkEnd);
     } else {
-      server.turns().enter(this::checkEnd);
+      server.turns().enter(Objects.requireNonNull(quota), this::checkEnd);
     }
     hasTurn = true;
     turnEndNanos = System.nanoTime() + TURN_NANOS;
@@ -196,7 +222,9 @@ final class RunningQuery implements Runnable {
       case TIME_UP ->
           new DefraException(
               ErrorCode.TOO_LARGE,
-              "the query took too long, request less or raise --query-timeout",
+              isMutation
+                  ? "the mutation took too long and was undone, change less at a time or raise --query-timeout"
+                  : "the query took too long, request less or raise --query-timeout",
               "MaxMillis",
               server.settings().queryMax().toMillis());
       case NODE_STOPS -> new DefraException(ErrorCode.BUSY, "the node is stopping, try again");

@@ -1,8 +1,10 @@
 package io.defradb.http;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.defradb.acp.Principal;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -16,6 +18,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class LongQuerySchedulerTest {
+  private static final CallerQuota ANONYMOUS =
+      new CallerQuota(Principal.ANONYMOUS, (principal, permission) -> {});
+
   private final AtomicInteger queries = new AtomicInteger();
   private final AtomicLong nanos = new AtomicLong();
   private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
@@ -40,7 +45,7 @@ class LongQuerySchedulerTest {
     int before = queries.get();
     threads.execute(
         () -> {
-          turns.enter(() -> {});
+          turns.enter(ANONYMOUS, () -> {});
           entered.add(name);
         });
     await().until(() -> queries.get() == before + 1);
@@ -70,7 +75,7 @@ class LongQuerySchedulerTest {
           turns.pass(looks::incrementAndGet);
           entered.add("a again");
         });
-    await().until(() -> looks.get() == 3);
+    await().until(() -> looks.get() >= 3);
     assertThat(entered).hasSize(2);
     nanos.addAndGet(Duration.ofSeconds(1).toNanos());
     await().until(() -> entered.contains("a again"));
@@ -86,6 +91,7 @@ class LongQuerySchedulerTest {
         () -> {
           try {
             turns.enter(
+                ANONYMOUS,
                 () -> {
                   throw new IllegalStateException("left");
                 });
@@ -95,5 +101,15 @@ class LongQuerySchedulerTest {
         });
     await().until(() -> isLeft.get() == 1);
     assertThat(queries).hasValue(2);
+  }
+
+  @Test
+  void givenTheLimitIsReached_whenACallerWithAnIdentityEnters_thenItGetsATurn() {
+    queries.set(10);
+    assertThatThrownBy(() -> turns.enter(ANONYMOUS, () -> {}))
+        .hasMessageContaining("too many long queries");
+    turns.enter(new CallerQuota(new Principal("did:key:a"), ANONYMOUS.administration()), () -> {});
+    assertThat(queries).hasValue(11);
+    turns.leave();
   }
 }

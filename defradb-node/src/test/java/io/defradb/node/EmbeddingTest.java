@@ -1,9 +1,11 @@
 package io.defradb.node;
 
+import static org.awaitility.Awaitility.await;
 import static io.defradb.node.TestNodes.graphql;
 import static io.defradb.node.TestNodes.sendRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.net.Socket;
 import com.sun.net.httpserver.HttpServer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -29,10 +31,17 @@ class EmbeddingTest {
     provider.createContext(
         "/embeddings",
         exchange -> {
-          requests.add(
-              new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
-          byte[] answer = "{\"embedding\":[3,4]}".getBytes(StandardCharsets.UTF_8);
-          exchange.sendResponseHeaders(200, answer.length);
+          String request =
+              new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+          requests.add(request);
+          if (request.contains("unanswered")) {
+            return;
+          }
+          boolean isLong = request.contains("long");
+          byte[] answer =
+              (isLong ? "{\"error\":\"too long\"}" : "{\"embedding\":[3,4]}")
+                  .getBytes(StandardCharsets.UTF_8);
+          exchange.sendResponseHeaders(isLong ? 400 : 200, answer.length);
           exchange.getResponseBody().write(answer);
           exchange.close();
         });
@@ -107,5 +116,37 @@ class EmbeddingTest {
     assertThat(answer("mutation{create_T(input:{s:'a'}){v}}"))
         .contains("couldn't send request: the embedding provider cannot be reached");
     assertThat(answer("{T{s}}")).isEqualTo("{'data':{'T':[]}}");
+  }
+
+  @Test
+  void givenATextThatTheProviderRejects_whenIngested_thenItsOperationIsNamed() throws Exception {
+    String batch =
+        """
+        {"position":{"sink":"s","clusterId":"","topic":"t","topicId":"","partition":0},
+         "operations":[{"op":"upsert","collection":"T","offset":0,"key":{"s":"a"},"document":{}},
+                       {"op":"upsert","collection":"T","offset":1,"key":{"s":"long"},"document":{}}]}
+        """;
+    var response = sendRequest(node, "POST", "/api/v0/ingest", batch);
+    assertThat(response.statusCode()).isEqualTo(422);
+    assertThat(response.body()).contains("Reason: too long", "\"operation\":1");
+  }
+
+  @Test
+  void givenAMutationThatWaitsForTheProvider_whenItsClientLeaves_thenItEnds() throws Exception {
+    String body = "{\"query\":\"mutation{create_T(input:{s:\\\"unanswered\\\"}){s}}\"}";
+    String head = "POST /api/v0/graphql HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n\r\n";
+    try (var client = new Socket(InetAddress.getLoopbackAddress(), node.httpAddress().getPort())) {
+      client
+          .getOutputStream()
+          .write((head.formatted(body.length()) + body).getBytes(StandardCharsets.UTF_8));
+      await().until(() -> requests.size() == 1);
+    }
+    await()
+        .until(
+            () ->
+                sendRequest(node, "GET", "/metrics", "")
+                    .body()
+                    .contains("\ndefradb_queries_abandoned_total 1"));
+    assertThat(requests).hasSize(1);
   }
 }

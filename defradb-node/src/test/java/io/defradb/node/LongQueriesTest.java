@@ -28,6 +28,10 @@ class LongQueriesTest {
   private static final String ENDLESS =
       "{subs{boss{subs{boss{subs{boss{subs{boss{subs{boss{_count(subs:{})}}}}}}}}}}}";
 
+  private static final String ENDLESS_MUTATION =
+      "mutation{update_P(filter:{n:{_eq:0}},input:{n:-1})" + ENDLESS + "}";
+  private static final String CHANGED = "{P(filter:{n:{_eq:-1}}){n}}";
+
   @TempDir Path root;
   private DefraNode node;
 
@@ -50,13 +54,15 @@ class LongQueriesTest {
         "type P { n: Int boss: P @relation(name: \"b\") @primary subs: [P] @relation(name: \"b\")"
             + " }";
     sendRequest(node, "POST", "/api/v0/schema", sdl);
-    String first = graphql(node, "mutation{create_P(input:{n:0}){_docID}}");
+    String path = "/api/v0/collections/P"; // this route has no time limit
+    sendRequest(node, "POST", path, "{\"n\":0}");
+    String first = sendRequest(node, "GET", path, "").body();
     String boss = first.substring(first.indexOf("bae-"), first.indexOf("bae-") + 40);
     String subs =
         IntStream.rangeClosed(1, DOCUMENTS)
-            .mapToObj(n -> "{n:" + n + ",boss_id:\\\"" + boss + "\\\"}")
-            .collect(Collectors.joining(","));
-    graphql(node, "mutation{create_P(input:[" + subs + "]){n}}");
+            .mapToObj(n -> "{\"n\":" + n + ",\"boss_id\":\"" + boss + "\"}")
+            .collect(Collectors.joining(",", "[", "]"));
+    assertThat(sendRequest(node, "POST", path, subs).statusCode()).isEqualTo(200);
   }
 
   @AfterEach
@@ -134,14 +140,40 @@ class LongQueriesTest {
   }
 
   @Test
-  void givenAMutation_whenItsClientLeavesAndTheTimeIsUp_thenItIsDoneAnyway() throws Exception {
-    start(Duration.ofMillis(1));
-    send("mutation{update_P(input:{n:1000}){n}}").close();
-    await()
-        .until(
-            () ->
-                graphql(node, "{_count(P:{filter:{n:{_eq:1000}}})}")
-                    .contains(":" + (DOCUMENTS + 1)));
+  void givenALongMutation_whenItsClientLeaves_thenItEndsAndChangesNothing() throws Exception {
+    start(Duration.ZERO);
+    Socket client = send(ENDLESS_MUTATION);
+    await().until(() -> metric("defradb_queries_long") == 1);
+    client.close();
+    await().until(() -> metric("defradb_queries_long") == 0);
+    assertThat(metric("defradb_queries_abandoned_total")).isEqualTo(1);
+    assertThat(graphql(node, CHANGED)).isEqualTo("{\"data\":{\"P\":[]}}");
+  }
+
+  @Test
+  void givenAMutationThatTakesTooLong_thenItChangesNothingAndItsTransactionCannotBeCommitted()
+      throws Exception {
+    start(Duration.ofMillis(500));
+    assertThat(graphql(node, ENDLESS_MUTATION)).contains("the mutation took too long");
+    String transaction = sendRequest(node, "POST", "/api/v0/tx", "").body().replaceAll("\\D", "");
+    assertThat(graphqlIn(node, transaction, ENDLESS_MUTATION)).contains("--query-timeout");
+    assertThat(sendRequest(node, "POST", "/api/v0/tx/" + transaction, "").body())
+        .contains("discarded");
+    assertThat(graphql(node, CHANGED)).isEqualTo("{\"data\":{\"P\":[]}}");
+  }
+
+  @Test
+  void givenNoTime_whenDocumentsAreWrittenByRest_thenImportsSucceedAndChangesByFilterEnd()
+      throws Exception {
+    start(Duration.ofNanos(1));
+    String path = "/api/v0/collections/P";
+    assertThat(
+            sendRequest(node, "PATCH", path, "{\"filter\":{},\"updater\":\"{\\\"n\\\":-1}\"}")
+                .body())
+        .contains("the mutation took too long");
+    assertThat(sendRequest(node, "DELETE", path, "{\"filter\":{}}").body())
+        .contains("the mutation took too long");
+    assertThat(sendRequest(node, "GET", path, "").body().split("docID")).hasSize(DOCUMENTS + 2);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.defradb.node;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Timeout;
@@ -95,5 +96,14 @@ class SubscriptionEventsTest {
         .contains("a subscription selects one collection");
     assertThat(TestNodes.graphql(node, "subscription {Plain(groupBy: [n]) {n}}"))
         .contains("leave out cid, groupBy and offset");
+  }
+
+  @Test
+  void givenASubscription_whenItsCollectionIsDropped_thenItEndsWithAnError() throws Exception {
+    try (var events = new EventReader(node, "subscription {Plain {n}}")) {
+      TestNodes.sendRequest(node, "DELETE", "/api/v0/collections?name=Plain", "");
+      assertThat(events.next()).contains("\"errors\"", "its collection was dropped");
+      assertThatThrownBy(events::next).hasMessage("the stream ended");
+    }
   }
 }

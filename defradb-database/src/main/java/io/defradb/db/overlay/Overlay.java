@@ -42,6 +42,7 @@ public final class Overlay implements AutoCloseable {
   private @Nullable SpilledWrites spilled;
   private Runnable onFull = () -> {};
   private @Nullable Runnable check;
+  private @Nullable Runnable onWait;
   private boolean isUndoKept;
   private int spills;
   private long bytes;
@@ -69,6 +70,18 @@ public final class Overlay implements AutoCloseable {
    */
   public void onRead(@Nullable Runnable action) {
     check = action;
+  }
+
+  /** Sets the action of {@link #waiting}, or {@code null} for none. */
+  public void onWait(@Nullable Runnable action) {
+    onWait = action;
+  }
+
+  /** Reports that the transaction waits for another service. An exception ends the wait. */
+  public void waiting() {
+    if (onWait != null) {
+      onWait.run();
+    }
   }
 
   /** Runs the action that runs before every read. */

@@ -118,6 +118,11 @@ final class StoreTransaction implements Transaction {
   }
 
   @Override
+  public void onWait(@Nullable Runnable action) {
+    overlay.onWait(action);
+  }
+
+  @Override
   public void check() {
     overlay.check();
   }

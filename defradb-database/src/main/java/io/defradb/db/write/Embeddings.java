@@ -17,9 +17,12 @@ import java.util.function.Function;
  */
 final class Embeddings {
   private final Embedder embedder;
+  private final Runnable waiting;
 
-  Embeddings(Embedder embedder) {
+  /** Creates a filler that calls {@code waiting} while it waits for the provider. */
+  Embeddings(Embedder embedder, Runnable waiting) {
     this.embedder = embedder;
+    this.waiting = waiting;
   }
 
   /**
@@ -39,7 +42,9 @@ final class Embeddings {
       if (isRequired) {
         String text = text(embedding, written, before);
         List<Value> vector =
-            embedder.embed(embedding, text).stream().<Value>map(Value.Float32::new).toList();
+            embedder.embed(embedding, text, waiting).stream()
+                .<Value>map(Value.Float32::new)
+                .toList();
         made.put(embedding.fieldName(), new Value.Items(vector));
       }
     }

@@ -85,7 +85,7 @@ public final class StoreWriter implements DocumentWriter {
     this.access = access;
     this.principal = principal;
     this.commits = target.commits();
-    this.embeddings = new Embeddings(settings.embedder());
+    this.embeddings = new Embeddings(settings.embedder(), overlay::waiting);
     var keys = new DeltaKeys(overlay, settings.random());
     this.tools =
         new DocumentChange.Tools(

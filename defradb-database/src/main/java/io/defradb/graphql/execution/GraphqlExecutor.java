@@ -12,7 +12,6 @@ import io.defradb.query.plan.RootPlan;
 import io.defradb.request.Request;
 import io.defradb.request.Select;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +24,6 @@ public record GraphqlExecutor(GraphqlParser graphqlParser, RequestRunner runner)
    * Runs a request and writes its response. It empties {@code json} first, because a transaction is
    * retried after a conflict.
    *
-   * @param queries runs the part of a request that only reads, and may abort it. A mutation that
-   *     has begun is not aborted
    * @return {@code null} if the response is complete; otherwise the request is a subscription, and
    *     this is what it selects
    * @throws DefraException if the request fails; the caller discards the transaction and writes an
@@ -36,10 +33,10 @@ public record GraphqlExecutor(GraphqlParser graphqlParser, RequestRunner runner)
       GraphqlRequest request,
       Transaction transaction,
       Principal principal,
-      Consumer<Runnable> queries,
+      Supervisor supervisor,
       JsonWriter json) {
     json.reset();
-    if (runByTemplate(request, transaction, principal, queries, json)) {
+    if (runByTemplate(request, transaction, principal, supervisor, json)) {
       return null;
     }
     ParsedRequest parsed =
@@ -60,9 +57,9 @@ public record GraphqlExecutor(GraphqlParser graphqlParser, RequestRunner runner)
       }
       Runnable work = () -> runner.run(asked, transaction, principal, json);
       if (asked.operation() == Request.Operation.MUTATION) {
-        work.run();
+        supervisor.mutation(work);
       } else {
-        queries.accept(work);
+        supervisor.query(work);
       }
     }
     json.endObject();
@@ -74,7 +71,7 @@ public record GraphqlExecutor(GraphqlParser graphqlParser, RequestRunner runner)
       GraphqlRequest request,
       Transaction transaction,
       Principal principal,
-      Consumer<Runnable> queries,
+      Supervisor supervisor,
       JsonWriter json) {
     DocIdTemplate template = DocIdTemplate.of(request);
     if (template == null) {
@@ -90,7 +87,7 @@ public record GraphqlExecutor(GraphqlParser graphqlParser, RequestRunner runner)
       return false;
     }
     json.beginObject().name("data");
-    queries.accept(() -> runner.run(plan, transaction, principal, json));
+    supervisor.query(() -> runner.run(plan, transaction, principal, json));
     json.endObject();
     return true;
   }

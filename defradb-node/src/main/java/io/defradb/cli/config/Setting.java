@@ -58,7 +58,7 @@ public enum Setting {
       "api.query-timeout",
       "query-timeout",
       "60s",
-      "Time limit of a query, such as 500ms or 5m; 0 = none"),
+      "Time limit of a query or mutation, such as 500ms or 5m; 0 = none"),
   TLS("api.tls", "tls", false, "Serve HTTPS with certs/server.crt and certs/server.key"),
   TOKEN_AUDIENCES(
       "api.token-audiences",

@@ -52,7 +52,7 @@ function failed(error) {
 function events(answer, ending) {
   return {
     subscribe({ next, complete }) {
-      readLines(answer, (line) => next(parse(line.slice('data: '.length))))
+      readLines(answer, (line) => line.startsWith('data: ') && next(parse(line.slice('data: '.length))))
         .catch((error) => ending.signal.aborted || next(failed(error)))
         .then(complete);
       return { unsubscribe: () => ending.abort() };

@@ -31,16 +31,16 @@ record DeleteMatchingEndpoint(DocumentFinder finder) implements Endpoint {
 
   @Override
   public Response handle(HttpCall call) {
-    return Operations.inCollection(
-        call, false, (transaction, collection) -> delete(call, transaction, collection));
+    return Operations.changeMatching(
+        call, (transaction, collection) -> delete(call, transaction, collection));
   }
 
-  private Response delete(HttpCall call, Transaction transaction, CollectionVersion collection) {
+  private List<DocId> delete(HttpCall call, Transaction transaction, CollectionVersion collection) {
     List<DocId> matching =
         finder.find(transaction, call.principal(), collection, call.bodyJson(SHAPE).get("filter"));
     transaction.checkCapacity(matching.size());
     DocumentWriter writer = transaction.writer(call.principal());
     matching.forEach(docId -> writer.delete(collection, docId));
-    return Operations.changed(matching);
+    return matching;
   }
 }

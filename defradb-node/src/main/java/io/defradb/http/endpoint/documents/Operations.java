@@ -51,10 +51,27 @@ final class Operations {
                 .orElseGet(Response::notFound));
   }
 
-  static Response changed(List<DocId> docIds) {
-    var json = new JsonWriter().beginObject().name("Count").number(docIds.size());
+  /**
+   * Runs a change of the documents that match a filter, under the limits of a mutation.
+   *
+   * @param work returns the documents that it has changed
+   */
+  static Response changeMatching(
+      HttpCall call, BiFunction<Transaction, CollectionVersion, List<DocId>> work) {
+    return inCollection(
+        call,
+        false,
+        (transaction, collection) -> {
+          var json = new JsonWriter();
+          call.mutate(transaction, () -> write(work.apply(transaction, collection), json));
+          return Response.json(json);
+        });
+  }
+
+  private static void write(List<DocId> changed, JsonWriter json) {
+    json.beginObject().name("Count").number(changed.size());
     json.name("DocIDs").beginArray();
-    docIds.forEach(docId -> json.string(docId.text()));
-    return Response.json(json.endArray().endObject());
+    changed.forEach(docId -> json.string(docId.text()));
+    json.endArray().endObject();
   }
 }

@@ -42,11 +42,11 @@ record UpdateMatchingEndpoint(DocumentFinder finder) implements Endpoint {
 
   @Override
   public Response handle(HttpCall call) {
-    return Operations.inCollection(
-        call, false, (transaction, collection) -> update(call, transaction, collection));
+    return Operations.changeMatching(
+        call, (transaction, collection) -> update(call, transaction, collection));
   }
 
-  private Response update(HttpCall call, Transaction transaction, CollectionVersion collection) {
+  private List<DocId> update(HttpCall call, Transaction transaction, CollectionVersion collection) {
     JsonMembers body = call.bodyJson(SHAPE);
     String updater = body.text("updater").strip();
     Supplier<Map<String, Value>> changes = changes(updater, collection);
@@ -59,7 +59,7 @@ record UpdateMatchingEndpoint(DocumentFinder finder) implements Endpoint {
       DocumentWriter writer = transaction.writer(call.principal());
       matching.forEach(docId -> writer.update(collection, docId, wanted));
     }
-    return Operations.changed(matching);
+    return matching;
   }
 
   /**

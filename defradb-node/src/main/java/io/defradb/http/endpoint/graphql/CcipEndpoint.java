@@ -55,17 +55,21 @@ record CcipEndpoint(GraphqlService service, Method method) implements Endpoint {
         method == Method.GET ? call.pathParameter("data") : call.bodyJson(SHAPE).text("data");
     JsonMembers request =
         JsonBody.DECODER.read(JsonBody.parse(decode(data)), GraphqlRequestParser.SHAPE);
-    GraphqlService.Outcome outcome =
-        service.run(call, new GraphqlRequest(request.text("query"), "", Map.of()));
+    var graphql = new GraphqlRequest(request.text("query"), "", Map.of());
+    GraphqlService.Outcome outcome = service.run(call, graphql);
     if (outcome instanceof GraphqlService.Outcome.Answered answered) {
       JsonWriter json = answered.json();
       byte[] answer = json.toBytes();
-      return Response.json(
-          new JsonWriter()
-              .beginObject()
-              .name("data")
-              .string("0x" + HexFormat.of().formatHex(answer))
-              .endObject());
+      Response response =
+          Response.json(
+              new JsonWriter()
+                  .beginObject()
+                  .name("data")
+                  .string("0x" + HexFormat.of().formatHex(answer))
+                  .endObject());
+      return method == Method.GET && graphql.canWrite()
+          ? new Response.Uncached(response)
+          : response;
     }
     throw new DefraException(ErrorCode.UNSUPPORTED, "streaming not supported");
   }

@@ -2,6 +2,7 @@ package io.defradb.http.endpoint.graphql;
 
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
+import io.defradb.graphql.execution.GraphqlRequest;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
@@ -45,14 +46,15 @@ record GraphqlEndpoint(GraphqlService service, Method method) implements Endpoin
 
   @Override
   public boolean isRestartable() {
-    return true; // a request has either queries or mutations
+    return true; // a mutation is aborted before it is committed
   }
 
   @Override
   public Response handle(HttpCall call) {
+    GraphqlRequest request = GraphqlRequestParser.parse(call);
     GraphqlService.Outcome outcome;
     try {
-      outcome = service.run(call, GraphqlRequestParser.parse(call));
+      outcome = service.run(call, request);
     } catch (DefraException failure) {
       if (failure.code().isStoreFailure()) {
         return storeFailed(failure);
@@ -62,7 +64,8 @@ record GraphqlEndpoint(GraphqlService service, Method method) implements Endpoin
     if (outcome instanceof GraphqlService.Outcome.Subscribed subscribed) {
       return Response.events(subscribed.events(), false);
     }
-    return Response.json(((GraphqlService.Outcome.Answered) outcome).json());
+    Response response = Response.json(((GraphqlService.Outcome.Answered) outcome).json());
+    return method == Method.GET && request.canWrite() ? new Response.Uncached(response) : response;
   }
 
   /** Returns both forms of an error, because GraphQL clients may read only {@code errors}. */

@@ -1,5 +1,6 @@
 package io.defradb.http.endpoint.graphql;
 
+import io.defradb.graphql.execution.Supervisor;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.document.JsonWriter;
@@ -51,7 +52,7 @@ public record GraphqlService(GraphqlExecutor executor, Database database, EventB
       GraphqlRequest request, Transaction transaction, HttpCall call, JsonWriter json) {
     Select subscribed =
         executor.run(
-            request, transaction, call.principal(), work -> call.query(transaction, work), json);
+            request, transaction, call.principal(), new CallSupervisor(call, transaction), json);
     if (subscribed == null) {
       return new Outcome.Answered(json);
     }
@@ -63,6 +64,20 @@ public record GraphqlService(GraphqlExecutor executor, Database database, EventB
             subscribed,
             call.principal(),
             call::query,
+            System::nanoTime,
             transaction.log().newestSeq()));
+  }
+
+  /** Runs the work of a request under the limits of its HTTP call. */
+  private record CallSupervisor(HttpCall call, Transaction transaction) implements Supervisor {
+    @Override
+    public void query(Runnable work) {
+      call.query(transaction, work);
+    }
+
+    @Override
+    public void mutation(Runnable work) {
+      call.mutate(transaction, work);
+    }
   }
 }

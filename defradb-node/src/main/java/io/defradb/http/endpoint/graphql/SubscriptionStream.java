@@ -1,5 +1,8 @@
 package io.defradb.http.endpoint.graphql;
 
+import io.defradb.error.ErrorCode;
+import java.util.function.LongSupplier;
+import java.time.Duration;
 import io.defradb.acp.DocumentAccess.Permission;
 import io.defradb.acp.Principal;
 import io.defradb.db.Database;
@@ -26,11 +29,15 @@ import org.jspecify.annotations.Nullable;
  * the node's change log. For every commit that created or changed a document of the collection, it
  * sends the document as of that commit. A branchable collection has a commit of its own after each,
  * which is sent as an empty list. Unsent events stay in the log, so a slow client holds no memory
- * and misses nothing.
+ * and misses nothing. A quiet stream gets comment lines, so that proxies keep it open. The stream
+ * ends with an error when its collection is dropped.
  */
 final class SubscriptionStream implements StreamSource {
   /** Commits read in one pull, sent or not: a quiet subscription must not hold a worker. */
   private static final int ENTRIES_PER_PULL_MAX = 10_000;
+
+  /** The longest silence; a quarter of the read timeout that is usual in proxies. */
+  private static final Duration QUIET_MAX = Duration.ofSeconds(15);
 
   private final Database database;
   private final EventBus events;
@@ -39,12 +46,15 @@ final class SubscriptionStream implements StreamSource {
   private final Principal principal;
   private final BiConsumer<Transaction, Runnable> queries;
   private final JsonWriter json = new JsonWriter();
+  private final LongSupplier nanoClock;
+  private long lastSentNanos;
   private long since;
   private boolean isLastShown;
   private EventBus.@Nullable Subscription listening;
 
   /**
    * @param queries runs the queries that select events, and aborts them when the client disconnects
+   * @param nanoClock monotonic, in nanoseconds
    * @param since sequence number after which events are sent
    */
   SubscriptionStream(
@@ -54,6 +64,7 @@ final class SubscriptionStream implements StreamSource {
       Select select,
       Principal principal,
       BiConsumer<Transaction, Runnable> queries,
+      LongSupplier nanoClock,
       long since) {
     this.database = database;
     this.events = events;
@@ -61,6 +72,8 @@ final class SubscriptionStream implements StreamSource {
     this.select = select;
     this.principal = principal;
     this.queries = queries;
+    this.nanoClock = nanoClock;
+    this.lastSentNanos = nanoClock.getAsLong();
     this.since = since;
   }
 
@@ -71,6 +84,20 @@ final class SubscriptionStream implements StreamSource {
 
   @Override
   public Progress pull(StreamBuffer out) {
+    Progress progress = writeEvents(out);
+    long now = nanoClock.getAsLong();
+    if (out.length() == 0 && now - lastSentNanos >= QUIET_MAX.toNanos()) {
+      out.write(": keep-alive\n\n");
+    }
+    if (out.length() > 0) {
+      lastSentNanos = now;
+    }
+    return progress.equals(Progress.WAIT)
+        ? Progress.waitAtMost(Math.max(1, QUIET_MAX.minusNanos(now - lastSentNanos).toMillis()))
+        : progress;
+  }
+
+  private Progress writeEvents(StreamBuffer out) {
     try (Transaction transaction = database.begin(true);
         LogReader.Entries entries = transaction.log().after(since)) {
       String collectionId =
@@ -78,7 +105,18 @@ final class SubscriptionStream implements StreamSource {
               .catalog()
               .activeByName(select.collection())
               .map(CollectionVersion::collectionId)
-              .orElse("");
+              .orElse(null);
+      if (collectionId == null) {
+        ErrorResponse.write(
+            new DefraException(
+                ErrorCode.COLLECTION_NOT_FOUND,
+                "the subscription has ended, because its collection was dropped or deactivated",
+                "Collection",
+                select.collection()),
+            json);
+        writeEvent(out);
+        return Progress.END;
+      }
       for (int readEntries = 0;
           readEntries < ENTRIES_PER_PULL_MAX && !out.isFull();
           readEntries++) {
@@ -114,6 +152,10 @@ final class SubscriptionStream implements StreamSource {
     } catch (DefraException failure) {
       ErrorResponse.write(failure, json);
     }
+    writeEvent(out);
+  }
+
+  private void writeEvent(StreamBuffer out) {
     out.write("data: ").write(json).write("\n\n");
   }
 

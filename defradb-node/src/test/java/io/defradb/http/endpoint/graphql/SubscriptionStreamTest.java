@@ -2,6 +2,9 @@ package io.defradb.http.endpoint.graphql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.TimeUnit;
+import io.defradb.db.StoreFixture;
 import io.defradb.acp.Principal;
 import io.defradb.db.Catalog;
 import io.defradb.db.Database;
@@ -35,25 +38,43 @@ class SubscriptionStreamTest {
       new Select(
           "User", "User", "User", null, null, null, null, null, Page.WHOLE, false, List.of());
 
+  private final AtomicLong nanos = new AtomicLong();
+
+  private SubscriptionStream stream(Database database) {
+    return new SubscriptionStream(
+        database,
+        new EventBus(),
+        Dialect.newRequestRunner(QueryLimits.DEFAULT, ViewQueries.NONE),
+        USERS,
+        Principal.ANONYMOUS,
+        (transaction, query) -> query.run(),
+        nanos::get,
+        0);
+  }
+
+  @Test
+  void givenNoEvents_whenFifteenSecondsPass_thenACommentIsSent() {
+    SubscriptionStream stream = stream(databaseWithLog(0));
+    var out = new StreamBuffer();
+    nanos.set(TimeUnit.SECONDS.toNanos(14));
+    assertThat(stream.pull(out)).isEqualTo(Progress.waitAtMost(1000));
+    assertThat(out.length()).isZero();
+    nanos.set(TimeUnit.SECONDS.toNanos(15));
+    assertThat(stream.pull(out)).isEqualTo(Progress.waitAtMost(15_000));
+    assertThat(out.length()).isEqualTo(": keep-alive\n\n".length());
+  }
+
   @Test
   void givenALongLogWithNothingToReport_whenPulled_thenOthersTakeTheirTurnBetween() {
-    var stream =
-        new SubscriptionStream(
-            databaseWithLog(15_000),
-            new EventBus(),
-            Dialect.newRequestRunner(QueryLimits.DEFAULT, ViewQueries.NONE),
-            USERS,
-            Principal.ANONYMOUS,
-            (transaction, query) -> query.run(),
-            0);
+    SubscriptionStream stream = stream(databaseWithLog(15_000));
     var out = new StreamBuffer();
     assertThat(stream.pull(out)).isEqualTo(Progress.waitAtMost(0));
-    assertThat(stream.pull(out)).isEqualTo(Progress.WAIT);
+    assertThat(stream.pull(out)).isEqualTo(Progress.waitAtMost(15_000));
     assertThat(out.length()).isZero();
   }
 
   /**
-   * Returns a database without collections, whose log contains many entries that grant access to
+   * Returns a database with one collection, whose log contains many entries that grant access to
    * one document.
    */
   private static Database databaseWithLog(int entries) {
@@ -66,7 +87,12 @@ class SubscriptionStreamTest {
     }
     var store = new MemoryStore();
     store.write(batch, Durability.OS);
-    Catalog catalog = answering(Catalog.class, Map.of("activeByName", Optional.empty()));
+    Catalog catalog;
+    try (var node = StoreFixture.inMemory()) {
+      node.addSchema("type User { name: String }");
+      catalog =
+          answering(Catalog.class, Map.of("activeByName", Optional.of(node.collection("User"))));
+    }
     Map<String, Object> answers =
         Map.of("catalog", catalog, "log", new LogReader(store.snapshot()));
     return answering(Database.class, Map.of("begin", answering(Transaction.class, answers)));
