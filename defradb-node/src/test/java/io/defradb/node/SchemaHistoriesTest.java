@@ -1,5 +1,6 @@
 package io.defradb.node;
 
+import org.junit.jupiter.api.Tag;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs random histories of schema changes with data, and compares the node with a model after each
  * step. {@code -Dschema.seeds=200} runs more histories, and {@code -Dschema.seed=17} runs one.
  */
+@Tag("slow")
 class SchemaHistoriesTest {
 
   private static final int STEPS = 40;

@@ -1,5 +1,7 @@
 package io.defradb.cli.client;
 
+import io.defradb.cli.command.CommandException;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.cli.command.Arguments;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Command;
@@ -25,9 +27,14 @@ final class ViewCommands {
             .with(CollectionCommands.picking().toArray(Flag[]::new)));
   }
 
-  private static void refresh(Call call) {
+  private static void refresh(Call call) throws IOException {
     NodeCall node = NodeCall.of(call);
-    CollectionCommands.described(call, node); // the node refreshes nothing for an unknown name
+    // The node accepts the name of a collection, and refreshes nothing.
+    JsonNode sources =
+        NodeCall.parse(CollectionCommands.described(call, node)).at("/0/version/Sources");
+    if (call.text("name").isPresent() && sources.isArray() && !sources.path(0).has("Query")) {
+      throw new CommandException("not a view: " + call.text("name").orElseThrow());
+    }
     node.send("POST", "/view/refresh", CollectionCommands.picked(call), null);
   }
 
