@@ -131,19 +131,23 @@ class SdlFaultsTest {
             "type A { x: Float @default(float: 1e400) }",
             "Argument \"float\" has invalid value 1e400.\nExpected type \"Float\", found 1e400."),
         of(
-            "type A { x: JSON @default(json: 99999999999) }",
-            "Argument \"json\" has invalid value 99999999999.\n"
-                + "Expected type \"JSON\", found 99999999999."),
+            "type A { x: JSON @default(json: [9007199254740993]) }",
+            "default value is invalid: 9007199254740993 would become 9007199254740992 in double"
+                + " precision; round the number, or store it as a string. Field: x"),
+        of(
+            "type A { x: JSON @default(json: 1e999) }",
+            "Argument \"json\" has invalid value 1e999.\n"
+                + "Expected type \"JSON\", found 1e999."),
         of(
             "type A @index(includes: [{field: \"x\"}, {field: 1}]) { x: Int }",
             "Argument \"includes\" has invalid value [{field: \"x\"}, {field: 1}].\n"
-                + "In element #1: In field \"field\": Expected type \"String\", found 1."),
+                + "In element #2: In field \"field\": Expected type \"String\", found 1."),
         of(
             "type A @index(includes: [{field: lww, type: ASC}, {field: {}}]) { x: Int }",
             "Argument \"includes\" has invalid value [{field: lww, type: ASC}, {field: {}}].\n"
                 + "In element #1: In field \"type\": Unknown field.\n"
-                + "In element #2: In field \"field\": Expected type \"String\", found lww.\n"
-                + "In element #1: In field \"field\": Expected type \"String\", found {}."),
+                + "In element #1: In field \"field\": Expected type \"String\", found lww.\n"
+                + "In element #2: In field \"field\": Expected type \"String\", found {}."),
         of(
             "type A { x: String @default(string: \"a\", string: 0) }",
             "Argument \"string\" has invalid value 0.\nExpected type \"String\", found 0.\n"
