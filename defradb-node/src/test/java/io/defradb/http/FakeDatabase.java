@@ -55,6 +55,7 @@ final class FakeDatabase {
                     check.set((Runnable) arguments[0]);
                     yield null;
                   }
+                  case "onWait" -> null;
                   case "check" -> {
                     check.get().run();
                     yield null;
