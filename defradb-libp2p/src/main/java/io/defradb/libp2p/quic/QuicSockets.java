@@ -170,10 +170,12 @@ final class QuicSockets {
       Duration limit,
       Consumer<QuicChannel> opened,
       CompletableFuture<SecuredConnection> dialled) {
+    var created = new CompletableFuture<QuicChannel>();
     var initializer =
         new ChannelInitializer<QuicChannel>() {
           @Override
           protected void initChannel(QuicChannel channel) {
+            created.complete(channel);
             var link = new QuicLink(channel, self, expected, credentials, limits);
             channel.pipeline().addLast(link);
             opened.accept(channel);
@@ -202,7 +204,11 @@ final class QuicSockets {
         .addListener(
             connected -> {
               if (!connected.isSuccess()) {
-                dialled.completeExceptionally(unreachable(connected.cause()));
+                QuicChannel channel = created.getNow(null);
+                dialled.completeExceptionally(
+                    credentials
+                        .rejection(channel == null ? null : channel.sslEngine())
+                        .orElseGet(() -> unreachable(connected.cause())));
               }
             });
   }
