@@ -83,15 +83,17 @@ final class JsonNumbers {
 
   /**
    * Returns whether {@code nearest}, the finite result of {@link #float32}, holds the number. Many
-   * languages have only doubles, and print a float as the equal double.
+   * languages have only doubles, so the text can also be a double that equals the float or has its
+   * digits.
    */
   static boolean holds(float nearest, String text) {
-    long digits = significantDigits(text);
-    return digits == Decimals.shortestDigits(nearest)
-        || (digits == Decimals.shortestDigits((double) nearest)
-            && !isInteger(text)
-            && Double.parseDouble(text) == nearest)
-        || isLongerForm(text, nearest);
+    long digits = Decimals.shortestDigits(nearest);
+    if (significantDigits(text) == digits) {
+      return true;
+    }
+    double wide = Double.parseDouble(text);
+    boolean isEqualDouble = wide == nearest || Decimals.shortestDigits(wide) == digits;
+    return (isEqualDouble && !isInteger(text) && holds(wide, text)) || isLongerForm(text, nearest);
   }
 
   /**

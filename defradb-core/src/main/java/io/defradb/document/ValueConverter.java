@@ -215,8 +215,8 @@ public enum ValueConverter {
     String digits = digits(input);
     float nearest = JsonNumbers.float32(digits);
     requireFinite(nearest);
-    boolean isWidened = input instanceof Double number && number == nearest;
-    if (this != ROUNDING && !isWidened && !JsonNumbers.holds(nearest, digits)) {
+
+    if (this != ROUNDING && !JsonNumbers.holds(nearest, digits)) {
       throw rounded(digits, "single", Decimals.messageText(nearest), "in a Float64 field");
     }
     return nearest;

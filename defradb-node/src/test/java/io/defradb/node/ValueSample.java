@@ -62,6 +62,7 @@ record ValueSample(
     accept(all, FieldKind.FLOAT32, "0.1 16777216 3.4028235e38 1e-45");
     reject(all, FieldKind.FLOAT32, "16777217 0.123456789 3.5e38 1e-46");
     all.add(of(FieldKind.FLOAT32, "0.10000000149011612", "0.1"));
+    all.add(of(FieldKind.FLOAT32, "9.118671999999999E21", "9.118672e21"));
     accept(
         all, FieldKind.STRING, "\"\" \"\\u0000\" \"\\ud83d\\ude00\\u2028<\\ufffd\" \"\\\\ud800\"");
     reject(all, FieldKind.STRING, "\"a\\ud83d\" \"\\ude00\\ud83d\" 4930123456789");
