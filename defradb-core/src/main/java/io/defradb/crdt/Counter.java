@@ -1,10 +1,10 @@
 package io.defradb.crdt;
 
-import io.defradb.document.ValueConverter;
-import io.defradb.document.InputText;
 import io.defradb.document.Decimals;
 import io.defradb.document.FieldKind;
+import io.defradb.document.InputText;
 import io.defradb.document.Value;
+import io.defradb.document.ValueConverter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 

@@ -1,7 +1,5 @@
 package io.defradb.document;
 
-import java.time.temporal.TemporalAccessor;
-import java.time.format.DateTimeFormatter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +8,9 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.YearMonth;
 import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoField;
+import java.time.temporal.TemporalAccessor;
 import java.util.HexFormat;
 
 /**

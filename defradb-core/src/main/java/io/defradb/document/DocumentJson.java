@@ -1,9 +1,9 @@
 package io.defradb.document;
 
-import java.io.UncheckedIOException;
-import java.io.IOException;
-import java.io.ByteArrayInputStream;
 import io.defradb.error.DefraException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

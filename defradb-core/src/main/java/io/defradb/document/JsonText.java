@@ -1,17 +1,17 @@
 package io.defradb.document;
 
-import org.jspecify.annotations.Nullable;
-import io.defradb.text.TextPosition;
-import io.defradb.text.Utf8;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.text.JsonErrorLocation;
 import io.defradb.text.Quotation;
+import io.defradb.text.TextPosition;
+import io.defradb.text.Utf8;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses JSON into the input of a {@link ValueConverter}, with numbers as {@link NumberLiteral}. It

@@ -1,15 +1,15 @@
 package io.defradb.document;
 
-import org.jspecify.annotations.Nullable;
-import java.util.BitSet;
 import io.defradb.ipld.CborReader;
 import io.defradb.text.Utf8;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A streaming JSON generator that writes the HTTP API's output format to memory. It inserts the

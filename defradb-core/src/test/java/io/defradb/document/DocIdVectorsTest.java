@@ -3,14 +3,14 @@ package io.defradb.document;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.defradb.error.DefraException;
-import java.util.Set;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.defradb.error.DefraException;
 import io.defradb.testing.Vectors;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;

@@ -1,15 +1,15 @@
 package io.defradb.db;
 
-import io.defradb.document.DocId;
-import java.util.List;
-import java.util.function.Predicate;
 import io.defradb.dag.Block;
+import io.defradb.document.DocId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**

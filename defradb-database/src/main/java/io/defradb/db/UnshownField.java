@@ -1,7 +1,7 @@
 package io.defradb.db;
 
-import io.defradb.multiformats.Cid;
 import io.defradb.document.DocId;
+import io.defradb.multiformats.Cid;
 
 /**
  * A field whose value was received from a peer and is stored in the document's history, but is not

@@ -1,6 +1,5 @@
 package io.defradb.embedded;
 
-import java.util.BitSet;
 import io.defradb.db.Transaction;
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
@@ -8,6 +7,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.graphql.execution.ErrorResponse;
 import io.defradb.graphql.execution.GraphqlRequest;
 import io.defradb.schema.CollectionVersion;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;

@@ -1,7 +1,7 @@
 package io.defradb.embedded;
 
-import io.defradb.document.JsonText;
 import io.defradb.db.json.JsonDocuments;
+import io.defradb.document.JsonText;
 import io.defradb.error.DefraException;
 import io.defradb.multiformats.Bytes;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.defradb.embedded;
 
+import io.defradb.db.Transaction;
+import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
-import io.defradb.db.Transaction;
-import io.defradb.error.DefraException;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;

@@ -1,12 +1,12 @@
 package io.defradb.embedded;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
-import java.util.BitSet;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.json.PlainJson;
 import io.defradb.multiformats.Bytes;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.defradb.json;
 
-import java.math.BigDecimal;
 import com.fasterxml.jackson.databind.JsonNode;
+import java.math.BigDecimal;
 import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

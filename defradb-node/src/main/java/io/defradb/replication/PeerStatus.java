@@ -1,8 +1,8 @@
 package io.defradb.replication;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,14 +1,14 @@
 package io.defradb.node;
 
-import static org.awaitility.Awaitility.await;
 import static io.defradb.node.TestNodes.graphql;
 import static io.defradb.node.TestNodes.sendRequest;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
-import java.net.Socket;
 import com.sun.net.httpserver.HttpServer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,21 +1,22 @@
 package io.defradb.node;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.function.BooleanSupplier;
-import io.defradb.document.DocId;
-import java.time.Duration;
+import static org.assertj.core.api.Assertions.tuple;
+
 import io.defradb.db.DocumentWriter.EncryptionChoice;
-import java.util.List;
+import io.defradb.document.DocId;
+import io.defradb.libp2p.PeerReach;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
 import io.defradb.replication.PeerInfo;
-import io.defradb.libp2p.PeerReach;
 import io.defradb.replication.PeerStatus;
 import io.defradb.replication.Problem;
-import java.util.Random;
 import io.defradb.replication.ReplicatorTarget;
 import io.defradb.replication.subdag.SubDags;
-import static org.assertj.core.api.Assertions.tuple;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -3,30 +3,30 @@ package io.defradb.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.defradb.schema.CollectionVersion;
-import io.defradb.db.Transaction;
 import io.defradb.acp.Principal;
-import io.defradb.multiformats.Bytes;
-import io.defradb.ipld.CborWriter;
-import io.defradb.replication.problem.ProblemCodec;
-import io.defradb.replication.rpc.RpcClient;
-import io.defradb.replication.problem.UnshownDocuments;
-import io.defradb.replication.Problem.Cause;
-import org.junit.jupiter.params.provider.CsvSource;
+import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.db.Transaction;
 import io.defradb.db.merge.DeferredChanges;
 import io.defradb.document.DocId;
-import io.defradb.replication.DocumentDifference;
-import java.time.Duration;
-import io.defradb.db.DocumentWriter.EncryptionChoice;
-import java.util.List;
+import io.defradb.ipld.CborWriter;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
-import org.junit.jupiter.params.ParameterizedTest;
+import io.defradb.multiformats.Bytes;
+import io.defradb.node.SimulatedNode.Proof;
+import io.defradb.replication.DocumentDifference;
 import io.defradb.replication.PeerStatus;
 import io.defradb.replication.Problem;
+import io.defradb.replication.Problem.Cause;
+import io.defradb.replication.problem.ProblemCodec;
+import io.defradb.replication.problem.UnshownDocuments;
+import io.defradb.replication.rpc.RpcClient;
+import io.defradb.schema.CollectionVersion;
+import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import io.defradb.node.SimulatedNode.Proof;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The status of a replicator is clean only if its peer shows the data. */
 class ReplicationProblemsTest {

@@ -2,23 +2,23 @@ package io.defradb.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.defradb.replication.Problem.Cause;
-import org.junit.jupiter.params.provider.CsvSource;
-import io.defradb.document.DocId;
-import java.time.Duration;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
-import org.junit.jupiter.params.provider.EnumSource;
-import java.util.List;
+import io.defradb.db.Transaction;
+import io.defradb.document.DocId;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
-import org.junit.jupiter.params.ParameterizedTest;
+import io.defradb.node.SimulatedNode.Proof;
 import io.defradb.replication.PeerStatus;
 import io.defradb.replication.Problem;
+import io.defradb.replication.Problem.Cause;
+import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import io.defradb.db.Transaction;
-import io.defradb.node.SimulatedNode.Proof;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A node that is restored from an older copy gets its later commits back from its targets. */
 @Tag("slow")

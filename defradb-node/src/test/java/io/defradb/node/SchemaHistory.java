@@ -1,7 +1,7 @@
 package io.defradb.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.jspecify.annotations.Nullable;
+
 import io.defradb.node.SchemaClient.Result;
 import io.defradb.node.SchemaModel.Link;
 import io.defradb.node.SchemaModel.Type;
@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes random steps that change the schema or the documents of a node, and applies them to a

@@ -1,14 +1,14 @@
 package io.defradb.node;
 
-import java.util.ArrayList;
-import io.defradb.storage.KeyValueStore.Durability;
-import java.util.List;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.storage.KeyValueStore;
+import io.defradb.storage.KeyValueStore.Durability;
 import io.defradb.storage.Snapshot;
 import io.defradb.storage.WriteBatch;
 import io.defradb.storage.memory.MemoryStore;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /** A disk that keeps a node's data when its process ends, and that can be full. */

@@ -1,7 +1,5 @@
 package io.defradb.node;
 
-import io.defradb.replication.clone.ClonedPeers;
-import io.defradb.replication.Problem.Cause;
 import io.defradb.crdt.Delta;
 import io.defradb.crypto.KeyType;
 import io.defradb.crypto.PrivateKey;
@@ -26,8 +24,10 @@ import io.defradb.libp2p.transport.memory.MemoryNetwork;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.PeerInfo;
+import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.Replication;
 import io.defradb.replication.ReplicatorTarget;
+import io.defradb.replication.clone.ClonedPeers;
 import io.defradb.replication.headexchange.HeadExchange;
 import io.defradb.replication.provider.BlockProviders;
 import io.defradb.replication.pushlog.PushLog;

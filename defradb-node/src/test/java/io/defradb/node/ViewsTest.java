@@ -1,7 +1,5 @@
 package io.defradb.node;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import static io.defradb.node.TestNodes.graphql;
 import static io.defradb.node.TestNodes.sendRequest;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,6 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Views through the interfaces for users. */
 class ViewsTest {

@@ -1,8 +1,5 @@
 package io.defradb.interop;
 
-import org.apache.kafka.connect.util.FutureCallback;
-import org.apache.kafka.connect.runtime.Herder;
-import org.apache.kafka.connect.runtime.rest.entities.ConnectorInfo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.testing.BrokerSettings;
@@ -22,8 +19,11 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.connect.cli.ConnectStandalone;
 import org.apache.kafka.connect.runtime.Connect;
 import org.apache.kafka.connect.runtime.ConnectorConfig;
+import org.apache.kafka.connect.runtime.Herder;
+import org.apache.kafka.connect.runtime.rest.entities.ConnectorInfo;
 import org.apache.kafka.connect.runtime.rest.entities.ConnectorStateInfo;
 import org.apache.kafka.connect.runtime.standalone.StandaloneHerder;
+import org.apache.kafka.connect.util.FutureCallback;
 
 /**
  * A real broker and a real Connect worker in this process. The connectors are on its class path.

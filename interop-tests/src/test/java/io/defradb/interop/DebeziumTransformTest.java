@@ -1,8 +1,5 @@
 package io.defradb.interop;
 
-import java.util.Objects;
-import org.apache.kafka.connect.transforms.ValueToKey;
-import io.defradb.connect.source.transform.ExtractNewDocumentState;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.debezium.transforms.ByLogicalTableRouter;
@@ -12,6 +9,7 @@ import io.debezium.transforms.TimezoneConverter;
 import io.debezium.transforms.outbox.EventRouter;
 import io.debezium.transforms.partitions.PartitionRouting;
 import io.debezium.transforms.tracing.ActivateTracingSpan;
+import io.defradb.connect.source.transform.ExtractNewDocumentState;
 import io.opentelemetry.api.GlobalOpenTelemetry;
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.propagation.ContextPropagators;
@@ -19,11 +17,13 @@ import io.opentelemetry.sdk.OpenTelemetrySdk;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.transforms.Transformation;
+import org.apache.kafka.connect.transforms.ValueToKey;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

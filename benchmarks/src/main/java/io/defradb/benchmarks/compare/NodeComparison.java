@@ -1,11 +1,11 @@
 package io.defradb.benchmarks.compare;
 
-import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A command-line differential fuzzer that sends the same random requests to two DefraDB nodes and

@@ -1,8 +1,8 @@
 package io.defradb.benchmarks.compare;
 
-import java.util.regex.Pattern;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**

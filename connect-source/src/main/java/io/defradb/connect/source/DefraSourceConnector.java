@@ -1,6 +1,5 @@
 package io.defradb.connect.source;
 
-import io.defradb.connect.source.settings.UnsafeSettings;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.client.DefraClient;
 import io.defradb.connect.settings.ConfigErrors;
@@ -10,6 +9,7 @@ import io.defradb.connect.source.settings.Guardrail;
 import io.defradb.connect.source.settings.SourceConfigDef;
 import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.connect.source.settings.SourceValidation;
+import io.defradb.connect.source.settings.UnsafeSettings;
 import io.defradb.connect.source.topic.TopicNames;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;

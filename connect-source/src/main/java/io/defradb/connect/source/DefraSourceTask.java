@@ -1,8 +1,8 @@
 package io.defradb.connect.source;
 
-import io.defradb.connect.source.settings.UnsafeSettings;
 import io.defradb.connect.settings.Version;
 import io.defradb.connect.source.settings.SourceSettings;
+import io.defradb.connect.source.settings.UnsafeSettings;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.connect.source.SourceRecord;

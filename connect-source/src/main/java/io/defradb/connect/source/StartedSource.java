@@ -1,6 +1,5 @@
 package io.defradb.connect.source;
 
-import io.defradb.connect.source.record.RecordSizeCheck;
 import io.defradb.client.DefraClient;
 import io.defradb.connect.settings.Version;
 import io.defradb.connect.source.jmx.BeanNames;
@@ -9,6 +8,7 @@ import io.defradb.connect.source.notification.Notifications;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
 import io.defradb.connect.source.record.EventMapper;
+import io.defradb.connect.source.record.RecordSizeCheck;
 import io.defradb.connect.source.record.RowReader;
 import io.defradb.connect.source.record.SchemaChangeEvents;
 import io.defradb.connect.source.record.VersionSchemas;

@@ -1,9 +1,9 @@
 package io.defradb.db.backup;
 
-import io.defradb.error.ErrorCode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

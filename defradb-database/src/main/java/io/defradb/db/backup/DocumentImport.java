@@ -1,17 +1,17 @@
 package io.defradb.db.backup;
 
-import io.defradb.document.ValueConverter;
-import io.defradb.json.PlainJson;
-import io.defradb.document.FieldKinds;
 import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter;
 import io.defradb.db.Transaction;
 import io.defradb.db.backup.ImportedDocuments.Imported;
 import io.defradb.document.DocId;
 import io.defradb.document.FieldKind;
+import io.defradb.document.FieldKinds;
 import io.defradb.document.Value;
+import io.defradb.document.ValueConverter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.json.PlainJson;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

@@ -1,9 +1,8 @@
 package io.defradb.db.catalog;
 
+import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.RelationCompletion;
 import io.defradb.schema.RelationSides;
-import java.util.Optional;
-import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -12,6 +11,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;

@@ -1,6 +1,5 @@
 package io.defradb.db.catalog;
 
-import io.defradb.schema.CollectionField;
 import io.defradb.db.Catalog;
 import io.defradb.db.index.IndexBuilder;
 import io.defradb.db.keys.ColumnFamilies;
@@ -8,6 +7,7 @@ import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexDescription;
 import io.defradb.storage.WriteBatch;

@@ -1,18 +1,18 @@
 package io.defradb.db.index;
 
-import io.defradb.error.ErrorCode;
-import io.defradb.schema.RelationSides;
-import io.defradb.document.ValueCbor;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.RecordView;
 import io.defradb.db.keys.StoredFields;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.document.DocId;
+import io.defradb.document.ValueCbor;
 import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexDescription;
+import io.defradb.schema.RelationSides;
 import io.defradb.storage.Cursor;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

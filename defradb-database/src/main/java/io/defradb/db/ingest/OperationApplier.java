@@ -1,6 +1,5 @@
 package io.defradb.db.ingest;
 
-import io.defradb.schema.CollectionVersion;
 import io.defradb.acp.Principal;
 import io.defradb.crdt.Counter;
 import io.defradb.db.DocumentReader;
@@ -21,6 +20,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
 import io.defradb.schema.CollectionField;
+import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,24 +1,24 @@
 package io.defradb.db.json;
 
-import org.jspecify.annotations.Nullable;
-import java.util.LinkedHashMap;
-import io.defradb.schema.CollectionField;
-import io.defradb.crdt.Counter;
-import io.defradb.document.ValueConverter;
-import io.defradb.db.keys.StoredFields;
 import io.defradb.acp.Principal;
+import io.defradb.crdt.Counter;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
+import io.defradb.db.keys.StoredFields;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
 import io.defradb.document.JsonWriter;
 import io.defradb.document.Value;
+import io.defradb.document.ValueConverter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates, reads, updates and deletes single documents of a collection as JSON, in one transaction

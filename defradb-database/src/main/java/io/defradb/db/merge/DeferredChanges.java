@@ -1,15 +1,15 @@
 package io.defradb.db.merge;
 
-import io.defradb.document.DocId;
-import org.jspecify.annotations.Nullable;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.Origin;
+import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A periodic task that applies field changes that peers sent before the local schema had the field,

@@ -1,23 +1,23 @@
 package io.defradb.db.merge;
 
-import java.util.Arrays;
 import io.defradb.crdt.Delta;
-import io.defradb.db.keys.Head;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Predicate;
 import io.defradb.dag.Block;
 import io.defradb.db.LocalState;
 import io.defradb.db.LocalState.Space;
 import io.defradb.db.apply.HeadList;
 import io.defradb.db.apply.HeadSet;
 import io.defradb.db.keys.DocumentKey;
+import io.defradb.db.keys.Head;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import io.defradb.multiformats.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records field changes received from peers that the local schema cannot hold, because it lacks the

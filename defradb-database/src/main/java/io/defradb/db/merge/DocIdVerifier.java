@@ -1,6 +1,5 @@
 package io.defradb.db.merge;
 
-import java.util.Objects;
 import io.defradb.dag.Block;
 import io.defradb.dag.DagLink;
 import io.defradb.db.apply.DeltaCipher;
@@ -15,6 +14,7 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**

@@ -1,11 +1,11 @@
 package io.defradb.db.merge;
 
-import io.defradb.db.apply.DeltaCipher;
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.SignatureCheck;
 import io.defradb.db.CommitAccess;
 import io.defradb.db.apply.Commit;
+import io.defradb.db.apply.DeltaCipher;
 import io.defradb.db.apply.HeadSet;
 import io.defradb.db.keys.Head;
 import io.defradb.db.log.LogEntry;

@@ -1,7 +1,5 @@
 package io.defradb.db.merge;
 
-import java.util.function.Predicate;
-import io.defradb.db.UnshownField;
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
@@ -13,6 +11,7 @@ import io.defradb.db.CommitAuthorizer;
 import io.defradb.db.CommitReader;
 import io.defradb.db.LocalState;
 import io.defradb.db.MergeOutcome;
+import io.defradb.db.UnshownField;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.CollectionApplier;
 import io.defradb.db.apply.Commit;
@@ -39,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 

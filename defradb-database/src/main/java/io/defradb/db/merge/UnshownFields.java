@@ -1,24 +1,24 @@
 package io.defradb.db.merge;
 
-import java.math.BigDecimal;
+import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
+import io.defradb.db.UnshownField;
+import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.keys.DocumentKey;
+import io.defradb.db.keys.DocumentRecord;
+import io.defradb.db.keys.StoredFields;
+import io.defradb.document.FieldKind;
+import io.defradb.document.ReceivedValueValidator;
+import io.defradb.document.Value;
+import io.defradb.document.ValueCbor;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
-import io.defradb.db.keys.ColumnFamilies;
-import io.defradb.crdt.Delta;
-import io.defradb.db.keys.DocumentKey;
-import io.defradb.db.keys.DocumentRecord;
-import io.defradb.document.FieldKind;
-import org.jspecify.annotations.Nullable;
+import java.math.BigDecimal;
 import java.util.Objects;
 import java.util.Optional;
-import io.defradb.document.ReceivedValueValidator;
-import io.defradb.db.keys.StoredFields;
-import io.defradb.db.UnshownField;
-import io.defradb.document.Value;
-import io.defradb.document.ValueCbor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which of the {@link DeferredFields} still make a document differ from that of their

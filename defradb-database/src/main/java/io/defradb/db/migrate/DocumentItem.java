@@ -1,16 +1,16 @@
 package io.defradb.db.migrate;
 
-import io.defradb.document.ValueConverter;
-import io.defradb.document.Value;
-import io.defradb.document.JsonText;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.db.keys.RecordView;
 import io.defradb.db.keys.StoredFields;
 import io.defradb.document.DocId;
 import io.defradb.document.FieldKind;
+import io.defradb.document.JsonText;
 import io.defradb.document.JsonWriter;
+import io.defradb.document.Value;
 import io.defradb.document.ValueCbor;
+import io.defradb.document.ValueConverter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;

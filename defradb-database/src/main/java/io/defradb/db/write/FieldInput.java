@@ -1,9 +1,9 @@
 package io.defradb.db.write;
 
-import io.defradb.document.ValueConverter;
 import io.defradb.crdt.CrdtType;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
+import io.defradb.document.ValueConverter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionField;

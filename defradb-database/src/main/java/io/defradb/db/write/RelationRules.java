@@ -1,6 +1,5 @@
 package io.defradb.db.write;
 
-import io.defradb.schema.RelationSides;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.index.SystemIndexes;
 import io.defradb.document.DocId;
@@ -13,6 +12,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.RelationSides;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,10 +1,9 @@
 package io.defradb.db.write;
 
-import java.util.Collection;
-import io.defradb.crdt.Counter;
 import io.defradb.acp.AccessControl;
 import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.Principal;
+import io.defradb.crdt.Counter;
 import io.defradb.crdt.Delta;
 import io.defradb.db.Catalog;
 import io.defradb.db.DocumentWriter;
@@ -31,6 +30,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionVersion;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;

@@ -1,7 +1,5 @@
 package io.defradb.graphql.collection;
 
-import io.defradb.schema.change.AddedRelations;
-import io.defradb.graphql.view.ViewValidator;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.defradb.acp.Principal;
 import io.defradb.db.Catalog;
@@ -11,11 +9,13 @@ import io.defradb.error.ErrorCode;
 import io.defradb.graphql.schema.ReservedNames;
 import io.defradb.graphql.sdl.SdlReader;
 import io.defradb.graphql.sdl.SdlTypes;
+import io.defradb.graphql.view.ViewValidator;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexDescription;
 import io.defradb.schema.IndexRequest;
 import io.defradb.schema.Schema;
 import io.defradb.schema.change.Activation;
+import io.defradb.schema.change.AddedRelations;
 import io.defradb.schema.change.DescribedVersions;
 import io.defradb.schema.change.Migration;
 import io.defradb.schema.draft.CollectionDraft;

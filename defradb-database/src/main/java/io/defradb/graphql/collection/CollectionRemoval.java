@@ -1,8 +1,5 @@
 package io.defradb.graphql.collection;
 
-import io.defradb.graphql.view.ViewSources;
-import java.util.Map;
-import java.util.stream.Stream;
 import io.defradb.acp.DocumentAccess.Permission;
 import io.defradb.acp.Principal;
 import io.defradb.db.Catalog;
@@ -11,12 +8,15 @@ import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.graphql.view.ViewSources;
 import io.defradb.schema.CollectionVersion;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Checks a request to drop collections from the database: determines which collections it affects

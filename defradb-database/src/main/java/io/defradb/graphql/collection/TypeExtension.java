@@ -1,13 +1,13 @@
 package io.defradb.graphql.collection;
 
-import io.defradb.schema.change.AddedRelations;
-import io.defradb.schema.change.SchemaChange;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.defradb.db.Catalog;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.change.AddedRelations;
+import io.defradb.schema.change.SchemaChange;
 import io.defradb.schema.draft.CollectionDraft;
 import java.util.List;
 

@@ -1,11 +1,11 @@
 package io.defradb.graphql.execution;
 
-import io.defradb.json.PlainJson;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.db.Catalog;
 import io.defradb.db.feed.DocumentFilter;
 import io.defradb.document.FieldKind;
 import io.defradb.graphql.GraphqlParser;
+import io.defradb.json.PlainJson;
 import io.defradb.query.filter.FilterTests;
 import io.defradb.request.Filter;
 import io.defradb.schema.CollectionField;

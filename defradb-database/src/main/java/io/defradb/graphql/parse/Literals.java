@@ -1,12 +1,12 @@
 package io.defradb.graphql.parse;
 
-import io.defradb.graphql.validation.Scalars;
-import io.defradb.document.ValueConverter;
 import io.defradb.document.Value;
+import io.defradb.document.ValueConverter;
 import io.defradb.graphql.schema.TypeDef;
 import io.defradb.graphql.schema.TypeSystem;
 import io.defradb.graphql.syntax.Literal;
 import io.defradb.graphql.syntax.TypeRef;
+import io.defradb.graphql.validation.Scalars;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

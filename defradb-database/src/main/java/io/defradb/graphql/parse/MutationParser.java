@@ -1,10 +1,10 @@
 package io.defradb.graphql.parse;
 
-import io.defradb.error.DefraException;
 import io.defradb.document.DocumentJson;
-import io.defradb.document.ValueConverter;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
+import io.defradb.document.ValueConverter;
+import io.defradb.error.DefraException;
 import io.defradb.graphql.schema.Member;
 import io.defradb.graphql.schema.TypeSystem;
 import io.defradb.graphql.syntax.Node;

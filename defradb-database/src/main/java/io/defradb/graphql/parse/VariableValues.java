@@ -1,15 +1,15 @@
 package io.defradb.graphql.parse;
 
-import io.defradb.graphql.validation.Scalars;
 import io.defradb.document.InputText;
-import io.defradb.document.ValueConverter;
 import io.defradb.document.Value;
+import io.defradb.document.ValueConverter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.graphql.schema.TypeDef;
 import io.defradb.graphql.schema.TypeSystem;
 import io.defradb.graphql.syntax.Document;
 import io.defradb.graphql.syntax.TypeRef;
+import io.defradb.graphql.validation.Scalars;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,15 +1,14 @@
 package io.defradb.graphql.sdl;
 
-import io.defradb.graphql.validation.Scalars;
-import io.defradb.document.ValueConverter;
 import io.defradb.document.Value;
+import io.defradb.document.ValueConverter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-
 import io.defradb.graphql.syntax.Literal;
 import io.defradb.graphql.syntax.Node;
 import io.defradb.graphql.syntax.SdlDocument;
 import io.defradb.graphql.syntax.TypeRef;
+import io.defradb.graphql.validation.Scalars;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

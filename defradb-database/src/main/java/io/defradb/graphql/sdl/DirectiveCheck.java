@@ -1,6 +1,5 @@
 package io.defradb.graphql.sdl;
 
-import java.util.Set;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.graphql.schema.TypeDef;
@@ -12,6 +11,7 @@ import io.defradb.graphql.validation.Suggestions;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Validates the directives, such as {@code @index}, in a GraphQL schema (SDL) and reports all

@@ -1,7 +1,5 @@
 package io.defradb.graphql.sdl;
 
-import org.jspecify.annotations.Nullable;
-import io.defradb.schema.RelationSides;
 import io.defradb.crdt.CrdtType;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
@@ -11,10 +9,12 @@ import io.defradb.graphql.syntax.Literal;
 import io.defradb.graphql.syntax.Node;
 import io.defradb.graphql.syntax.SdlDocument;
 import io.defradb.graphql.syntax.TypeRef;
+import io.defradb.schema.RelationSides;
 import io.defradb.schema.SchemaFieldKind;
 import io.defradb.schema.draft.CollectionDraft;
 import io.defradb.schema.rule.FieldRules;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts a field definition in a GraphQL schema (SDL), with the field's own directives, into a

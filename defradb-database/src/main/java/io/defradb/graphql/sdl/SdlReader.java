@@ -1,6 +1,5 @@
 package io.defradb.graphql.sdl;
 
-import java.util.HashSet;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.graphql.schema.TypeSystem;
@@ -13,6 +12,7 @@ import io.defradb.schema.CollectionVersion.VectorEmbedding;
 import io.defradb.schema.IndexRequest;
 import io.defradb.schema.draft.CollectionDraft;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 
 /**

@@ -1,8 +1,8 @@
 package io.defradb.graphql.validation;
 
-import io.defradb.error.DefraException;
-import io.defradb.document.ValueConverter;
 import io.defradb.document.Value;
+import io.defradb.document.ValueConverter;
+import io.defradb.error.DefraException;
 import io.defradb.graphql.schema.TypeDef;
 import io.defradb.graphql.schema.TypeSystem;
 import io.defradb.graphql.syntax.Literal;

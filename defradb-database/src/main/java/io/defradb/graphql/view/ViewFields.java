@@ -1,6 +1,5 @@
 package io.defradb.graphql.view;
 
-import org.jspecify.annotations.Nullable;
 import io.defradb.db.Catalog;
 import io.defradb.document.FieldKind;
 import io.defradb.query.plan.FieldResolver;
@@ -15,6 +14,7 @@ import io.defradb.schema.SchemaFieldKind;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the fields that a view declares with those that its query returns, at every level.

@@ -1,14 +1,14 @@
 package io.defradb.graphql.view;
 
-import io.defradb.lens.LensConfig;
+import io.defradb.db.Catalog;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import io.defradb.db.Catalog;
 import io.defradb.graphql.GraphqlParser;
+import io.defradb.lens.LensConfig;
 import io.defradb.query.plan.Planner;
-import io.defradb.v019.query.ReferenceSemantics;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.draft.CollectionDraft;
+import io.defradb.v019.query.ReferenceSemantics;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.TreeSet;

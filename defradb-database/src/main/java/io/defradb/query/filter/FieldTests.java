@@ -1,8 +1,8 @@
 package io.defradb.query.filter;
 
-import io.defradb.document.ValueConverter;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
+import io.defradb.document.ValueConverter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.request.Filter.Condition;

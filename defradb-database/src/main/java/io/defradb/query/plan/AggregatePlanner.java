@@ -1,8 +1,8 @@
 package io.defradb.query.plan;
 
-import io.defradb.error.ErrorCode;
-import io.defradb.error.DefraException;
 import io.defradb.document.Value;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.query.filter.FieldTests;
 import io.defradb.query.filter.ValueTest;
 import io.defradb.request.Aggregate;

@@ -1,6 +1,5 @@
 package io.defradb.query.plan;
 
-import io.defradb.schema.RelationSides;
 import io.defradb.db.Catalog;
 import io.defradb.document.FieldKind;
 import io.defradb.error.DefraException;
@@ -8,6 +7,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexDescription;
+import io.defradb.schema.RelationSides;
 import io.defradb.schema.SchemaFieldKind;
 import java.util.HashMap;
 import java.util.Map;

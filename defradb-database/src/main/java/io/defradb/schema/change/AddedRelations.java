@@ -1,9 +1,9 @@
 package io.defradb.schema.change;
 
-import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
 import io.defradb.crdt.CrdtType;
 import io.defradb.document.FieldKind;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.RelationSides;

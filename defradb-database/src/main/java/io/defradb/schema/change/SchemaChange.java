@@ -1,7 +1,5 @@
 package io.defradb.schema.change;
 
-import java.util.Set;
-import java.util.TreeSet;
 import io.defradb.crdt.CrdtType;
 import io.defradb.document.FieldKind;
 import io.defradb.error.DefraException;
@@ -19,7 +17,9 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,11 +1,11 @@
 package io.defradb.schema.change;
 
-import io.defradb.schema.CollectionField;
-import io.defradb.schema.rule.Definition;
-import io.defradb.schema.rule.SchemaValidator;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.rule.Definition;
+import io.defradb.schema.rule.SchemaValidator;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -1,12 +1,12 @@
 package io.defradb.schema.draft;
 
-import java.util.Objects;
 import io.defradb.crdt.CrdtType;
 import io.defradb.document.Value;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexRequest;
 import io.defradb.schema.SchemaFieldKind;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,16 +1,16 @@
 package io.defradb.schema.draft;
 
-import io.defradb.schema.RelationCompletion;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.stream.Collectors;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexRequest;
+import io.defradb.schema.RelationCompletion;
 import io.defradb.schema.SchemaIds;
 import io.defradb.schema.rule.Definition;
 import io.defradb.schema.rule.SchemaValidator;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * Turns the type definitions that a user wrote into new document collections: adds implicit fields,

@@ -1,9 +1,8 @@
 package io.defradb.schema.rule;
 
+import io.defradb.document.FieldKind;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import java.util.Set;
-import io.defradb.document.FieldKind;
 import io.defradb.schema.CollectionDescription;
 import io.defradb.schema.Schema;
 import io.defradb.schema.SchemaField;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**

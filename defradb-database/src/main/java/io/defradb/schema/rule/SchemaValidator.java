@@ -1,8 +1,8 @@
 package io.defradb.schema.rule;
 
-import java.util.Set;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Validates collection definitions when a schema is added, patched or activated, by running the

@@ -1,12 +1,12 @@
 package io.defradb.schema.rule;
 
-import java.util.Map;
-import java.util.HashMap;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Collects the errors found while validating collection schemas, so that they are reported together

@@ -7,7 +7,6 @@ import io.defradb.request.Filter.Condition;
 import io.defradb.request.Page;
 import io.defradb.request.Select;
 import io.defradb.request.Selection;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

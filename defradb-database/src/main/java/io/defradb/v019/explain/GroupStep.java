@@ -5,7 +5,6 @@ import io.defradb.document.Value;
 import io.defradb.request.Page;
 import io.defradb.request.Select;
 import io.defradb.schema.CollectionVersion;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -19,7 +19,6 @@ import io.defradb.request.Selection;
 import io.defradb.request.Similarity;
 import io.defradb.request.TopAggregate;
 import io.defradb.schema.CollectionVersion;
-
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -2,7 +2,6 @@ package io.defradb.v019.query;
 
 import io.defradb.query.filter.ComparisonRules;
 import io.defradb.query.plan.FieldResolver;
-
 import io.defradb.query.plan.Relations;
 import io.defradb.query.plan.RowCondition;
 import io.defradb.query.plan.RowOrder;

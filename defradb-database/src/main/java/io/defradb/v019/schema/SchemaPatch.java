@@ -1,19 +1,19 @@
 package io.defradb.v019.schema;
 
-import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
-import java.util.Locale;
-import java.util.Set;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.Schema;
 import io.defradb.schema.change.SchemaChange;
 import io.defradb.schema.rule.SchemaValidator;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 

@@ -2,19 +2,20 @@ package io.defradb.graphql.collection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import java.nio.charset.StandardCharsets;
+
+import io.defradb.acp.Principal;
 import io.defradb.db.StoreFixture;
 import io.defradb.db.Transaction;
 import io.defradb.document.Value;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.SchemaFieldKind;
 import io.defradb.schema.json.CollectionVersionCodec;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import io.defradb.acp.Principal;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 /**
  * Stores in which a relation to an earlier type has an unresolved name and no stored key, as

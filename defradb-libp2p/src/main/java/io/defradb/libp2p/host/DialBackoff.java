@@ -1,13 +1,13 @@
 package io.defradb.libp2p.host;
 
 import io.defradb.error.DefraException;
-import java.util.Optional;
 import io.defradb.libp2p.address.AddressReach;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.peer.PeerId;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Applies a backoff to peer addresses that a libp2p host failed to dial, so that repeated failures

@@ -1,16 +1,16 @@
 package io.defradb.libp2p.host;
 
-import java.time.Duration;
-import java.util.Optional;
 import io.defradb.libp2p.address.AddressReach;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.peer.PeerStore;
 import io.defradb.libp2p.transport.EventLoop;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**

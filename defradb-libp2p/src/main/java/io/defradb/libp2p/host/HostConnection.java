@@ -1,7 +1,5 @@
 package io.defradb.libp2p.host;
 
-import java.time.Duration;
-import io.defradb.libp2p.transport.TransferMeter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.address.Multiaddr;
@@ -13,6 +11,8 @@ import io.defradb.libp2p.muxer.SecuredConnection;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.libp2p.transport.Link;
+import io.defradb.libp2p.transport.TransferMeter;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

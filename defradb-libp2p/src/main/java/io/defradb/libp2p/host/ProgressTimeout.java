@@ -1,8 +1,8 @@
 package io.defradb.libp2p.host;
 
-import java.util.Optional;
-import java.time.Duration;
 import io.defradb.libp2p.transport.EventLoop;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**

@@ -17,12 +17,12 @@ import io.netty.handler.ssl.ClientAuth;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.security.SecureRandom;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Creates Netty's QUIC codecs with the limits and certificates of libp2p connections. */
 final class QuicCodecs {

@@ -1,6 +1,5 @@
 package io.defradb.libp2p.quic;
 
-import io.defradb.libp2p.transport.TransferMeter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.address.Multiaddr;
@@ -11,6 +10,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.security.tls.TlsCredentials;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.libp2p.transport.Link;
+import io.defradb.libp2p.transport.TransferMeter;
 import io.defradb.libp2p.transport.tcp.TcpLoops;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;

@@ -1,12 +1,12 @@
 package io.defradb.libp2p.security;
 
-import io.defradb.libp2p.transport.TransferMeter;
 import io.defradb.error.DefraException;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.libp2p.transport.Pipe;
 import io.defradb.libp2p.transport.PipeInput;
 import io.defradb.libp2p.transport.PipeReader;
+import io.defradb.libp2p.transport.TransferMeter;
 
 /**
  * Base class of the encryption layers (Noise, TLS) of a libp2p connection, which wrap an underlying

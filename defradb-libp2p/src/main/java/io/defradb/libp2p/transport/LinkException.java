@@ -2,9 +2,9 @@ package io.defradb.libp2p.transport;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
 import io.defradb.libp2p.peer.PeerId;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Thrown when a libp2p connection fails for a reason that an operator can remove. */
 public final class LinkException extends DefraException {

@@ -1,27 +1,28 @@
 package io.defradb.libp2p.host;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.defradb.crypto.PrivateKey;
+import io.defradb.libp2p.muxer.yamux.Yamux;
+import io.defradb.libp2p.muxer.yamux.YamuxSettings;
+import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.bitswap.Bitswap;
 import io.defradb.libp2p.protocol.bitswap.BitswapSettings;
 import io.defradb.libp2p.protocol.bitswap.BlockSource;
+import io.defradb.libp2p.security.noise.NoiseSecurity;
+import io.defradb.libp2p.testing.MemoryHosts;
+import io.defradb.libp2p.testing.Received;
+import io.defradb.libp2p.transport.memory.MemoryNetwork;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
-import io.defradb.libp2p.testing.MemoryHosts;
-import io.defradb.libp2p.transport.memory.MemoryNetwork;
-import io.defradb.libp2p.security.noise.NoiseSecurity;
 import java.util.Optional;
-import io.defradb.libp2p.peer.PeerId;
-import io.defradb.crypto.PrivateKey;
 import java.util.Random;
-import io.defradb.libp2p.testing.Received;
-import java.security.SecureRandom;
-import io.defradb.libp2p.muxer.yamux.Yamux;
-import io.defradb.libp2p.muxer.yamux.YamuxSettings;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 /** Hosts with Noise, whose records can only be read whole, on a link of 16 kbit/s. */

@@ -1,6 +1,5 @@
 package io.defradb.libp2p.quic;
 
-import io.defradb.libp2p.TcpHost;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -8,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.defradb.crypto.PrivateKey;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.libp2p.TcpHost;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.NetworkHost;

@@ -1,10 +1,10 @@
 package io.defradb.cli.client;
 
-import io.defradb.cli.command.CommandException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.cli.command.Arguments;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Command;
+import io.defradb.cli.command.CommandException;
 import io.defradb.cli.command.Entry;
 import io.defradb.cli.command.Flag;
 import java.io.IOException;

@@ -1,17 +1,17 @@
 package io.defradb.cli.migrate;
 
-import io.defradb.graphql.view.ViewSources;
-import java.util.Comparator;
-import java.util.stream.Collectors;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.cli.command.CommandException;
+import io.defradb.graphql.view.ViewSources;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * Runs {@code defradb migrate}: copies all collection versions and readable documents with their

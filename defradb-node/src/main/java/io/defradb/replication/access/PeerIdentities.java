@@ -1,23 +1,19 @@
 package io.defradb.replication.access;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import java.util.Optional;
-import java.util.regex.Pattern;
-import io.defradb.replication.Problem;
-import io.defradb.identity.UnfitTokenException;
 import io.defradb.acp.Principal;
 import io.defradb.cache.LruMap;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.identity.BearerTokens;
 import io.defradb.identity.Identity;
+import io.defradb.identity.UnfitTokenException;
 import io.defradb.ipld.CborReader;
 import io.defradb.ipld.CborWriter;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.Problem;
 import io.defradb.replication.pushlog.CborFields;
 import io.defradb.replication.rpc.RpcClient;
 import io.defradb.replication.rpc.RpcException;
@@ -26,10 +22,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Authenticates connected peers for access control by requesting their identity tokens, and proves

@@ -1,27 +1,27 @@
 package io.defradb.replication.clone;
 
-import java.util.concurrent.atomic.LongAdder;
-import java.util.Optional;
-import io.defradb.replication.Problem;
-import io.defradb.multiformats.Bytes;
-import java.util.concurrent.ConcurrentHashMap;
+import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
+import io.defradb.libp2p.host.Host;
+import io.defradb.libp2p.host.RateLimiter;
+import io.defradb.libp2p.host.Stream;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Bytes;
+import io.defradb.replication.Problem;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
-import io.defradb.libp2p.host.Host;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.Map;
-import io.defradb.libp2p.address.Multiaddr;
-import io.defradb.libp2p.peer.PeerId;
-import java.util.random.RandomGenerator;
-import io.defradb.libp2p.host.RateLimiter;
-import java.util.Set;
-import io.defradb.libp2p.host.Stream;
 
 /**
  * Finds peer IDs under which two processes are connected at the same time. Only one of them gets

@@ -1,12 +1,9 @@
 package io.defradb.replication.docsync;
 
-import java.util.Comparator;
-import java.util.function.Function;
-import java.util.Optional;
-import io.defradb.libp2p.host.ProgressTimeout;
 import io.defradb.acp.Principal;
 import io.defradb.db.Database;
 import io.defradb.document.DocId;
+import io.defradb.libp2p.host.ProgressTimeout;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.gossipsub.TopicMessage;
 import io.defradb.libp2p.transport.EventLoop;
@@ -16,10 +13,13 @@ import io.defradb.replication.FetchedDocument;
 import io.defradb.replication.topic.RequestReplyTopics;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /**
  * Synchronizes chosen documents on demand: requests their newest commits from all connected peers

@@ -1,13 +1,11 @@
 package io.defradb.replication.headexchange;
 
-import io.defradb.multiformats.Bytes;
-import io.defradb.multiformats.Sha256;
-import java.nio.charset.StandardCharsets;
-import io.defradb.db.Transaction;
-import io.defradb.replication.problem.UnshownDocuments;
 import io.defradb.db.Catalog;
+import io.defradb.db.Transaction;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.multiformats.Sha256;
 import io.defradb.replication.CollectionDigest;
 import io.defradb.replication.DocumentDifference;
 import io.defradb.replication.digest.ChainHeads;
@@ -15,7 +13,9 @@ import io.defradb.replication.digest.DocIdRange;
 import io.defradb.replication.digest.HeadSelection;
 import io.defradb.replication.digest.HeadSet;
 import io.defradb.replication.digest.HeadSets;
+import io.defradb.replication.problem.UnshownDocuments;
 import io.defradb.schema.CollectionVersion;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

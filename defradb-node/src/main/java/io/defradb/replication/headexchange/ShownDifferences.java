@@ -1,17 +1,17 @@
 package io.defradb.replication.headexchange;
 
-import io.defradb.multiformats.Cid;
-import io.defradb.schema.CollectionVersion;
-import io.defradb.replication.problem.CommitProblems;
+import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
+import io.defradb.multiformats.Cid;
 import io.defradb.replication.DocumentDifference;
+import io.defradb.replication.Problem;
+import io.defradb.replication.problem.CommitProblems;
+import io.defradb.schema.CollectionVersion;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import io.defradb.replication.Problem;
 import java.util.Set;
-import io.defradb.db.Transaction;
 import java.util.TreeMap;
 
 /**

@@ -1,25 +1,25 @@
 package io.defradb.replication.problem;
 
-import java.util.stream.Collectors;
-import java.util.Map;
-import java.util.ArrayList;
-import io.defradb.dag.Block;
-import io.defradb.replication.Problem.Cause;
-import io.defradb.multiformats.Cid;
-import io.defradb.schema.CollectionVersion;
-import io.defradb.db.CommitReader;
-import io.defradb.db.log.Conflict;
-import io.defradb.dag.DagLink;
-import io.defradb.error.DefraException;
 import io.defradb.crdt.Delta;
-import io.defradb.document.DocId;
-import java.util.List;
-import io.defradb.db.log.LogEntry;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import io.defradb.replication.Problem;
+import io.defradb.dag.Block;
+import io.defradb.dag.DagLink;
+import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
 import io.defradb.db.UnshownField;
+import io.defradb.db.log.Conflict;
+import io.defradb.db.log.LogEntry;
+import io.defradb.document.DocId;
+import io.defradb.error.DefraException;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.Problem;
+import io.defradb.replication.Problem.Cause;
+import io.defradb.schema.CollectionVersion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out why this node does not show the values of a commit that it has stored. The problems

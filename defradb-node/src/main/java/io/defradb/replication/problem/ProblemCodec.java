@@ -1,15 +1,15 @@
 package io.defradb.replication.problem;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import io.defradb.multiformats.Bytes;
-import io.defradb.replication.Problem.Cause;
-import io.defradb.ipld.CborReader;
-import io.defradb.ipld.CborWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import java.util.List;
+import io.defradb.ipld.CborReader;
+import io.defradb.ipld.CborWriter;
+import io.defradb.multiformats.Bytes;
 import io.defradb.replication.Problem;
+import io.defradb.replication.Problem.Cause;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 
 /**
  * Encodes problems for peers and for the store, as a CBOR array of arrays with six strings: cause,

@@ -1,16 +1,16 @@
 package io.defradb.replication.problem;
 
+import io.defradb.cache.LruMap;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.Problem;
 import io.defradb.replication.Problem.Cause;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.function.LongSupplier;
-import io.defradb.cache.LruMap;
-import java.util.Map;
-import io.defradb.libp2p.peer.PeerId;
-import io.defradb.replication.Problem;
 
 /**
  * Logs and counts problems, each one once. Of those with the same peer, cause, collection and

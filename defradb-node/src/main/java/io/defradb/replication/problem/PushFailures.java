@@ -1,14 +1,14 @@
 package io.defradb.replication.problem;
 
-import io.defradb.libp2p.transport.LinkException;
-import io.defradb.replication.Problem.Cause;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import java.util.regex.Matcher;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.util.regex.Pattern;
+import io.defradb.libp2p.transport.LinkException;
 import io.defradb.replication.Problem;
+import io.defradb.replication.Problem.Cause;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes the error of a push or a merge as a problem. Peers send errors as text only, so the

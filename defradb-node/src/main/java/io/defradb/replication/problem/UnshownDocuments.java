@@ -1,28 +1,28 @@
 package io.defradb.replication.problem;
 
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
-import io.defradb.multiformats.Bytes;
-import io.defradb.replication.Problem.Cause;
+import io.defradb.db.Database;
+import io.defradb.db.Transaction;
+import io.defradb.db.log.Origin;
+import io.defradb.db.merge.MergeQueue;
+import io.defradb.db.merge.PendingCommit;
+import io.defradb.document.DocId;
 import io.defradb.ipld.CborReader;
 import io.defradb.ipld.CborWriter;
-import io.defradb.schema.CollectionVersion;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import io.defradb.db.Database;
-import io.defradb.document.DocId;
-import java.time.Duration;
-import java.util.concurrent.Executor;
-import io.defradb.replication.docsync.HeadSource;
-import java.util.List;
-import io.defradb.db.merge.MergeQueue;
-import io.defradb.db.log.Origin;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.db.merge.PendingCommit;
+import io.defradb.multiformats.Bytes;
 import io.defradb.replication.Problem;
+import io.defradb.replication.Problem.Cause;
+import io.defradb.replication.docsync.HeadSource;
 import io.defradb.replication.rpc.RpcClient;
 import io.defradb.replication.rpc.RpcException;
-import io.defradb.db.Transaction;
+import io.defradb.schema.CollectionVersion;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Lists the documents of a collection that a node has stored and does not show, and requests that

@@ -1,6 +1,5 @@
 package io.defradb.replication.pushlog;
 
-import io.defradb.libp2p.transport.LinkException;
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
@@ -11,6 +10,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.bitswap.BlockSession;
+import io.defradb.libp2p.transport.LinkException;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.subdag.SubDagRequest;

@@ -1,7 +1,5 @@
 package io.defradb.replication.pushlog;
 
-import io.defradb.replication.problem.CommitProblems;
-import io.defradb.replication.Problem;
 import io.defradb.acp.Principal;
 import io.defradb.dag.BlockCodec;
 import io.defradb.db.CommitReader;
@@ -19,6 +17,8 @@ import io.defradb.libp2p.protocol.bitswap.BlockExchange;
 import io.defradb.libp2p.protocol.bitswap.BlockSession;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.Problem;
+import io.defradb.replication.problem.CommitProblems;
 import io.defradb.replication.subdag.SubDags;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;

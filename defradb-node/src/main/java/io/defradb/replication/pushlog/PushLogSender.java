@@ -1,17 +1,17 @@
 package io.defradb.replication.pushlog;
 
-import java.util.List;
-import io.defradb.replication.Problem;
-import io.defradb.replication.problem.ProblemCodec;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.ipld.CborReader;
 import io.defradb.ipld.CborWriter;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.Problem;
+import io.defradb.replication.problem.ProblemCodec;
 import io.defradb.replication.rpc.RpcClient;
 import io.defradb.replication.rpc.RpcHandler;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

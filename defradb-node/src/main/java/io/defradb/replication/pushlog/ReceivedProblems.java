@@ -1,21 +1,21 @@
 package io.defradb.replication.pushlog;
 
-import io.defradb.schema.CollectionVersion;
-import org.jspecify.annotations.Nullable;
-import java.util.ArrayList;
+import io.defradb.db.Database;
+import io.defradb.db.MergeOutcome;
+import io.defradb.db.Transaction;
+import io.defradb.db.merge.MergeQueue;
+import io.defradb.document.DocId;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.replication.Problem;
 import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.problem.CommitProblems;
-import io.defradb.db.Database;
-import io.defradb.error.DefraException;
-import io.defradb.document.DocId;
-import io.defradb.error.ErrorCode;
-import java.util.List;
-import io.defradb.db.MergeOutcome;
-import io.defradb.db.merge.MergeQueue;
-import io.defradb.replication.Problem;
 import io.defradb.replication.problem.ProblemLog;
 import io.defradb.replication.problem.PushFailures;
-import io.defradb.db.Transaction;
+import io.defradb.schema.CollectionVersion;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds, logs and counts the problems of commits that this node has received, by whichever way they

@@ -1,18 +1,18 @@
 package io.defradb.replication.pushlog;
 
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.libp2p.host.Host;
+import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.Problem;
+import io.defradb.replication.subdag.SubDags;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import io.defradb.error.DefraException;
-import java.time.Duration;
-import io.defradb.error.ErrorCode;
-import io.defradb.libp2p.host.Host;
-import java.util.List;
-import java.util.Map;
-import io.defradb.libp2p.peer.PeerId;
-import io.defradb.replication.Problem;
-import io.defradb.replication.subdag.SubDags;
 
 /**
  * Pushes commits over connections that end before the peer has fetched everything, such as those of

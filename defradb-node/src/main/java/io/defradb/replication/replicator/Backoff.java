@@ -1,8 +1,8 @@
 package io.defradb.replication.replicator;
 
 import io.defradb.error.DefraException;
-import java.time.Duration;
 import io.defradb.error.ErrorCode;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

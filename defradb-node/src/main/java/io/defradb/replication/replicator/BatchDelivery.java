@@ -1,19 +1,19 @@
 package io.defradb.replication.replicator;
 
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.Map;
-import io.defradb.replication.Problem;
-import io.defradb.replication.problem.PushFailures;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.Problem;
+import io.defradb.replication.problem.PushFailures;
 import io.defradb.replication.pushlog.PushLog;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

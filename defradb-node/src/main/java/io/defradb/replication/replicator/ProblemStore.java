@@ -1,19 +1,19 @@
 package io.defradb.replication.replicator;
 
-import io.defradb.multiformats.Bytes;
-import java.util.Collection;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
-import java.util.List;
 import io.defradb.db.LocalState;
-import java.util.Map;
+import io.defradb.db.LocalState.Space;
+import io.defradb.db.Transaction;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Bytes;
 import io.defradb.replication.Problem;
 import io.defradb.replication.problem.ProblemCodec;
 import java.nio.charset.StandardCharsets;
-import io.defradb.db.Transaction;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
-import io.defradb.db.LocalState.Space;
 
 /**
  * Persists the problems of one replicator in the node's local state. A name is a DocID, or a

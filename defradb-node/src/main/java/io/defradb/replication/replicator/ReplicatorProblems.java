@@ -1,26 +1,26 @@
 package io.defradb.replication.replicator;
 
-import io.defradb.replication.Problem.Cause;
-import io.defradb.multiformats.Cid;
-import io.defradb.schema.CollectionVersion;
-import java.util.Comparator;
-import io.defradb.error.DefraException;
+import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
+import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.Problem;
+import io.defradb.replication.Problem.Cause;
+import io.defradb.replication.problem.ProblemLog;
+import io.defradb.schema.CollectionVersion;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.function.LongSupplier;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
-import java.util.function.Predicate;
-import io.defradb.replication.Problem;
-import io.defradb.replication.problem.ProblemLog;
 import java.util.Set;
-import io.defradb.db.Transaction;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps track of what the peer of a replicator does not show. It stores the names of all documents

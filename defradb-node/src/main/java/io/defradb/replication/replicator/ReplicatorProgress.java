@@ -1,12 +1,12 @@
 package io.defradb.replication.replicator;
 
-import java.util.ArrayList;
-import io.defradb.replication.Problem;
-import io.defradb.replication.problem.PushFailures;
 import io.defradb.error.DefraException;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.Problem;
+import io.defradb.replication.problem.PushFailures;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.defradb.replication.replicator;
 
-import io.defradb.libp2p.transport.LinkException;
-import io.defradb.replication.Problem;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
+import io.defradb.libp2p.transport.LinkException;
+import io.defradb.replication.Problem;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

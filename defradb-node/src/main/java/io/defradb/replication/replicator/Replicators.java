@@ -1,6 +1,5 @@
 package io.defradb.replication.replicator;
 
-import io.defradb.replication.Problem;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocIds;
@@ -15,6 +14,7 @@ import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.PeerInfo;
 import io.defradb.replication.PeerStatus;
+import io.defradb.replication.Problem;
 import io.defradb.replication.Replicator;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.schema.CollectionVersion;

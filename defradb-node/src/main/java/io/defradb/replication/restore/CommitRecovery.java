@@ -1,29 +1,29 @@
 package io.defradb.replication.restore;
 
-import io.defradb.replication.headexchange.HeadExchange;
-import java.util.List;
+import io.defradb.db.Database;
+import io.defradb.db.LocalState;
+import io.defradb.db.Transaction;
+import io.defradb.libp2p.host.Connection;
+import io.defradb.libp2p.host.ConnectionListener;
+import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
+import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.headexchange.HeadExchange;
+import io.defradb.replication.replicator.Replicators;
+import io.defradb.replication.rpc.RpcException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import io.defradb.libp2p.host.Connection;
-import io.defradb.libp2p.host.ConnectionListener;
-import io.defradb.db.Database;
-import java.time.Duration;
 import java.util.concurrent.Executor;
-import io.defradb.libp2p.host.Host;
-import io.defradb.db.LocalState;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import io.defradb.libp2p.peer.PeerId;
-import io.defradb.replication.replicator.Replicators;
-import io.defradb.replication.rpc.RpcException;
-import java.util.Set;
-import java.nio.charset.StandardCharsets;
-import io.defradb.db.Transaction;
 
 /**
  * Asks the target of each replicator, after every start of the node, for the commits that it has

@@ -1,30 +1,30 @@
 package io.defradb.replication.restore;
 
-import io.defradb.db.LocalState;
-import java.util.ArrayList;
-import io.defradb.replication.Problem.Cause;
-import io.defradb.schema.CollectionVersion;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import io.defradb.acp.Principal;
 import io.defradb.db.Database;
+import io.defradb.db.LocalState;
+import io.defradb.db.Transaction;
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
+import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.DocumentHeads;
-import io.defradb.replication.docsync.DocumentSync;
-import java.util.concurrent.Executor;
 import io.defradb.replication.FetchedDocument;
+import io.defradb.replication.Problem;
+import io.defradb.replication.Problem.Cause;
+import io.defradb.replication.docsync.DocumentSync;
+import io.defradb.replication.replicator.Replicators;
+import io.defradb.schema.CollectionVersion;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import io.defradb.db.log.LogEntry;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import io.defradb.db.log.Origin;
-import io.defradb.libp2p.peer.PeerId;
-import io.defradb.acp.Principal;
-import io.defradb.replication.Problem;
-import io.defradb.replication.replicator.Replicators;
-import io.defradb.db.Transaction;
 
 /**
  * Fetches those of the commits that a peer has from this node which this node has lost, and reports

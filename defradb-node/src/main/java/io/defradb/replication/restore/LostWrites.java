@@ -1,28 +1,28 @@
 package io.defradb.replication.restore;
 
-import io.defradb.replication.Problem.Cause;
-import io.defradb.multiformats.Cid;
-import io.defradb.schema.CollectionVersion;
+import io.defradb.acp.Principal;
 import io.defradb.db.CommitReader;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
-import io.defradb.error.DefraException;
-import io.defradb.document.DocId;
-import io.defradb.error.ErrorCode;
-import java.util.List;
-import io.defradb.db.log.LogEntry;
-import java.util.Map;
-import io.defradb.db.merge.MergeQueue;
-import java.util.Optional;
-import io.defradb.db.log.Origin;
-import io.defradb.acp.Principal;
-import io.defradb.replication.Problem;
 import io.defradb.db.StoredDocument;
-import io.defradb.db.keys.StoredFields;
 import io.defradb.db.Transaction;
-import java.util.TreeMap;
+import io.defradb.db.keys.StoredFields;
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.Origin;
+import io.defradb.db.merge.MergeQueue;
+import io.defradb.document.DocId;
 import io.defradb.document.Value;
 import io.defradb.document.ValueCbor;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.Problem;
+import io.defradb.replication.Problem.Cause;
+import io.defradb.schema.CollectionVersion;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Repeats the writes that a restored node has made before its lost commits returned, and that have

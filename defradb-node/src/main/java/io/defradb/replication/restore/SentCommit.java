@@ -1,7 +1,7 @@
 package io.defradb.replication.restore;
 
-import io.defradb.multiformats.Cid;
 import io.defradb.document.DocId;
+import io.defradb.multiformats.Cid;
 import org.jspecify.annotations.Nullable;
 
 /**

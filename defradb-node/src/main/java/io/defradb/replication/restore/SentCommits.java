@@ -1,31 +1,31 @@
 package io.defradb.replication.restore;
 
-import java.util.ArrayList;
-import java.nio.ByteBuffer;
-import io.defradb.multiformats.Bytes;
 import io.defradb.db.Catalog;
-import io.defradb.ipld.CborReader;
-import io.defradb.ipld.CborWriter;
-import io.defradb.multiformats.Cid;
-import io.defradb.schema.CollectionVersion;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import io.defradb.db.Database;
-import io.defradb.document.DocId;
-import java.time.Duration;
-import java.util.concurrent.Executor;
-import io.defradb.replication.docsync.HeadSource;
-import java.util.LinkedHashMap;
-import java.util.List;
+import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
+import io.defradb.db.log.Origin;
+import io.defradb.document.DocId;
+import io.defradb.ipld.CborReader;
+import io.defradb.ipld.CborWriter;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.docsync.HeadSource;
+import io.defradb.replication.rpc.RpcClient;
+import io.defradb.schema.CollectionVersion;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import io.defradb.db.log.Origin;
-import io.defradb.libp2p.peer.PeerId;
-import io.defradb.replication.rpc.RpcClient;
-import io.defradb.db.Transaction;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 
 /**
  * Tells a peer which commits this node has received from it, and requests the same from peers, with

@@ -1,11 +1,11 @@
 package io.defradb.replication.restore;
 
-import java.util.ArrayList;
-import io.defradb.multiformats.Bytes;
+import io.defradb.document.DocIds;
 import io.defradb.ipld.CborReader;
 import io.defradb.ipld.CborWriter;
+import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
-import io.defradb.document.DocIds;
+import java.util.ArrayList;
 import java.util.List;
 
 /**

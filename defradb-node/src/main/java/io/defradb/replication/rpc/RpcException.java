@@ -1,8 +1,8 @@
 package io.defradb.replication.rpc;
 
-import java.util.concurrent.CompletionException;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import java.util.concurrent.CompletionException;
 
 /** Thrown when a peer responds to a gRPC call with an error status. */
 public final class RpcException extends DefraException {

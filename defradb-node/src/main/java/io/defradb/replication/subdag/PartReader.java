@@ -1,18 +1,18 @@
 package io.defradb.replication.subdag;
 
-import java.nio.ByteBuffer;
-import io.defradb.multiformats.Bytes;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import io.defradb.error.DefraException;
-import java.util.function.IntFunction;
-import java.time.Duration;
 import io.defradb.error.ErrorCode;
-import io.defradb.libp2p.transport.EventLoop;
-import org.jspecify.annotations.Nullable;
 import io.defradb.libp2p.host.ProgressTimeout;
 import io.defradb.libp2p.host.Stream;
 import io.defradb.libp2p.host.StreamReader;
+import io.defradb.libp2p.transport.EventLoop;
+import io.defradb.multiformats.Bytes;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Requests a part of a block on one libp2p stream, and appends the response to a buffer. Bytes that

@@ -1,19 +1,19 @@
 package io.defradb.replication.subdag;
 
-import io.defradb.libp2p.protocol.bitswap.BlockSource;
-import java.nio.ByteBuffer;
-import io.defradb.multiformats.Bytes;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import io.defradb.error.DefraException;
-import java.time.Duration;
 import io.defradb.error.ErrorCode;
-import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.libp2p.host.FairShareLimiter;
-import java.util.List;
-import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.host.ProgressTimeout;
 import io.defradb.libp2p.host.Stream;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.libp2p.protocol.bitswap.BlockSource;
+import io.defradb.libp2p.transport.EventLoop;
+import io.defradb.multiformats.Bytes;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Serves peers' requests for parts of blocks, each on a stream of its own and no faster than the

@@ -1,15 +1,15 @@
 package io.defradb.replication.subdag;
 
-import java.nio.ByteBuffer;
-import io.defradb.multiformats.Cid;
 import io.defradb.error.DefraException;
-import java.time.Duration;
 import io.defradb.error.ErrorCode;
+import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
+import io.defradb.multiformats.Cid;
+import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import io.defradb.libp2p.peer.PeerId;
 
 /**
  * Holds the beginnings of large blocks whose rest is still to be fetched, within a memory limit.

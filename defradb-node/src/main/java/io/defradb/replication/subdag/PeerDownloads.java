@@ -1,21 +1,21 @@
 package io.defradb.replication.subdag;
 
-import java.util.ArrayDeque;
-import java.nio.ByteBuffer;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.libp2p.host.Host;
+import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import io.defradb.error.DefraException;
-import java.util.Deque;
-import io.defradb.error.ErrorCode;
-import java.util.HashMap;
-import io.defradb.libp2p.host.Host;
-import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import io.defradb.libp2p.peer.PeerId;
 
 /**
  * Fetches blocks from one peer in parts. The first request for a block returns its length and its

@@ -1,15 +1,15 @@
 package io.defradb.replication.subdag;
 
-import java.util.concurrent.CompletableFuture;
+import io.defradb.cache.LruMap;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
-import java.time.Duration;
 import io.defradb.libp2p.host.Host;
-import java.util.List;
-import io.defradb.cache.LruMap;
-import java.util.Map;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Waits for the next connection to a peer after a transfer was interrupted. Either side may open

@@ -1,9 +1,9 @@
 package io.defradb.replication.subdag;
 
-import io.defradb.multiformats.Cid;
 import io.defradb.cache.LruMap;
-import java.util.Map;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Cid;
+import java.util.Map;
 
 /**
  * Counts the requests for blocks that peers have not made before. A growing count shows the sender

@@ -1,14 +1,14 @@
 package io.defradb.replication.subdag;
 
-import java.util.Optional;
-import io.defradb.libp2p.host.ProgressTimeout;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.MessageReader;
+import io.defradb.libp2p.host.ProgressTimeout;
 import io.defradb.libp2p.host.Stream;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.multiformats.Bytes;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.defradb.replication.subdag;
 
-import io.defradb.libp2p.host.Connection;
-import io.defradb.libp2p.host.ProgressTimeout;
 import io.defradb.error.DefraException;
+import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.FairShareLimiter;
 import io.defradb.libp2p.host.MessageReader;
+import io.defradb.libp2p.host.ProgressTimeout;
 import io.defradb.libp2p.host.Stream;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.bitswap.BlockSource;

@@ -2,7 +2,6 @@ package io.defradb.replication.replicator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.defradb.replication.Problem;
 import io.defradb.dag.BlockCodec;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.document.DocId;
@@ -12,6 +11,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.PeerStatus;
+import io.defradb.replication.Problem;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.replication.testing.MemoryNode;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.defradb.replication.replicator;
 
-import io.defradb.replication.Problem;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.Problem;
 import io.defradb.replication.pushlog.PushLog;
 import java.time.Duration;
 import java.util.Collection;

@@ -1,18 +1,19 @@
 package io.defradb.replication.subdag;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.defradb.libp2p.host.NetworkHost;
 import io.defradb.libp2p.protocol.bitswap.BlockSource;
-import java.nio.ByteBuffer;
+import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
-import io.defradb.libp2p.testing.MemoryHosts;
-import io.defradb.libp2p.host.NetworkHost;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 /** Fetches single blocks in parts from peers that are honest, silent or wrong. */

@@ -1,6 +1,5 @@
 package io.defradb.replication.testing;
 
-import io.defradb.replication.Problem;
 import io.defradb.crdt.Delta;
 import io.defradb.dag.BlockCodec;
 import io.defradb.db.merge.MergeQueue;
@@ -15,6 +14,7 @@ import io.defradb.libp2p.protocol.bitswap.BitswapSettings;
 import io.defradb.libp2p.protocol.identify.Identify;
 import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.Problem;
 import io.defradb.replication.access.AccessCheckedBlocks;
 import io.defradb.replication.access.PeerIdentities;
 import io.defradb.replication.pushlog.KeySource;

@@ -17,9 +17,11 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Effects of the sink's settings, each in the distributed worker. */
+@Tag("slow")
 class SinkSettingsSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 

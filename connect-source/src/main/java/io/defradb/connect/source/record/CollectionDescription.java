@@ -1,11 +1,11 @@
 package io.defradb.connect.source.record;
 
-import java.util.List;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.connect.source.settings.ChangeFilter;
 import io.defradb.document.FieldKind;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**

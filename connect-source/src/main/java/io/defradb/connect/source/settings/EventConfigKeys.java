@@ -1,8 +1,8 @@
 package io.defradb.connect.source.settings;
 
-import java.util.Arrays;
 import io.defradb.connect.settings.AllowedValues;
 import io.defradb.connect.settings.ConfigErrors;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;

@@ -1,6 +1,5 @@
 package io.defradb.connect.source.stream;
 
-import io.defradb.connect.source.record.VersionSchemas;
 import io.defradb.client.Change;
 import io.defradb.client.Change.FieldConflict;
 import io.defradb.connect.source.metrics.StreamingMetrics;
@@ -9,6 +8,7 @@ import io.defradb.connect.source.offset.SourcePartition;
 import io.defradb.connect.source.record.ConflictEvents;
 import io.defradb.connect.source.record.DocumentChange;
 import io.defradb.connect.source.record.SchemaChangeEvents;
+import io.defradb.connect.source.record.VersionSchemas;
 import io.defradb.connect.source.settings.SourceSettings;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.defradb.connect.source.transform;
 
-import org.apache.kafka.connect.errors.DataException;
 import io.defradb.connect.settings.AllowedValues;
 import io.defradb.connect.settings.Version;
 import java.util.LinkedHashMap;
@@ -20,6 +19,7 @@ import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.header.ConnectHeaders;
 import org.apache.kafka.connect.transforms.Transformation;
 import org.jspecify.annotations.Nullable;

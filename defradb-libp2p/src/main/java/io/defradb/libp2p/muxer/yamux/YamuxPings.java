@@ -1,13 +1,13 @@
 package io.defradb.libp2p.muxer.yamux;
 
-import java.util.Collections;
-import java.util.List;
-import io.defradb.libp2p.transport.TransferMeter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.muxer.yamux.YamuxFrame.FrameType;
 import io.defradb.libp2p.transport.EventLoop;
+import io.defradb.libp2p.transport.TransferMeter;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,9 +1,9 @@
 package io.defradb.libp2p.muxer.yamux;
 
 import io.defradb.libp2p.transport.EventLoop;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.TimeUnit;
 import io.defradb.libp2p.transport.TransferMeter;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out how much of the data sent on a yamux session has reached the peer. Buffers of the

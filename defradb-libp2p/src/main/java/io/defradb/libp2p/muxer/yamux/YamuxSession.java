@@ -1,6 +1,5 @@
 package io.defradb.libp2p.muxer.yamux;
 
-import io.defradb.libp2p.transport.TransferMeter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.muxer.BufferedBytes;
@@ -11,6 +10,7 @@ import io.defradb.libp2p.muxer.yamux.YamuxFrame.FrameType;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.libp2p.transport.Pipe;
 import io.defradb.libp2p.transport.PipeReader;
+import io.defradb.libp2p.transport.TransferMeter;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.defradb.libp2p.protocol.bitswap;
 
+import io.defradb.libp2p.peer.PeerId;
 import java.time.Duration;
 import java.util.Optional;
-import io.defradb.libp2p.peer.PeerId;
 
 /** Reports the incoming traffic of peers to bitswap, so that it waits for blocks on slow links. */
 interface PeerTraffic {

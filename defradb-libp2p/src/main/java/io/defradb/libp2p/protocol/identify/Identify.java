@@ -1,6 +1,5 @@
 package io.defradb.libp2p.protocol.identify;
 
-import io.defradb.libp2p.host.ProgressTimeout;
 import io.defradb.crypto.Signer;
 import io.defradb.error.DefraException;
 import io.defradb.libp2p.address.AddressProtocol;
@@ -10,6 +9,7 @@ import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.host.MessageReader;
 import io.defradb.libp2p.host.NetworkHost;
+import io.defradb.libp2p.host.ProgressTimeout;
 import io.defradb.libp2p.host.Stream;
 import io.defradb.libp2p.peer.Envelope;
 import io.defradb.libp2p.peer.PeerAddresses;

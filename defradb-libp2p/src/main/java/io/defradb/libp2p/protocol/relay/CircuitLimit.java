@@ -1,12 +1,12 @@
 package io.defradb.libp2p.protocol.relay;
 
-import java.util.ArrayList;
 import io.defradb.error.ErrorCode;
-import io.defradb.libp2p.transport.LinkException;
-import java.util.List;
 import io.defradb.libp2p.protobuf.ProtobufReader;
 import io.defradb.libp2p.protobuf.ProtobufWriter;
+import io.defradb.libp2p.transport.LinkException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * The maximum duration and data volume that a libp2p circuit relay allows for one relayed

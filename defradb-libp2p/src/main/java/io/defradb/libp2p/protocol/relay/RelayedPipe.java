@@ -1,6 +1,5 @@
 package io.defradb.libp2p.protocol.relay;
 
-import io.defradb.libp2p.transport.TransferMeter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.address.Multiaddr;
@@ -11,6 +10,7 @@ import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.libp2p.transport.Pipe;
 import io.defradb.libp2p.transport.PipeInput;
 import io.defradb.libp2p.transport.PipeReader;
+import io.defradb.libp2p.transport.TransferMeter;
 import io.defradb.multiformats.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;

@@ -1,9 +1,9 @@
 package io.defradb.libp2p.security.plain;
 
-import io.defradb.libp2p.transport.LinkException;
 import io.defradb.error.DefraException;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.security.Security;
+import io.defradb.libp2p.transport.LinkException;
 import io.defradb.libp2p.transport.Pipe;
 import io.defradb.libp2p.transport.PipeReader;
 import io.defradb.multiformats.Bytes;

@@ -1,14 +1,12 @@
 package io.defradb.libp2p.security.tls;
 
-import java.util.Collections;
-import io.defradb.libp2p.transport.LinkException;
-import java.util.List;
 import io.defradb.crypto.Signer;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.peer.PeerKey;
 import io.defradb.libp2p.peer.PeerKeys;
+import io.defradb.libp2p.transport.LinkException;
 import io.defradb.multiformats.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -30,7 +28,9 @@ import java.security.spec.PSSParameterSpec;
 import java.security.spec.X509EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Date;
+import java.util.List;
 import java.util.Set;
 import org.bouncycastle.asn1.ASN1EncodableVector;
 import org.bouncycastle.asn1.ASN1Encoding;

@@ -1,22 +1,22 @@
 package io.defradb.libp2p.security.tls;
 
-import java.util.Collections;
-import java.time.Duration;
-import java.time.Instant;
-import io.defradb.libp2p.transport.LinkException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
 import io.defradb.error.DefraException;
+import io.defradb.libp2p.transport.LinkException;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
 import java.util.WeakHashMap;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A TLS trust manager that accepts every valid self-signed libp2p certificate, without a

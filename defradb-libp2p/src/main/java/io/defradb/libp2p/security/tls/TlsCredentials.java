@@ -1,10 +1,10 @@
 package io.defradb.libp2p.security.tls;
 
-import io.defradb.libp2p.transport.LinkException;
-import java.util.Optional;
 import io.defradb.error.DefraException;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.libp2p.transport.LinkException;
 import java.security.cert.X509Certificate;
+import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;

@@ -1,15 +1,15 @@
 package io.defradb.libp2p.security.tls;
 
-import io.defradb.libp2p.transport.LinkException;
-import java.util.Optional;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.security.LayeredPipe;
 import io.defradb.libp2p.security.Security;
+import io.defradb.libp2p.transport.LinkException;
 import io.defradb.libp2p.transport.Pipe;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import javax.net.ssl.SSLEngine;

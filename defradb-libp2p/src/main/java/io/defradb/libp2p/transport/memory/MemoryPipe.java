@@ -1,8 +1,5 @@
 package io.defradb.libp2p.transport.memory;
 
-import java.util.Arrays;
-import java.util.concurrent.TimeUnit;
-import io.defradb.libp2p.transport.TransferMeter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.address.Multiaddr;
@@ -10,9 +7,12 @@ import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.libp2p.transport.Pipe;
 import io.defradb.libp2p.transport.PipeInput;
 import io.defradb.libp2p.transport.PipeReader;
+import io.defradb.libp2p.transport.TransferMeter;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 
 /**
  * One end of a simulated in-process connection between two libp2p hosts, for tests. It belongs to a

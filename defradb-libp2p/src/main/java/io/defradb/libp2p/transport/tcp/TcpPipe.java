@@ -1,6 +1,5 @@
 package io.defradb.libp2p.transport.tcp;
 
-import io.defradb.libp2p.transport.TransferMeter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.address.Multiaddr;
@@ -8,6 +7,7 @@ import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.libp2p.transport.Pipe;
 import io.defradb.libp2p.transport.PipeInput;
 import io.defradb.libp2p.transport.PipeReader;
+import io.defradb.libp2p.transport.TransferMeter;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;

@@ -1,12 +1,12 @@
 package io.defradb.libp2p.protocol.relay;
 
-import io.defradb.libp2p.host.MessageReader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
+import io.defradb.libp2p.host.MessageReader;
 import io.defradb.libp2p.host.NetworkHost;
 import io.defradb.libp2p.host.Stream;
 import io.defradb.libp2p.peer.PeerAddresses;

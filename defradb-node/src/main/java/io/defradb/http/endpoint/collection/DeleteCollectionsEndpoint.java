@@ -1,9 +1,7 @@
 package io.defradb.http.endpoint.collection;
 
-import io.defradb.document.JsonWriter;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import io.defradb.acp.NodeAccess.Permission;
+import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.graphql.collection.CollectionEditor;
@@ -16,6 +14,8 @@ import io.defradb.replication.Replication;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The HTTP endpoint {@code DELETE /api/v0/collections}, which drops the named collections and views

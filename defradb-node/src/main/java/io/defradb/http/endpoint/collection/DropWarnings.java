@@ -1,16 +1,16 @@
 package io.defradb.http.endpoint.collection;
 
-import java.util.ArrayList;
-import java.util.stream.Collectors;
+import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
+import io.defradb.replication.Replication;
+import io.defradb.replication.Replicator;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import io.defradb.replication.Replication;
-import io.defradb.replication.Replicator;
 import java.util.Set;
-import io.defradb.db.Transaction;
+import java.util.stream.Collectors;
 
 /**
  * Describes what replicators lose when collections are dropped: the collections themselves, and

@@ -1,7 +1,7 @@
 package io.defradb.http.endpoint.documents;
 
-import io.defradb.document.JsonText;
 import io.defradb.db.json.JsonDocuments;
+import io.defradb.document.JsonText;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;

@@ -1,6 +1,5 @@
 package io.defradb.http.endpoint.graphql;
 
-import io.defradb.graphql.execution.Supervisor;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.document.JsonWriter;
@@ -10,6 +9,7 @@ import io.defradb.event.EventBus;
 import io.defradb.graphql.execution.ErrorResponse;
 import io.defradb.graphql.execution.GraphqlExecutor;
 import io.defradb.graphql.execution.GraphqlRequest;
+import io.defradb.graphql.execution.Supervisor;
 import io.defradb.http.HttpCall;
 import io.defradb.http.StreamSource;
 import io.defradb.request.Select;

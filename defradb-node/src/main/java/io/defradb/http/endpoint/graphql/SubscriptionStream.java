@@ -1,8 +1,5 @@
 package io.defradb.http.endpoint.graphql;
 
-import io.defradb.error.ErrorCode;
-import java.util.function.LongSupplier;
-import java.time.Duration;
 import io.defradb.acp.DocumentAccess.Permission;
 import io.defradb.acp.Principal;
 import io.defradb.db.Database;
@@ -13,6 +10,7 @@ import io.defradb.db.log.LogReader;
 import io.defradb.document.DocId;
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.event.EventBus;
 import io.defradb.graphql.execution.ErrorResponse;
 import io.defradb.http.StreamBuffer;
@@ -21,7 +19,9 @@ import io.defradb.multiformats.Cid;
 import io.defradb.query.RequestRunner;
 import io.defradb.request.Select;
 import io.defradb.schema.CollectionVersion;
+import java.time.Duration;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**

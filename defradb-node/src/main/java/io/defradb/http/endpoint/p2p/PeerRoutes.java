@@ -1,12 +1,12 @@
 package io.defradb.http.endpoint.p2p;
 
-import io.defradb.replication.Problem;
 import io.defradb.document.JsonWriter;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Response;
 import io.defradb.replication.NetworkReach;
 import io.defradb.replication.PeerStatus;
+import io.defradb.replication.Problem;
 import io.defradb.replication.Replication;
 import java.time.Instant;
 import java.util.List;

@@ -1,11 +1,9 @@
 package io.defradb.http.endpoint.view;
 
-import io.defradb.graphql.view.ViewSources;
-import java.util.ArrayList;
-import java.util.Comparator;
 import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.graphql.collection.CollectionEditor;
 import io.defradb.graphql.collection.CollectionFilter;
+import io.defradb.graphql.view.ViewSources;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
@@ -13,6 +11,8 @@ import io.defradb.http.Operation;
 import io.defradb.http.Response;
 import io.defradb.query.RequestRunner;
 import io.defradb.schema.CollectionVersion;
+import java.util.ArrayList;
+import java.util.Comparator;
 
 /**
  * The HTTP endpoint {@code POST /api/v0/view/refresh}, which recomputes materialized views by

@@ -2,12 +2,10 @@ package io.defradb.http.endpoint.graphql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.TimeUnit;
-import io.defradb.db.StoreFixture;
 import io.defradb.acp.Principal;
 import io.defradb.db.Catalog;
 import io.defradb.db.Database;
+import io.defradb.db.StoreFixture;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.CommitPack;
 import io.defradb.db.log.LogEntry;
@@ -31,6 +29,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class SubscriptionStreamTest {
