@@ -203,8 +203,15 @@ class PostgresRoundTripTest {
     Set<Integer> slots = new TreeSet<>(originals.keySet());
     slots.addAll(copies.keySet());
     List<String> errors = new ArrayList<>();
+    boolean isTruncated = false;
     for (Report report : reports) {
-      if (!report.isTruncate() && !report.row().path("risky").asBoolean()) {
+      isTruncated |= report.isTruncate();
+      // A key change may meet a document that the truncate has left behind.
+      boolean isExpected =
+          report.isTruncate()
+              || report.row().path("risky").asBoolean()
+              || (isTruncated && report.reason().contains("omits unchanged values"));
+      if (!isExpected) {
         errors.add("rejected without need: " + report.reason());
       }
     }

@@ -111,6 +111,9 @@ final class OperationApplier {
           "DocID",
           found.docId());
     }
+    if (row.formerKey() != null && !collection.parseKey(row.formerKey()).equals(key)) {
+      requireUnchangedValues(collection, row, former, found.live());
+    }
     dropped.forEach(name -> document.putIfAbsent(name, Value.NULL));
     return update(operation, collection, found.live(), document);
   }
@@ -148,6 +151,24 @@ final class OperationApplier {
       }
     }
     return values;
+  }
+
+  /**
+   * Rejects a key change onto an existing document with other omitted values. That document may be
+   * left from a truncated table, or the record may be repeated, so neither value is certain.
+   */
+  private static void requireUnchangedValues(
+      IngestCollection collection,
+      SourceRow row,
+      Optional<StoredDocument> former,
+      StoredDocument existing) {
+    unchangedValues(collection, row, former)
+        .forEach(
+            (name, value) -> {
+              if (!value.equals(existing.value(collection.position(name)))) {
+                throw valuesUnknown(row);
+              }
+            });
   }
 
   private static DefraException valuesUnknown(SourceRow row) {

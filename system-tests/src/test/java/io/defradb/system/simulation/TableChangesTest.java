@@ -112,6 +112,14 @@ class TableChangesTest {
     assertThat(rows("id text")).containsExactly("1 large");
   }
 
+  /** A truncate leaves such documents behind. */
+  @Test
+  void givenADocumentWithoutARow_whenARowWithALargeValueGetsItsKey_thenTheRecordIsRejected() {
+    table.columns("id", INT32_SCHEMA, "text").insert(2, "outdated").insert(1, "large");
+    table.delete(1).insertFrom(1, 2, UNCHANGED);
+    assertThat(run(table)).singleElement().asString().contains("[text]");
+  }
+
   @Test
   void givenEventsThatDebeziumRepeats_whenTheirRowIsDeletedAlready_thenNoneIsRejected() {
     table.columns("id", INT32_SCHEMA, "title", "text").insert(1, "a", "large");
