@@ -49,8 +49,7 @@ public final class RecordSizeCheck {
             : "";
     return ("A record%s for the topic %s %s too large for Kafka: it has about %d bytes, and %s is"
             + " %d. Raise that setting and the topic's max.message.bytes, or set"
-            + " event.oversize.handling.mode=claim to send events without their largest values."
-            + " If the worker has a higher limit, set event.oversize.handling.mode=send.")
+            + " event.oversize.handling.mode=claim to send events without their largest values.")
         .formatted(document, record.topic(), verb, bytes, ProducerLimit.KEY, limit.bytes());
   }
 }

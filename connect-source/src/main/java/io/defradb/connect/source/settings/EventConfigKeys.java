@@ -108,7 +108,7 @@ final class EventConfigKeys {
         AllowedValues.of("auto", "send", "fail", "claim"),
         Importance.MEDIUM,
         "Handling of oversized events. auto: the task fails and names the document of a record"
-            + " that exceeds producer.override.max.request.size or its default, 1 MiB; send: Kafka"
+            + " that the producer would reject; send: Kafka"
             + " decides; fail: the task fails above the threshold and names"
             + " document and CID; claim: the event is sent without its largest values. The header"
             + " defradb.claim names them; consumers can read them from the node, in the document"

@@ -12,6 +12,9 @@ import io.defradb.connect.source.offset.SnapshotParts;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
 import io.defradb.connect.source.settings.SourceSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -28,11 +31,13 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.json.JsonConverter;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class EventMapperTest {
+  private static final String COMMAND = "sun.java.command";
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final SourcePartition PARTITION = new SourcePartition("p", "User", 0, 1);
   private static final SourceOffset BEFORE =
@@ -176,13 +181,32 @@ class EventMapperTest {
     "event.oversize.handling.mode, send, 1100000, false",
     "transforms, unwrap, 1100000, false",
     "value.converter, com.example.AvroConverter, 1100000, false",
-    "errors.tolerance, all, 1100000, false"
+    "errors.tolerance, all, 1100000, false",
+    "producer.max.request.size, 2000000, 1100000, false",
+    "producer.max.request.size, 50000, 60000, true",
+    "producer.max.request.size, ${env:LIMIT}, 1100000, false"
   })
   void givenALargeDocument_whenTheProducerWouldRejectItsRecord_thenTheErrorNamesDocumentAndRemedy(
-      String key, String value, int length, boolean isRejected) {
-    Map<String, String> settings = Map.of(key, value);
+      String key, String value, int length, boolean isRejected, @TempDir Path folder)
+      throws IOException {
+    boolean isOfWorker = key.equals("producer.max.request.size");
+    Map<String, String> settings = isOfWorker ? Map.of() : Map.of(key, value);
+    Path worker =
+        Files.writeString(
+            folder.resolve("worker.properties"),
+            "value.converter="
+                + JsonConverter.class.getName()
+                + "\n"
+                + (isOfWorker ? key + "=" + value : ""));
     SourceRecord record = map(settings, "u", "{\"name\":\"" + "x".repeat(length) + "\"}").get(0);
-    var sizes = new RecordSizeCheck(source(settings).producerLimit());
+    String command = System.getProperty(COMMAND, "");
+    System.setProperty(COMMAND, "org.apache.kafka.connect.cli.ConnectDistributed " + worker);
+    RecordSizeCheck sizes;
+    try {
+      sizes = new RecordSizeCheck(source(settings).producerLimit());
+    } finally {
+      System.setProperty(COMMAND, command);
+    }
     if (isRejected) {
       assertThatThrownBy(() -> sizes.check(record))
           .hasMessageContainingAll(

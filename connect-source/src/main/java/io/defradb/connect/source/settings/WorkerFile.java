@@ -1,0 +1,36 @@
+package io.defradb.connect.source.settings;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Reads the settings of the Kafka Connect worker from the file on its command line. The Connect API
+ * does not show them to a connector.
+ */
+final class WorkerFile {
+  private static final Pattern COMMAND =
+      Pattern.compile("\\S*\\.Connect(?:Distributed|Standalone) (\\S+).*");
+
+  private WorkerFile() {}
+
+  /** Returns nothing if the worker was started in another way, or its file cannot be read. */
+  static Optional<Properties> read() {
+    Matcher command = COMMAND.matcher(System.getProperty("sun.java.command", ""));
+    if (!command.matches()) {
+      return Optional.empty();
+    }
+    try (InputStream file = Files.newInputStream(Path.of(command.group(1)))) {
+      var settings = new Properties();
+      settings.load(file);
+      return Optional.of(settings);
+    } catch (IOException | IllegalArgumentException unreadable) {
+      return Optional.empty();
+    }
+  }
+}
