@@ -1,9 +1,11 @@
 package io.defradb.replication.restore;
 
+import io.defradb.acp.Principal;
 import io.defradb.cache.LruMap;
 import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
 import io.defradb.dag.SignatureCheck;
+import io.defradb.db.CommitAccess;
 import io.defradb.db.CommitReader;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
@@ -35,7 +37,8 @@ import java.util.concurrent.Executor;
 /**
  * Finds this node's own commits on peers that cannot list them, such as Go nodes. It requests the
  * heads of the documents that have changed last, and recognizes own commits by their signatures. It
- * finds no documents that this node lacks. Thread-safe.
+ * finds no documents that this node lacks. It skips protected documents, because every subscriber
+ * of the topic receives the request with their DocIDs. Thread-safe.
  */
 public final class SignedHeads {
   private static final int DOCUMENTS_MAX = 500;
@@ -105,6 +108,7 @@ public final class SignedHeads {
       long last = cursor;
       try (Transaction transaction = database.begin(true);
           LogReader.Entries entries = transaction.log().after(cursor)) {
+        var everybody = new CommitAccess(transaction, Principal.ANONYMOUS);
         for (LogEntry entry = entries.next();
             entry != null && documents.size() < DOCUMENTS_MAX && last - cursor < ENTRIES_MAX;
             entry = entries.next()) {
@@ -113,7 +117,8 @@ public final class SignedHeads {
           if (entry.docId() != null
               && !isNew
               && !(entry.origin() instanceof Origin.Remote)
-              && requested.get(entry.docId()) == null) {
+              && requested.get(entry.docId()) == null
+              && everybody.isVisible(entry.docId())) {
             documents.add(entry.docId());
           }
         }
