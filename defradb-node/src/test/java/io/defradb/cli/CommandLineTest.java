@@ -264,7 +264,7 @@ class CommandLineTest {
     answers.put("GET /api/v0/collections?name=U", "[{\"version\":{\"Name\":\"U\"}}]");
     answers.put("POST /api/v0/collections/U", "");
     run("client", "collection", "create", "--name", "U", "{\"n\": 1.50}\n{\"n\":2}\n");
-    assertThat(lastBody).isEqualTo("[{\"n\": 1.50},{\"n\":2}]");
+    assertThat(lastBody).isEqualTo("[{\"n\": 1.50},\n{\"n\":2}]");
   }
 
   @Test
@@ -280,7 +280,7 @@ class CommandLineTest {
     assertThat(run(command))
         .isEqualTo(new Ran(0, "", "30001 documents are stored, 31 of them existed before\n"));
     assertThat(lastRequest).isEqualTo(batch);
-    assertThat(lastBody).isEqualTo("[{\"n\":1}]");
+    assertThat(lastBody).isEqualTo("[\n{\"n\":1}]");
 
     answers.put(batch, "{\"error\":\"no space\"}");
     assertThat(run(command).err())

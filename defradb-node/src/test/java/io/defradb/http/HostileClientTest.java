@@ -439,8 +439,9 @@ class HostileClientTest {
         clients
             .get(i)
             .send(
-                "POST /api/v0/echo HTTP/1.1\r\nContent-Length: 9\r\nExpect: 100-continue\r\n\r\n");
-        assertThat(clients.get(i).readByte()).isEqualTo('H'); // the request has begun
+                "POST /api/v0/echo HTTP/1.1\r\nHost: x\r\nContent-Length: 9\r\n"
+                    + "Expect: 100-continue\r\n\r\n");
+        assertThat(clients.get(i).readHead().status()).isEqualTo(100); // the request has begun
       }
       try (RawClient one = server.connect()) {
         assertThat(one.readByte()).isEqualTo(-1);

@@ -31,6 +31,12 @@ class RecordedExchangesTest {
   private static final Set<String> OTHER_BODY =
       Set.of("node-identity", "export after deletion", "docIDs stream after deletion");
 
+  /** The place and the remedy that follow the reference's error text, by exchange. */
+  private static final Map<String, String> ADDED_TO_ERROR =
+      Map.of(
+          "coll patch",
+          ", Place: Dog.owner, Remedy: keep a version of the related collection active");
+
   private final Map<String, String> transactions = new HashMap<>();
 
   @TempDir Path root;
@@ -91,6 +97,9 @@ class RecordedExchangesTest {
           MAPPER.readTree(answer.body()).get("id").asText());
       body = answer.body();
     }
+    if (ADDED_TO_ERROR.containsKey(name)) {
+      body = body.replace("\"}", ADDED_TO_ERROR.get(name) + "\"}");
+    }
     if (OTHER_BODY.contains(name)) {
       assertThat(answer.statusCode()).as(name).isEqualTo(200);
       return;
@@ -99,7 +108,8 @@ class RecordedExchangesTest {
     soft.assertThat(answer.body()).as(name).isEqualTo(body);
     for (Map.Entry<String, JsonNode> header : expected.get("headers").properties()) {
       boolean isLength = header.getKey().equals("Content-Length");
-      boolean isComparable = !isLength || !body.startsWith("{\"id\"");
+      boolean isComparable =
+          !isLength || !body.startsWith("{\"id\"") && !ADDED_TO_ERROR.containsKey(name);
       if (isComparable) {
         soft.assertThat(answer.headers().allValues(header.getKey()))
             .as(name + ", header " + header.getKey())
