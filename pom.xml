@@ -48,7 +48,9 @@
     <tests.included></tests.included>
     <tests.excluded>slow</tests.excluded>
     <!-- Test JVMs are short-lived and share two cores: optimized code would not pay off. -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+    <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</argLine>
+    <!-- The slow tier and releases make and check the Javadoc. -->
+    <maven.javadoc.skip>true</maven.javadoc.skip>
 
     <!-- Run time -->
     <asm.version>9.11.1</asm.version>
@@ -805,6 +807,7 @@
       <!-- The tests that mvn verify leaves out: kills, packages, brokers, other libp2p stacks, long replays. -->
       <id>slow</id>
       <properties>
+        <maven.javadoc.skip>false</maven.javadoc.skip>
         <tests.included>slow</tests.included>
         <tests.excluded></tests.excluded>
       </properties>

@@ -47,6 +47,20 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- Only for the order: this module is built last, and the brokers of the two never run at once. -->
+      <groupId>io.defradb</groupId>
+      <artifactId>system-tests</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-streams-test-utils</artifactId>
       <scope>test</scope>

@@ -21,9 +21,11 @@ import org.assertj.core.api.Assertions;
 import org.assertj.core.api.ThrowableAssert;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that begins a response and then hangs with an open connection. */
+@Tag("slow")
 class HangingNodeTest {
   private final CountDownLatch isOver = new CountDownLatch(1);
   private final ExecutorService threads = Executors.newCachedThreadPool();

@@ -9,9 +9,11 @@ import java.util.ArrayList;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @SuppressWarnings("StringConcatToTextBlock") // lines of HTTP end in CRLF
+@Tag("slow")
 class HostileClientTest {
   /** Timeout of a server that closes slow connections; the client must be faster. */
   private static final Duration SHORT = Duration.ofSeconds(1);

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A replicator with a filter between two nodes that are killed and parted. {@code
  * -Dfilter.seeds=10000} runs more seeds, {@code -Dfilter.seed=17} a single one.
  */
+@Tag("slow")
 class FilteredReplicationSimulationTest {
   private static final String SDL = "type User { name: String age: Int }";
   private static final int LIMIT = 50;

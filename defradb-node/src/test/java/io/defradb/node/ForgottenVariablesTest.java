@@ -8,6 +8,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * A missing variable never makes a mutation change more documents. Serializers omit members without
  * a value or write null for them.
  */
+@Tag("slow")
 class ForgottenVariablesTest {
   private static final String[] MUTATIONS = {"delete_T(%s) {n}", "update_T(%s, input: {n: 9}) {n}"};
   private static final String ALL = "{\"data\":{\"T\":[{\"n\":1},{\"n\":2},{\"n\":3}]}}";

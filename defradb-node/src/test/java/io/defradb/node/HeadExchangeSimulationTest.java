@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Nodes that only subscribe to collections, so that the exchange of heads alone brings what they
  * missed. {@code -Dexchange.seeds=10000} runs more seeds, {@code -Dexchange.seed=17} a single one.
  */
+@Tag("slow")
 class HeadExchangeSimulationTest {
   private static final List<String> FOLLOWED = List.of("User", "Event");
   private static final int STEPS = 60;

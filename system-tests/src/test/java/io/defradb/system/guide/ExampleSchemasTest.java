@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Adds every schema of {@code examples/schema} to a node, and runs the writes and queries of its
  * page.
  */
+@Tag("slow")
 class ExampleSchemasTest {
   private static final Path FOLDER = Newcomer.CHECKOUT.resolve("examples/schema");
 

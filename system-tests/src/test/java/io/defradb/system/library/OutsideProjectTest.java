@@ -120,7 +120,7 @@ class OutsideProjectTest {
     return copy;
   }
 
-  /** Returns sources for small Javadoc archives. Every build makes and checks the whole ones. */
+  /** Returns sources for small Javadoc archives. The slow tier makes and checks the whole ones. */
   private Path documented() throws IOException {
     Path sources = home.resolve("documented");
     Path sample = Files.createDirectories(sources.resolve("sample"));

@@ -20,11 +20,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Simulates many nodes in one process, with one seeded schedule. Equal seeds give equal runs. */
+@Tag("slow")
 class GossipSimulationTest {
   private static final String TOPIC = "topic";
 

@@ -20,9 +20,11 @@ import java.util.HashSet;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Discovery on the loopback interface, with real datagrams. */
+@Tag("slow")
 class MdnsDiscoveryTest {
   private static final InetSocketAddress GROUP = new InetSocketAddress("224.0.0.251", 5353);
   private static final Duration PATIENCE = Duration.ofMinutes(1);
