@@ -90,6 +90,14 @@ public interface Transaction extends AutoCloseable {
    */
   default void limitMemory() {}
 
+  /**
+   * Returns the number of commits of documents that the transaction has made. If a failed operation
+   * has raised it, the operation is half done.
+   */
+  default long commitCount() {
+    return 0;
+  }
+
   /** Runs {@code action} after a successful commit, on the committing thread. */
   void afterCommit(Runnable action);
 

@@ -74,13 +74,18 @@ public final class TransactionSession {
   /**
    * Runs a request's work in the transaction. If the node is too busy to complete work that writes,
    * it is unknown how much of it is done. The transaction is then unusable, as after a conflict, so
-   * that no client repeats the work in it.
+   * that no client repeats the work in it. It is also unusable after work that has changed some
+   * documents and then failed, so that half of a request is never committed.
    */
   <T> T run(boolean isReadOnly, Function<Transaction, T> work) {
     Transaction open = transaction();
+    long commitsBefore = open.commitCount();
     try {
       return work.apply(open);
     } catch (DefraException failure) {
+      if (open.commitCount() != commitsBefore) {
+        invalidate();
+      }
       if (isReadOnly || failure.code() != ErrorCode.BUSY) {
         throw failure;
       }

@@ -40,6 +40,7 @@ final class FakeDatabase {
             (proxy, method, arguments) ->
                 switch (method.getName()) {
                   case "id" -> id;
+                  case "commitCount" -> 0L;
                   case "commit" -> {
                     if (id <= conflicts) {
                       throw new DefraException(ErrorCode.TXN_CONFLICT, "transaction conflict");

@@ -266,6 +266,7 @@ class ViewsTest {
         "Book {title} Author {name} | type V {title: String} | a view reads one collection",
         "Book {title} | type V {title: String @index} | a view cannot have an index",
         "Book {pages} | type V {pages: Int @default(int: 1)} | @default has no effect in a view",
+        "Book {pages} | type V @materialized(if: false) @policy(id: \"a\", resource: \"b\") {pages: Int} | @policy has no effect in a view",
       })
   void givenAViewThatDoesNotFitItsQuery_whenAdded_thenItIsRefused(
       String query, String sdl, String message) throws Exception {

@@ -200,8 +200,7 @@ public final class StoreDatabase implements Database {
   }
 
   void requireRoom(StoreTransaction transaction, long changes) {
-    long before = transaction.spilledCommits().count() + transaction.ownCommits().size();
-    limits.requireChanges(before + changes, store.hasScratch());
+    limits.requireChanges(transaction.commitCount() + changes, store.hasScratch());
   }
 
   Lenses lenses() {

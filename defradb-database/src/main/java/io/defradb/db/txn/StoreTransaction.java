@@ -188,6 +188,11 @@ final class StoreTransaction implements Transaction {
   }
 
   @Override
+  public long commitCount() {
+    return spilledCommits.count() + commits.size();
+  }
+
+  @Override
   public void limitMemory() {
     overlay.spillIfFull();
   }

@@ -49,7 +49,8 @@ public final class ViewValidator {
    * @throws DefraException INVALID_SCHEMA
    */
   public static void checkDirectives(CollectionDraft view) {
-
+    // A rule of the schema rejects the policy of a materialized view with the Go node's message.
+    requireUnused(view.policy() != null && !view.isMaterialized(), "@policy", view.name());
     requireUnused(view.isBranchable(), "@branchable", view.name());
     view.vectorEmbeddings()
         .forEach(it -> requireUnused(true, "@embedding", view.name() + "." + it.fieldName()));
