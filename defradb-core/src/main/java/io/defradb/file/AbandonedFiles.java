@@ -22,7 +22,8 @@ public final class AbandonedFiles {
    * Entries that cannot be deleted are ignored.
    */
   public static void deleteOld(Path folder, String prefix, String suffix) {
-    Instant limit = Instant.now().minus(AGE_MIN);
+    // The system's clock sets the times of files, so no other clock can be compared with them.
+    Instant limit = Instant.ofEpochMilli(System.currentTimeMillis()).minus(AGE_MIN);
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
       for (Path entry : entries) {
         String name = entry.getFileName().toString();

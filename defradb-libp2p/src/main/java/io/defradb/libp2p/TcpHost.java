@@ -57,7 +57,7 @@ public final class TcpHost implements AutoCloseable {
   private volatile @Nullable PortMapping portMapping;
 
   /**
-   * Creates a host that does not listen yet. It cannot listen on secure WebSockets; see the other
+   * Creates a host that does not listen yet. It cannot listen on secure WebSockets; see the next
    * constructor for the parameters.
    */
   public TcpHost(
@@ -86,6 +86,18 @@ public final class TcpHost implements AutoCloseable {
       int loopsMax,
       Function<String, ThreadFactory> threads,
       WebSocketTls webSocketTls) {
+    this(key, random, clock, loopsMax, threads, webSocketTls, HostSettings.DEFAULT);
+  }
+
+  /** Creates a host with other limits than the defaults. It does not listen yet. */
+  public TcpHost(
+      PrivateKey key,
+      SecureRandom random,
+      InstantSource clock,
+      int loopsMax,
+      Function<String, ThreadFactory> threads,
+      WebSocketTls webSocketTls,
+      HostSettings settings) {
     this.random = random;
     this.threads = threads;
     int cores = Runtime.getRuntime().availableProcessors();
@@ -103,7 +115,7 @@ public final class TcpHost implements AutoCloseable {
                 new TcpTransport(sockets), new WebSocketTransport(sockets, lookups, webSocketTls)),
             List.of(tls, new NoiseSecurity(key, random)),
             yamux,
-            HostSettings.DEFAULT);
+            settings);
     host.add(new QuicTransport(loops, lookups, self, tls, yamux.limits(), random));
     host.resolveBy(new DnsaddrResolver(lookups, "dns:"));
   }

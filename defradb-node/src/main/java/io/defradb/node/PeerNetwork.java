@@ -2,6 +2,7 @@ package io.defradb.node;
 
 import io.defradb.crypto.PrivateKey;
 import io.defradb.engine.DaemonThreads;
+import io.defradb.file.OpenFileLimits;
 import io.defradb.http.tls.TlsContext;
 import io.defradb.http.tls.TlsSettings;
 import io.defradb.libp2p.BaseProtocols;
@@ -11,6 +12,7 @@ import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.host.Host;
+import io.defradb.libp2p.host.HostSettings;
 import io.defradb.libp2p.host.NetworkHost;
 import io.defradb.libp2p.host.PersistentPeers;
 import io.defradb.libp2p.peer.PeerAddresses;
@@ -81,7 +83,8 @@ final class PeerNetwork implements AutoCloseable {
         certificate == null
             ? WebSocketTls.DEFAULT
             : new WebSocketTls(WebSocketTls.DEFAULT.client(), certificate::newEngine);
-    var tcp = new TcpHost(key, random, clock, LOOPS_MAX, DaemonThreads::new, tls);
+    var limits = HostSettings.forConnections(OpenFileLimits.ofProcess().peerConnections());
+    var tcp = new TcpHost(key, random, clock, LOOPS_MAX, DaemonThreads::new, tls, limits);
     BaseProtocols base = serve(tcp.host(), key, reachSettings, KadSettings.lan(), random, clock);
     var sockets = new SystemSockets(tcp, config, certificate);
     return new PeerNetwork(tcp.host(), base, addresses, peers, sockets);

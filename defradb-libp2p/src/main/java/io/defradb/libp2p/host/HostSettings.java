@@ -1,6 +1,5 @@
 package io.defradb.libp2p.host;
 
-import io.defradb.file.OpenFileLimits;
 import java.time.Duration;
 
 /**
@@ -44,27 +43,28 @@ public record HostSettings(
     Duration trimGrace,
     Duration relayedGrace) {
 
-  /** The limit is 512, or less if the process may open only few files. */
-  private static final int CONNECTIONS = OpenFileLimits.ofProcess().peerConnections();
+  public static final HostSettings DEFAULT = forConnections(512);
 
-  public static final HostSettings DEFAULT =
-      new HostSettings(
-          CONNECTIONS,
-          CONNECTIONS * 400 / 512,
-          CONNECTIONS * 300 / 512,
-          8,
-          CONNECTIONS / 4,
-          200,
-          CONNECTIONS / 4,
-          8,
-          Duration.ofMillis(250),
-          Duration.ofSeconds(5),
-          Duration.ofSeconds(15),
-          Duration.ofSeconds(15),
-          Duration.ofSeconds(10),
-          Duration.ofSeconds(60),
-          Duration.ofSeconds(20),
-          Duration.ofSeconds(10));
+  /** Returns the default settings, scaled to a limit of established connections. */
+  public static HostSettings forConnections(int max) {
+    return new HostSettings(
+        max,
+        max * 400 / 512,
+        max * 300 / 512,
+        8,
+        max / 4,
+        200,
+        max / 4,
+        8,
+        Duration.ofMillis(250),
+        Duration.ofSeconds(5),
+        Duration.ofSeconds(15),
+        Duration.ofSeconds(15),
+        Duration.ofSeconds(10),
+        Duration.ofSeconds(60),
+        Duration.ofSeconds(20),
+        Duration.ofSeconds(10));
+  }
 
   /** Returns these settings for dials to all addresses of a peer at once. */
   HostSettings forHolePunching() {

@@ -13,7 +13,6 @@ import io.defradb.replication.digest.DocIdRange;
 import io.defradb.replication.digest.HeadSelection;
 import io.defradb.replication.digest.HeadSet;
 import io.defradb.replication.digest.HeadSets;
-import io.defradb.replication.problem.UnshownDocuments;
 import io.defradb.schema.CollectionVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.defradb.replication.problem;
+package io.defradb.replication.headexchange;
 
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
@@ -13,6 +13,8 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.docsync.HeadSource;
+import io.defradb.replication.problem.CommitProblems;
+import io.defradb.replication.problem.ProblemCodec;
 import io.defradb.replication.rpc.RpcClient;
 import io.defradb.replication.rpc.RpcException;
 import io.defradb.schema.CollectionVersion;
