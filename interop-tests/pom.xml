@@ -351,7 +351,7 @@
               <target>
                 <java classname="io.defradb.interop.SlowestTests" classpath="${project.build.testOutputDirectory}" fork="true" failonerror="true">
                   <arg file="${maven.multiModuleProjectDirectory}"/>
-                  <arg value="${session.request.startTime.time}"/>
+                  <arg value="${maven.build.timestamp}"/>
                 </java>
               </target>
             </configuration>

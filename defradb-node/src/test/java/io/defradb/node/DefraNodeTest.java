@@ -23,10 +23,12 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class DefraNodeTest {
   private static final String SCHEMA = "type User { name: String age: Int }";
   private static final String BOB = "mutation{create_User(input:{age:31}){age}}";

@@ -189,14 +189,19 @@ class EndOfRightsTest {
   }
 
   @Test
-  void givenARequestThatFailsHalfway_whenItsTransactionIsCommitted_thenNothingIsStored() throws Exception {
+  void givenARequestThatFailsHalfway_whenItsTransactionIsCommitted_thenNothingIsStored()
+      throws Exception {
     String transaction = begin(ann);
     String path = "/api/v0/collections/Book";
-    assertThat(ann.sendIn(node, transaction, "POST", path, "{\"title\": \"diary\"}").body()).contains("already exists");
-    assertThat(ann.sendIn(node, transaction, "POST", path, "[{\"pages\": 1}, {\"title\": \"diary\"}]").body())
+    assertThat(ann.sendIn(node, transaction, "POST", path, "{\"title\": \"diary\"}").body())
+        .contains("already exists");
+    assertThat(
+            ann.sendIn(node, transaction, "POST", path, "[{\"pages\": 1}, {\"title\": \"diary\"}]")
+                .body())
         .contains("already exists");
 
-    assertThat(ann.sendRequest(node, "POST", "/api/v0/tx/" + transaction, "").body()).contains("discarded");
+    assertThat(ann.sendRequest(node, "POST", "/api/v0/tx/" + transaction, "").body())
+        .contains("discarded");
 
     assertThat(ann.graphql(node, "{_count(Book: {})}")).isEqualTo("{\"data\":{\"_count\":1}}");
   }

@@ -26,6 +26,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * protocol, call or topic that is neither in a {@link PeerWay} nor listed here fails the first
  * test.
  */
+@Tag("slow")
 class PeerMatrixTest {
   /** The protocols and calls that neither read nor change documents. */
   private static final Set<String> WITHOUT_DOCUMENTS =

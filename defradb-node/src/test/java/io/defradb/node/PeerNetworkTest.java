@@ -23,9 +23,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class PeerNetworkTest {
   private static final Pattern INFO =
       Pattern.compile("\\{\"ID\":\"(\\w+)\",\"Addrs\":\\[\"(/ip4/127.0.0.1/tcp/\\d+)\"]}\n?");

@@ -9,10 +9,12 @@ import io.defradb.crypto.KeyType;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Protected documents on several nodes. They are served to peers whose identity may read them. */
+@Tag("slow")
 class ProtectedReplicationTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration PATIENCE = Duration.ofSeconds(60);

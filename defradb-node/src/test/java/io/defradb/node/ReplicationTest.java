@@ -11,10 +11,12 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Complete nodes connected over sockets. */
+@Tag("slow")
 class ReplicationTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String SCHEMA =

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -26,11 +27,11 @@ public final class SlowestTests {
   /**
    * Prints the table.
    *
-   * @param arguments the root folder of the build, and its start in milliseconds since 1970
+   * @param arguments the root folder of the build, and its start as an ISO 8601 time
    */
   public static void main(String[] arguments) throws IOException {
     List<Timing> timings = new ArrayList<>();
-    for (Path report : reports(Path.of(arguments[0]), Long.parseLong(arguments[1]))) {
+    for (Path report : reports(Path.of(arguments[0]), Instant.parse(arguments[1]).toEpochMilli())) {
       Matcher summary = SUMMARY.matcher(Files.readString(report, StandardCharsets.ISO_8859_1));
       if (summary.find()) {
         timings.add(new Timing(Double.parseDouble(summary.group(1)), summary.group(2)));

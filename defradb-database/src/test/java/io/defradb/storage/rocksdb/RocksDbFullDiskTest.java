@@ -20,12 +20,14 @@ import java.util.Random;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Uses a file system of 48 MB. Skipped if mounting one is not allowed. */
+@Tag("slow")
 class RocksDbFullDiskTest {
   private static final int MIB = 1 << 20;
 

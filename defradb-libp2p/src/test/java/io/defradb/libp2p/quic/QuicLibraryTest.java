@@ -12,10 +12,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** When the native library of QUIC is loaded, and what happens without it. */
+@Tag("slow")
 class QuicLibraryTest {
   private static final String CONNECTED = "connected";
 

@@ -7,10 +7,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs commands on a terminal, which the program {@code script} of Linux makes. */
+@Tag("slow")
 class TerminalTest {
   private static final Path SCRIPT = Path.of("/usr/bin/script");
   private static final String COLOUR = "\u001b[";

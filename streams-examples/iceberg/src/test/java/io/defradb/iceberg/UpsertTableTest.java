@@ -24,10 +24,12 @@ import org.apache.iceberg.types.Types.NestedField;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads the table with Iceberg's own reader after each kind of change and of crash. */
+@Tag("slow")
 class UpsertTableTest {
   private static final TableIdentifier NAME = TableIdentifier.of("lake", "users");
   private static final String[] FIELDS = {

@@ -39,9 +39,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Attacks of a peer on a host over real sockets. Other peers must not be affected. */
+@Tag("slow")
 class HostilePeerTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final String BITSWAP = "/ipfs/bitswap/1.2.0";
