@@ -47,7 +47,7 @@
     <!-- JUnit tags of the tests that run, and of those that do not. The profile slow swaps them. -->
     <tests.included></tests.included>
     <tests.excluded>slow</tests.excluded>
-    <!-- Test JVMs are short-lived and share two cores: optimized code would not pay off. -->
+    <!-- The JVMs of the fast tests are short-lived and share two cores: optimized code would not pay off. -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</argLine>
     <!-- The slow tier and releases make and check the Javadoc. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -807,6 +807,7 @@
       <!-- The tests that mvn verify leaves out: kills, packages, brokers, other libp2p stacks, long replays. -->
       <id>slow</id>
       <properties>
+        <argLine></argLine>
         <maven.javadoc.skip>false</maven.javadoc.skip>
         <tests.included>slow</tests.included>
         <tests.excluded></tests.excluded>

@@ -190,7 +190,9 @@ public final class StoreAudit {
     String collection =
         transaction.catalog().byVersionId(entry.schemaVersionId()).orElseThrow().collectionId();
     Cid cid = Objects.requireNonNull(entry.cid());
-    assertThat(allCollectionCommits).as("parents of %d", entry.seq()).containsAll(block.heads());
+    assertThat(block.heads())
+        .as("parents of %d", entry.seq())
+        .allMatch(allCollectionCommits::contains);
     assertThat(allCollectionCommits.add(cid)).isTrue();
     collectionCommits.computeIfAbsent(collection, any -> new HashSet<>()).add(cid);
     collectionNamed.computeIfAbsent(collection, any -> new HashSet<>()).addAll(block.heads());

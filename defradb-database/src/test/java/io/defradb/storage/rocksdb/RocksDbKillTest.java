@@ -12,6 +12,7 @@ import java.io.InputStreamReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -49,10 +50,10 @@ class RocksDbKillTest {
       try (KeyValueStore store =
           RocksDbStore.open(directory, StoreUnderKill.COLUMNS, RocksDbSettings.DEFAULT)) {
         Set<Long> points = numbers(store, StoreUnderKill.POINT);
-        assertThat(points).containsAll(acknowledged);
+        assertThat(missing(acknowledged, points)).isEmpty();
         assertThat(numbers(store, StoreUnderKill.SCAN)).isEqualTo(points);
         Set<Long> loadedNow = numbers(store, StoreUnderKill.LOADED);
-        assertThat(loadedNow).containsAll(loaded);
+        assertThat(missing(loaded, loadedNow)).isEmpty();
         assertThat(loadedNow.size() % StoreUnderKill.ENTRIES_OF_A_LOAD).isZero();
         loaded = loadedNow;
         first = points.stream().mapToLong(Long::longValue).max().orElse(0) + 1;
@@ -93,5 +94,10 @@ class RocksDbKillTest {
       }
     }
     return numbers;
+  }
+
+  /** Returns the absent numbers. AssertJ's {@code containsAll} would compare every pair. */
+  private static List<Long> missing(Set<Long> expected, Set<Long> found) {
+    return expected.stream().filter(number -> !found.contains(number)).toList();
   }
 }
