@@ -43,7 +43,7 @@ record RocksDbOpener(
                   new ColumnFamilyDescriptor(
                       name.getBytes(StandardCharsets.UTF_8),
                       tuning.column(family.access(), family.isSealed()))));
-      // With chained logs, RocksDB rejects a store without a log even if its tables have all data.
+      // Chained logs make RocksDB reject a store without a log even if its tables have all data.
       boolean areLogsChained = !StoreFolder.hasStore(directory) || StoreFolder.hasLog(directory);
       DBOptions options = tuning.database(recovery, areLogsChained);
       var handles = new ArrayList<ColumnFamilyHandle>();

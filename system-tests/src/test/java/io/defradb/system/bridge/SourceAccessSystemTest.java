@@ -222,7 +222,7 @@ class SourceAccessSystemTest {
     HttpServer httpServer =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     httpServer.createContext(
-        "/",
+        "/api/v0/changes", // the request for the node's identity has no token
         call -> {
           String token = call.getRequestHeaders().getFirst("Authorization");
           JsonNode claims =
