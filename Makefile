@@ -20,30 +20,30 @@ newer-jdk:
 	  echo "packages need JAVA_HOME to name a JDK 25 or newer, such as that of https://adoptium.net" >&2; \
 	  exit 1; }
 
-# The files of a release, in distribution/target/packages. docs/install.md explains the variables.
+# The files of a release, in tools/distribution/target/packages. docs/install.md explains the variables.
 dist: newer-jdk
-	@rm -rf distribution/target/packages
+	@rm -rf tools/distribution/target/packages
 	@$(MAKE) --no-print-directory packages
 	@$(MAKE) --no-print-directory libraries
-	@ls -lh distribution/target/packages
+	@ls -lh tools/distribution/target/packages
 
 # Packages with a Java runtime of their own, for this machine or for the platform of the folder jmods.
 packages: newer-jdk
-	@distribution/src/release/packages "$(jmods)" "$(requests)" "$(archives)"
+	@tools/distribution/src/release/packages "$(jmods)" "$(requests)" "$(archives)"
 
 # The connectors, and the libraries with their sources and Javadoc.
 libraries:
 	mvn -q -B -ntp -DskipTests -Dquick -Dmaven.javadoc.skip=false -Dcyclonedx.skip=false \
-	  -pl connect-source,connect-sink,defradb-junit -am package
-	@distribution/src/release/libraries distribution/target/packages
+	  -pl connect-source,connect-sink,libraries/junit -am package
+	@tools/distribution/src/release/libraries tools/distribution/target/packages
 
 # Container images of the packages' program and of a Connect worker with both connectors, as archives
-# beside the packages. NODE_BASE and CONNECT_BASE replace the base images, see distribution/src/images/build.
+# beside the packages. NODE_BASE and CONNECT_BASE replace the base images, see tools/distribution/src/images/build.
 images:
-	@[ -d distribution/target/defradb ] || { echo "first make packages: make dist" >&2; exit 1; }
-	mvn -q -B -DskipTests -Dquick -pl connect-source,connect-sink,quickstart-app -am package
-	distribution/src/images/build
-	@ls -lh distribution/target/packages/*.image.tar.gz
+	@[ -d tools/distribution/target/defradb ] || { echo "first make packages: make dist" >&2; exit 1; }
+	mvn -q -B -DskipTests -Dquick -pl connect-source,connect-sink,tools/quickstart-app -am package
+	tools/distribution/src/images/build
+	@ls -lh tools/distribution/target/packages/*.image.tar.gz
 
 install: program
 	@mkdir -p "$(PREFIX)/bin"

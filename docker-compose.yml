@@ -20,7 +20,7 @@ services:
     <<: *node
     build: # here alone: two builds of one image, side by side, are in each other's way
       context: .
-      dockerfile: distribution/src/images/node.Dockerfile
+      dockerfile: tools/distribution/src/images/node.Dockerfile
     ports:
       - "127.0.0.1:9181:9181"
     volumes:
@@ -83,7 +83,7 @@ services:
   connect:
     build:
       context: .
-      dockerfile: distribution/src/images/connect.Dockerfile
+      dockerfile: tools/distribution/src/images/connect.Dockerfile
     image: &connect ${DEFRADB_IMAGES:-}defradb-connect:${DEFRADB_VERSION:-latest}
     environment:
       CONNECT_BOOTSTRAP_SERVERS: kafka:9093

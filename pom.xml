@@ -15,27 +15,27 @@
   </licenses>
 
   <modules>
-    <module>defradb-bom</module>
-    <module>defradb-core</module>
-    <module>defradb-libp2p</module>
-    <module>defradb-database</module>
-    <module>defradb-client</module>
+    <module>libraries/bom</module>
+    <module>libraries/core</module>
+    <module>libraries/libp2p</module>
+    <module>libraries/database</module>
+    <module>libraries/client</module>
     <module>defradb-node</module>
-    <module>defradb-junit</module>
-    <module>distribution</module>
-    <module>connect-settings</module>
+    <module>libraries/junit</module>
+    <module>tools/distribution</module>
+    <module>libraries/connect-settings</module>
     <module>connect-source</module>
     <module>connect-sink</module>
     <module>streams-examples</module>
     <module>streams-examples/lake</module>
     <module>streams-examples/iceberg</module>
-    <module>quickstart-app</module>
-    <module>benchmarks</module>
-    <module>system-tests/workers/kafka-3.9</module>
-    <module>system-tests/workers/kafka-4.1</module>
-    <module>system-tests/workers/avro-converter</module>
-    <module>system-tests</module>
-    <module>interop-tests</module>
+    <module>tools/quickstart-app</module>
+    <module>testing/benchmarks</module>
+    <module>testing/system-tests/workers/kafka-3.9</module>
+    <module>testing/system-tests/workers/kafka-4.1</module>
+    <module>testing/system-tests/workers/avro-converter</module>
+    <module>testing/system-tests</module>
+    <module>testing/interop-tests</module>
   </modules>
 
   <properties>
@@ -568,7 +568,7 @@
                     <fileset dir="${docs}" includes="**/*.md"/>
                     <filterchain>
                       <tokenfilter>
-                        <replaceregex pattern="\[([^\]]+)\]\((\.\./)+(ARCHITECTURE|examples)[^)]*\)" replace="\1" flags="g"/>
+                        <replaceregex pattern="\[([^\]]+)\]\((\.\./)+(ARCHITECTURE|config|libraries)[^)]*\)" replace="\1" flags="g"/>
                       </tokenfilter>
                     </filterchain>
                   </copy>
@@ -587,7 +587,7 @@
                     <filterchain>
                       <tokenfilter>
                         <replaceregex pattern="\]\(docs/" replace="](doc/" flags="g"/>
-                        <replaceregex pattern="\[([^\]]+)\]\(defradb-[^)]*\)" replace="\1" flags="g"/>
+                        <replaceregex pattern="\[([^\]]+)\]\(libraries/[^)]*\)" replace="\1" flags="g"/>
                       </tokenfilter>
                     </filterchain>
                   </copy>

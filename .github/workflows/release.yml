@@ -40,20 +40,20 @@ jobs:
       - if: runner.os != 'Windows'
         run: |
           make packages
-          distribution/src/release/check distribution/target/packages/*.tar.gz
+          tools/distribution/src/release/check tools/distribution/target/packages/*.tar.gz
       - name: Run the package on a processor without AVX
         if: matrix.machine == 'ubuntu-24.04'
         run: |
           sudo apt-get update && sudo apt-get install -y qemu-user-static
-          distribution/src/release/check distribution/target/packages/*.tar.gz qemu-x86_64-static -cpu Nehalem
+          tools/distribution/src/release/check tools/distribution/target/packages/*.tar.gz qemu-x86_64-static -cpu Nehalem
       - name: Install the Debian package and run its service
         if: runner.os == 'Linux'
-        run: sudo distribution/src/release/check-service distribution/target/packages/*.deb
+        run: sudo tools/distribution/src/release/check-service tools/distribution/target/packages/*.deb
       - name: Make the package for Windows and run it
         if: runner.os == 'Windows'
         run: |
-          mvn -q -B -ntp -DskipTests -Dquick -Ddist -pl distribution -am verify
-          export PATH="$PWD/distribution/target/defradb/bin:$PATH" DEFRA_KEYRING_SECRET=secret
+          mvn -q -B -ntp -DskipTests -Dquick -Ddist -pl tools/distribution -am verify
+          export PATH="$PWD/tools/distribution/target/defradb/bin:$PATH" DEFRA_KEYRING_SECRET=secret
           defradb.cmd start --no-p2p &
           curl -sf --retry 60 --retry-delay 1 --retry-connrefused http://127.0.0.1:9181/health-check
           defradb.cmd client schema add 'type User { name: String }'
@@ -63,12 +63,12 @@ jobs:
         run: |
           command -v buildah || { sudo apt-get update && sudo apt-get install -y buildah; }
           make images
-          mvn -q -B -ntp -Dquick -pl system-tests -am verify \
+          mvn -q -B -ntp -Dquick -pl testing/system-tests -am verify \
             -Dtest=ContainerImageTest -Dsurefire.failIfNoSpecifiedTests=false
       - uses: actions/upload-artifact@v6
         with:
           name: ${{ matrix.machine }}
-          path: distribution/target/packages/*
+          path: tools/distribution/target/packages/*
 
   libraries:
     needs: test
@@ -87,7 +87,7 @@ jobs:
       - uses: actions/upload-artifact@v6
         with:
           name: libraries
-          path: distribution/target/packages/*
+          path: tools/distribution/target/packages/*
 
   release:
     needs: [packages, libraries]
@@ -115,7 +115,7 @@ jobs:
           merge-multiple: true
       - run: |
           buildah login --username "$IMAGES_USER" --password-stdin "${IMAGES%%/*}" <<<"$IMAGES_PASSWORD"
-          distribution/src/images/publish "$IMAGES" "${GITHUB_REF_NAME#v}" packages
+          tools/distribution/src/images/publish "$IMAGES" "${GITHUB_REF_NAME#v}" packages
         env:
           IMAGES: ${{ vars.IMAGES }}
           IMAGES_USER: ${{ secrets.IMAGES_USER }}
