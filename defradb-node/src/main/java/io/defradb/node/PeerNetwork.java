@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  */
 final class PeerNetwork implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("net");
-  private static final String AGENT = "defradb-jvm@0.1.0";
+  private static final String AGENT = "defradb-jvm@0.2.0";
   private static final int LOOPS_MAX = 4;
 
   private final NetworkHost host;
