@@ -19,6 +19,7 @@
     <module>libraries/core</module>
     <module>libraries/libp2p</module>
     <module>libraries/database</module>
+    <module>libraries/replication</module>
     <module>libraries/client</module>
     <module>defradb-node</module>
     <module>libraries/junit</module>
@@ -161,6 +162,11 @@
         <version>${project.version}</version>
         <type>test-jar</type>
         <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.defradb</groupId>
+        <artifactId>defradb-replication</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.defradb</groupId>

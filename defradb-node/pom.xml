@@ -9,7 +9,7 @@
 
   <artifactId>defradb-node</artifactId>
   <name>DefraDB node</name>
-  <description>The server: replication, HTTP API, console and command line.</description>
+  <description>The server: HTTP API, console and command line.</description>
 
   <dependencies>
     <dependency>
@@ -23,6 +23,10 @@
     <dependency>
       <groupId>io.defradb</groupId>
       <artifactId>defradb-libp2p</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.defradb</groupId>
+      <artifactId>defradb-replication</artifactId>
     </dependency>
     <dependency>
       <!-- For packages: with other programs on Windows, defradb-core signs in Java. -->

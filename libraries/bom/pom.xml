@@ -29,6 +29,11 @@
       </dependency>
       <dependency>
         <groupId>io.defradb</groupId>
+        <artifactId>defradb-replication</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.defradb</groupId>
         <artifactId>defradb-client</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -7,6 +7,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.json.JsonMembers;
 import io.defradb.json.JsonShape;
+import io.defradb.v019.json.JsonBody;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;

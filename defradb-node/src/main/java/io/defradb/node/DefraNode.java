@@ -15,6 +15,7 @@ import io.defradb.http.endpoint.node.NodeControl;
 import io.defradb.http.tls.TlsSettings;
 import io.defradb.identity.Identity;
 import io.defradb.replication.Replication;
+import io.defradb.replication.service.PeerServices;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.rocksdb.StoreFolder;
 import java.io.IOException;
@@ -186,8 +187,8 @@ public final class DefraNode implements AutoCloseable {
       return key == null
           ? null
           : new PeerServices(
-              config.net(),
-              new PeerPolicy(keys.identity(), true, config.net().hasKeyExchange()),
+              PeerSettings.network(config.net()),
+              PeerSettings.replication(config.net(), keys.identity()),
               key,
               databaseServices.database(),
               events,

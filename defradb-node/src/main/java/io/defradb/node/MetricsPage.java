@@ -4,6 +4,7 @@ import io.defradb.db.feed.FeedConsumer;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.http.HttpStats;
+import io.defradb.replication.service.PeerServices;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.telemetry.MetricNames;
 import io.micrometer.core.instrument.FunctionCounter;

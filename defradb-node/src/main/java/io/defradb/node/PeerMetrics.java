@@ -4,6 +4,7 @@ import io.defradb.libp2p.protocol.bitswap.BitswapStats;
 import io.defradb.libp2p.protocol.gossipsub.GossipStats;
 import io.defradb.replication.PeerStatus;
 import io.defradb.replication.Problem;
+import io.defradb.replication.service.PeerServices;
 import io.defradb.telemetry.MetricNames;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;

@@ -10,7 +10,7 @@ import io.defradb.document.JsonWriter;
 import io.defradb.document.Value;
 import io.defradb.document.ValueCbor;
 import io.defradb.error.DefraException;
-import io.defradb.http.JsonBody;
+import io.defradb.v019.json.JsonBody;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

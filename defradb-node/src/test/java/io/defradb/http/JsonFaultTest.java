@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.defradb.error.DefraException;
+import io.defradb.v019.json.JsonBody;
 import io.defradb.v019.json.JsonErrorExplainer;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.FutureTask;

@@ -14,6 +14,7 @@ import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.testing.LoopbackCertificate;
 import io.defradb.replication.PeerInfo;
+import io.defradb.replication.service.PeerNetwork;
 import io.defradb.testing.FreePorts;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -50,8 +51,9 @@ class PeerNetworkTest {
   private static PeerNetwork network(String address, List<String> peers, PrivateKey key) {
     var random = new SecureRandom();
     return PeerNetwork.open(
-        new NodeConfig.Net(
-            true, List.of(address), peers, true, false, true, List.of(Duration.ofSeconds(1))),
+        PeerSettings.network(
+            new NodeConfig.Net(
+                true, List.of(address), peers, true, false, true, List.of(Duration.ofSeconds(1)))),
         key,
         random,
         InstantSource.system());
@@ -74,7 +76,8 @@ class PeerNetworkTest {
             true,
             NodeConfig.Reach.DEFAULT);
     PrivateKey key = PrivateKey.generate(KeyType.ED25519, random);
-    try (PeerNetwork peer = PeerNetwork.open(config, key, random, InstantSource.system());
+    try (PeerNetwork peer =
+            PeerNetwork.open(PeerSettings.network(config), key, random, InstantSource.system());
         Libp2p browser = Libp2p.builder().webSocketTls(certificate.context()).start()) {
       peer.listen();
       peer.refreshCertificate();

@@ -33,6 +33,10 @@ import io.defradb.replication.provider.BlockProviders;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.replication.pushlog.PushLogSender;
 import io.defradb.replication.rpc.RpcClient;
+import io.defradb.replication.service.PeerNetwork;
+import io.defradb.replication.service.PeerPolicy;
+import io.defradb.replication.service.PeerServices;
+import io.defradb.replication.service.ReplicationSettings;
 import io.defradb.replication.subdag.SubDags;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
@@ -157,9 +161,10 @@ final class SimulatedNode {
         new PeerServices(
             met,
             process.workers(),
-            topics,
-            retries,
-            new PeerPolicy(identity, proof != Proof.NONE, hasKeyExchange),
+            new ReplicationSettings(
+                PeerSettings.topics(topics),
+                retries,
+                new PeerPolicy(identity, proof != Proof.NONE, hasKeyExchange)),
             key,
             replica.database(),
             replica.events(),

@@ -7,8 +7,8 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.graphql.GraphqlParser;
 import io.defradb.graphql.execution.JsonFilters;
-import io.defradb.http.JsonBody;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.v019.json.JsonBody;
 import java.util.HashMap;
 import java.util.Map;
 

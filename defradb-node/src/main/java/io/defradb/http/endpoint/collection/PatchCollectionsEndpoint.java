@@ -5,11 +5,11 @@ import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.graphql.collection.CollectionEditor;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
-import io.defradb.http.JsonBody;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 import io.defradb.json.JsonType.Simple;
+import io.defradb.v019.json.JsonBody;
 
 /**
  * The HTTP endpoint {@code PATCH /api/v0/collections}, which applies a JSON Patch to collection

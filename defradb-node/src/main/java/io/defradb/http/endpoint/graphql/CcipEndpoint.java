@@ -6,12 +6,12 @@ import io.defradb.error.ErrorCode;
 import io.defradb.graphql.execution.GraphqlRequest;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
-import io.defradb.http.JsonBody;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 import io.defradb.json.JsonMembers;
 import io.defradb.json.JsonShape;
+import io.defradb.v019.json.JsonBody;
 import java.util.HexFormat;
 import java.util.Map;
 

@@ -4,11 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.defradb.graphql.execution.GraphqlRequest;
 import io.defradb.http.HttpCall;
-import io.defradb.http.JsonBody;
 import io.defradb.json.JsonMembers;
 import io.defradb.json.JsonShape;
 import io.defradb.json.JsonType.Simple;
 import io.defradb.json.PlainJson;
+import io.defradb.v019.json.JsonBody;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -3,12 +3,12 @@ package io.defradb.http.endpoint.p2p;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
-import io.defradb.http.JsonBody;
 import io.defradb.json.JsonMembers;
 import io.defradb.json.JsonShape;
 import io.defradb.json.JsonType.ListOf;
 import io.defradb.json.JsonType.Simple;
 import io.defradb.replication.PeerInfo;
+import io.defradb.v019.json.JsonBody;
 import java.util.ArrayList;
 import java.util.List;
 

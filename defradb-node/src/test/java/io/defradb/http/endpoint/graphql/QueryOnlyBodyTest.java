@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.defradb.http.JsonBody;
+import io.defradb.v019.json.JsonBody;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

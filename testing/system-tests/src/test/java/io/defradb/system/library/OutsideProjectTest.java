@@ -22,7 +22,12 @@ import org.junit.jupiter.api.io.TempDir;
 class OutsideProjectTest {
   private static final List<String> LIBRARIES =
       List.of(
-          "defradb-core", "defradb-libp2p", "defradb-database", "defradb-client", "defradb-node");
+          "defradb-core",
+          "defradb-libp2p",
+          "defradb-database",
+          "defradb-replication",
+          "defradb-client",
+          "defradb-node");
 
   private static final Pattern JAVA = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
   private static final Pattern MODULE = Pattern.compile("<module>(.+?)</module>");

@@ -1,4 +1,4 @@
-package io.defradb.node;
+package io.defradb.replication.service;
 
 import io.defradb.libp2p.transport.EventLoop;
 import java.time.Duration;

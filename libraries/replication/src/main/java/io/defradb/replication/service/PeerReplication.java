@@ -1,4 +1,4 @@
-package io.defradb.node;
+package io.defradb.replication.service;
 
 import io.defradb.acp.Principal;
 import io.defradb.db.Database;

@@ -1,25 +1,20 @@
-package io.defradb.node;
+package io.defradb.replication.service;
 
-import io.defradb.http.tls.TlsContext;
 import io.defradb.libp2p.TcpHost;
 import io.defradb.libp2p.portmap.PortMapping;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Adapts a libp2p host with real sockets to a node's settings for mDNS, port mapping and secure
  * WebSockets.
- *
- * @param certificate the certificate of secure WebSockets, if the node listens for them
  */
-record SystemSockets(TcpHost tcp, NodeConfig.Net config, @Nullable TlsContext certificate)
-    implements PeerSockets {
+record SystemSockets(TcpHost tcp, NetworkSettings settings) implements PeerSockets {
   @Override
   public void advertise() {
-    if (config.reach().hasPortMapping()) {
+    if (settings.hasPortMapping()) {
       tcp.mapPorts();
     }
-    if (config.hasDiscovery() && tcp.host().listensBeyondLoopback()) {
+    if (settings.hasDiscovery() && tcp.host().listensBeyondLoopback()) {
       tcp.discover();
     }
   }
@@ -36,8 +31,9 @@ record SystemSockets(TcpHost tcp, NodeConfig.Net config, @Nullable TlsContext ce
 
   @Override
   public void refreshCertificate() {
+    NetworkSettings.Certificate certificate = settings.certificate();
     if (certificate != null) {
-      certificate.refresh();
+      certificate.refresh().run();
     }
   }
 

@@ -1,4 +1,4 @@
-package io.defradb.http;
+package io.defradb.v019.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParseException;
@@ -13,13 +13,11 @@ import io.defradb.json.JsonTrees;
 import io.defradb.json.PackingNodeFactory;
 import io.defradb.json.SignedZeros;
 import io.defradb.text.HalfSurrogates;
-import io.defradb.v019.json.GoJsonWording;
-import io.defradb.v019.json.JsonErrorExplainer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Parses the JSON bodies of incoming HTTP requests. Member names are case-insensitive, errors have
+ * Parses the JSON of requests as the Go node does. Field names are case-insensitive, errors have
  * the texts of Go's {@code encoding/json}. Repeated keys are rejected, because a value would be
  * lost.
  */

@@ -1,10 +1,8 @@
-package io.defradb.node;
+package io.defradb.replication.service;
 
 import io.defradb.crypto.PrivateKey;
 import io.defradb.engine.DaemonThreads;
 import io.defradb.file.OpenFileLimits;
-import io.defradb.http.tls.TlsContext;
-import io.defradb.http.tls.TlsSettings;
 import io.defradb.libp2p.BaseProtocols;
 import io.defradb.libp2p.PeerReach;
 import io.defradb.libp2p.TcpHost;
@@ -41,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * Creates, starts and closes the node's libp2p host with its general-purpose protocols, such as
  * identify and the DHT. Further protocols are registered between {@link #open} and {@link #listen}.
  */
-final class PeerNetwork implements AutoCloseable {
+public final class PeerNetwork implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("net");
   private static final String AGENT = "defradb-jvm@0.2.0";
   private static final int LOOPS_MAX = 4;
@@ -67,34 +65,19 @@ final class PeerNetwork implements AutoCloseable {
     this.sockets = sockets;
   }
 
-  /**
-   * Creates the host, which is not reachable yet. Throws {@code INVALID_ARGUMENT} for invalid
-   * addresses and {@code INVALID_CONFIG} for an unusable certificate or too many relays.
-   */
-  static PeerNetwork open(
-      NodeConfig.Net config, PrivateKey key, SecureRandom random, InstantSource clock) {
-    List<Multiaddr> addresses = config.addresses().stream().map(Multiaddr::parse).toList();
-    List<PeerAddresses> peers = config.peers().stream().map(PeerAddresses::parse).toList();
-    PeerReach.Settings reachSettings = reachSettings(config.reach());
-    NodeConfig.Tls files = config.webSocketTls();
-    TlsContext certificate =
-        files == null ? null : new TlsContext(new TlsSettings(files.first(), files.second()));
+  /** Creates the host, which is not reachable yet. */
+  public static PeerNetwork open(
+      NetworkSettings settings, PrivateKey key, SecureRandom random, InstantSource clock) {
+    NetworkSettings.Certificate certificate = settings.certificate();
     WebSocketTls tls =
         certificate == null
             ? WebSocketTls.DEFAULT
-            : new WebSocketTls(WebSocketTls.DEFAULT.client(), certificate::newEngine);
+            : new WebSocketTls(WebSocketTls.DEFAULT.client(), certificate.engines());
     var limits = HostSettings.forConnections(OpenFileLimits.ofProcess().peerConnections());
     var tcp = new TcpHost(key, random, clock, LOOPS_MAX, DaemonThreads::new, tls, limits);
-    BaseProtocols base = serve(tcp.host(), key, reachSettings, KadSettings.lan(), random, clock);
-    var sockets = new SystemSockets(tcp, config, certificate);
-    return new PeerNetwork(tcp.host(), base, addresses, peers, sockets);
-  }
-
-  private static PeerReach.Settings reachSettings(NodeConfig.Reach config) {
-    return new PeerReach.Settings(
-        config.relays().stream().map(PeerAddresses::parse).toList(),
-        config.isRelay(),
-        config.hasHolePunching());
+    BaseProtocols base = serve(tcp.host(), key, settings.reach(), KadSettings.lan(), random, clock);
+    var sockets = new SystemSockets(tcp, settings);
+    return new PeerNetwork(tcp.host(), base, settings.addresses(), settings.peers(), sockets);
   }
 
   /**
@@ -104,7 +87,7 @@ final class PeerNetwork implements AutoCloseable {
    * @param peers peers that are dialled at the start, and again after a disconnect
    * @param reachSettings how peers that cannot dial this node reach it
    */
-  static PeerNetwork over(
+  public static PeerNetwork over(
       NetworkHost host,
       PrivateKey key,
       List<Multiaddr> addresses,
@@ -129,12 +112,12 @@ final class PeerNetwork implements AutoCloseable {
     return BaseProtocols.serve(host, key, AGENT, reach, networks, random, clock);
   }
 
-  Host host() {
+  public Host host() {
     return host;
   }
 
   /** Returns the providers of blocks in the DHT. */
-  BlockProviders providers() {
+  public BlockProviders providers() {
     Kademlia dht = base.dht().orElseThrow();
     return new BlockProviders() {
       @Override
@@ -150,7 +133,7 @@ final class PeerNetwork implements AutoCloseable {
   }
 
   /** Returns the peer ID and addresses for the API. */
-  PeerInfo info() {
+  public PeerInfo info() {
     peersExpected.complete(null);
     return new PeerInfo(
         host.id().toString(), host.addresses().stream().map(Multiaddr::toString).toList());
@@ -165,7 +148,7 @@ final class PeerNetwork implements AutoCloseable {
    * Binds the addresses and starts dialling the configured peers. It searches for others in the
    * local network if they could reach this node. Throws {@code ADDRESS_IN_USE}.
    */
-  void listen() {
+  public void listen() {
     host.listen(
         new ConnectionListener() {
           @Override
@@ -192,12 +175,12 @@ final class PeerNetwork implements AutoCloseable {
   }
 
   /** Completes when a peer has connected, or a client has asked for the node's addresses. */
-  CompletableFuture<Void> peersExpected() {
+  public CompletableFuture<Void> peersExpected() {
     return peersExpected;
   }
 
   /** Loads the certificate of secure WebSockets again if its files have changed. Blocks. */
-  void refreshCertificate() {
+  public void refreshCertificate() {
     sockets.refreshCertificate();
   }
 

@@ -1,4 +1,4 @@
-package io.defradb.node;
+package io.defradb.replication.service;
 
 import io.defradb.identity.Identity;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param hasKeyExchange whether the node requests keys of encrypted documents, and sends them to
  *     peers that may read
  */
-record PeerPolicy(@Nullable Identity identity, boolean provesIdentity, boolean hasKeyExchange) {
+public record PeerPolicy(
+    @Nullable Identity identity, boolean provesIdentity, boolean hasKeyExchange) {
 
   /** Returns the identity that peers may learn; {@code null} = none. */
   @Nullable Identity provenIdentity() {

@@ -1,4 +1,4 @@
-package io.defradb.node;
+package io.defradb.replication.service;
 
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;

@@ -1,4 +1,4 @@
-package io.defradb.node;
+package io.defradb.replication.service;
 
 import io.defradb.acp.Principal;
 import io.defradb.crypto.PrivateKey;
@@ -9,7 +9,6 @@ import io.defradb.engine.DaemonThreads;
 import io.defradb.event.EventBus;
 import io.defradb.graphql.GraphqlParser;
 import io.defradb.graphql.execution.JsonFilters;
-import io.defradb.http.JsonBody;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.host.Host;
@@ -66,6 +65,7 @@ import io.defradb.replication.topic.CommitTopics;
 import io.defradb.replication.topic.NewPeerNotifier;
 import io.defradb.replication.topic.RequestReplyTopics;
 import io.defradb.replication.topic.SubscribedTopics;
+import io.defradb.v019.json.JsonBody;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -91,7 +91,7 @@ import org.slf4j.LoggerFactory;
  * Wires, starts and closes the peer-to-peer half of a node: the libp2p network and all services
  * that replicate the database over it. Users control them through {@link #replication}.
  */
-final class PeerServices implements AutoCloseable {
+public final class PeerServices implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("net");
   private static final int WORKERS_MIN = 2;
   private static final int TASKS_MAX = 200_000;
@@ -120,20 +120,18 @@ final class PeerServices implements AutoCloseable {
   private volatile boolean isClosed;
 
   /** Creates the services; no peer is contacted before {@link #listen}. */
-  PeerServices(
-      NodeConfig.Net config,
-      PeerPolicy policy,
+  public PeerServices(
+      NetworkSettings network,
+      ReplicationSettings config,
       PrivateKey key,
       Database database,
       EventBus events,
       InstantSource clock,
       SecureRandom random) {
     this(
-        PeerNetwork.open(config, key, random, clock),
+        PeerNetwork.open(network, key, random, clock),
         workers(),
-        config.hasPubSub() ? config.topics() : null,
-        config.retryIntervals(),
-        policy,
+        config,
         key,
         database,
         events,
@@ -143,22 +141,19 @@ final class PeerServices implements AutoCloseable {
 
   /**
    * Creates the services on an existing network and existing workers; both are closed with them.
-   *
-   * @param topicSettings {@code null} = no topics: only replicators and bitswap work
-   * @param retryIntervals pauses before pending documents are retried; the last one repeats
    */
-  PeerServices(
+  public PeerServices(
       PeerNetwork network,
       ExecutorService workers,
-      NodeConfig.@Nullable Topics topicSettings,
-      List<Duration> retryIntervals,
-      PeerPolicy policy,
+      ReplicationSettings config,
       PrivateKey key,
       Database database,
       EventBus events,
       InstantSource clock,
       RandomGenerator random) {
     this.network = network;
+    PeerPolicy policy = config.policy();
+    ReplicationSettings.Topics topicSettings = config.topics();
     this.workers = workers;
     Host host = network.host();
     this.gossip = topicSettings == null ? null : gossip(host, key, clock, random);
@@ -205,10 +200,11 @@ final class PeerServices implements AutoCloseable {
             events,
             workers,
             clock,
-            retryIntervals,
+            config.retryIntervals(),
             (collection, filter, catalog) ->
                 filters.compile(collection, JsonBody.parse(filter), catalog));
-    NodeConfig.Topics settings = topicSettings == null ? NodeConfig.Topics.DEFAULT : topicSettings;
+    ReplicationSettings.Topics settings =
+        topicSettings == null ? ReplicationSettings.Topics.DEFAULT : topicSettings;
     var commitTopics =
         new CommitTopics(topics, settings.subnet(), peer -> hasHeadExchange(host, peer));
     this.subscriberPusher =
@@ -337,7 +333,7 @@ final class PeerServices implements AutoCloseable {
    * Binds the addresses and resumes stored subscriptions and replicators. Throws {@code
    * ADDRESS_IN_USE}.
    */
-  void listen() {
+  public void listen() {
     network.listen();
     if (gossip != null) {
       LOG.info("Starting internal broadcaster for pubsub network");
@@ -359,7 +355,7 @@ final class PeerServices implements AutoCloseable {
    * Waits briefly for the configured peers, so that they receive the first changes and
    * subscriptions.
    */
-  void awaitPeers() {
+  public void awaitPeers() {
     network.awaitPeers(MEETING_LIMIT);
   }
 
@@ -367,7 +363,7 @@ final class PeerServices implements AutoCloseable {
    * Runs {@link PeerNetwork#warmUp} when there is a sign of peers, which subscriptions at the start
    * are, too. A node without any saves the time and the memory.
    */
-  void warmUpForPeers(Executor thread) {
+  public void warmUpForPeers(Executor thread) {
     var unused = network.peersExpected().thenRunAsync(network::warmUp, thread);
   }
 
@@ -389,45 +385,45 @@ final class PeerServices implements AutoCloseable {
   }
 
   /** Returns the peer-to-peer operations for users. */
-  Replication replication() {
+  public Replication replication() {
     return replication;
   }
 
   /** Returns the number of open connections. */
-  int connections() {
+  public int connections() {
     return network.host().connections().size();
   }
 
   /** Returns the number of commits that wait for blocks or keys. Reads the store. */
-  int countPendingCommits() {
+  public int countPendingCommits() {
     return receiver.countPendingCommits();
   }
 
   /** See {@link PushLogReceiver#refused}. */
-  long refusedLogs() {
+  public long refusedLogs() {
     return receiver.refused();
   }
 
   /** See {@link PushLogReceiver#refusedCommits}. */
-  long refusedCommits() {
+  public long refusedCommits() {
     return receiver.refusedCommits();
   }
 
   /** See {@link PushLogReceiver#countProblems} and {@link ClonedPeers#count}. */
-  long countProblems(Problem.Cause cause) {
+  public long countProblems(Problem.Cause cause) {
     return cause == Problem.Cause.CLONED_PEER ? clones.count() : receiver.countProblems(cause);
   }
 
-  GossipStats gossipStats() {
+  public GossipStats gossipStats() {
     return gossipStats;
   }
 
   /** See {@link RequestReplyTopics#unanswered}. */
-  long unansweredMessages() {
+  public long unansweredMessages() {
     return topics.unanswered();
   }
 
-  BitswapStats bitswapStats() {
+  public BitswapStats bitswapStats() {
     return bitswap.stats();
   }
 
