@@ -86,6 +86,11 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
     host.listen(this);
   }
 
+  /** Returns whether a peer supports the head exchange. Go nodes and version 0.1.0 do not. */
+  public static boolean isSupportedBy(Host host, PeerId peer) {
+    return host.peers().protocols(peer).contains(PROTOCOL);
+  }
+
   @Override
   public void identified(Connection connection, Set<String> protocols) {
     PeerId peer = connection.remotePeer();

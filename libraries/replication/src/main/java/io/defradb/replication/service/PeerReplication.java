@@ -20,7 +20,6 @@ import io.defradb.replication.FetchedDocument;
 import io.defradb.replication.NetworkReach;
 import io.defradb.replication.PeerInfo;
 import io.defradb.replication.PeerStatus;
-import io.defradb.replication.Problem;
 import io.defradb.replication.Replication;
 import io.defradb.replication.Replicator;
 import io.defradb.replication.ReplicatorTarget;
@@ -28,21 +27,17 @@ import io.defradb.replication.Subscriptions;
 import io.defradb.replication.docsync.DocumentSync;
 import io.defradb.replication.headexchange.HeadReports;
 import io.defradb.replication.replicator.Replicators;
-import io.defradb.replication.restore.CommitRecovery;
 import io.defradb.replication.topic.SubscribedTopics;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,36 +51,24 @@ final class PeerReplication implements Replication {
 
   private final PeerNetwork network;
   private final Database database;
-  private final SubscribedTopics followed;
+  private final SubscribedTopics subscriptions;
   private final DocumentSync documentSync;
   private final Replicators replicators;
-  private final CommitRecovery recovery;
-  private final Function<PeerId, Optional<Problem>> peerProblems;
+  private final PushingServices pushing;
   private final HeadReports reports;
   private final ExecutorService workers;
   private final Ping ping;
 
-  PeerReplication(
-      PeerNetwork network,
-      Database database,
-      SubscribedTopics followed,
-      DocumentSync documentSync,
-      Replicators replicators,
-      CommitRecovery recovery,
-      Function<PeerId, Optional<Problem>> peerProblems,
-      HeadReports reports,
-      ExecutorService workers,
-      RandomGenerator random) {
-    this.network = network;
-    this.database = database;
-    this.followed = followed;
-    this.documentSync = documentSync;
-    this.replicators = replicators;
-    this.recovery = recovery;
-    this.peerProblems = peerProblems;
-    this.reports = reports;
-    this.workers = workers;
-    this.ping = new Ping(network.host(), random);
+  PeerReplication(PeerContext context, ReceivingServices receiving, PushingServices pushing) {
+    this.network = context.network();
+    this.database = context.database();
+    this.subscriptions = receiving.subscriptions;
+    this.documentSync = receiving.documentSync;
+    this.replicators = pushing.replicators;
+    this.pushing = pushing;
+    this.reports = receiving.reports;
+    this.workers = context.workers();
+    this.ping = new Ping(network.host(), context.random());
   }
 
   @Override
@@ -100,12 +83,12 @@ final class PeerReplication implements Replication {
 
   @Override
   public Subscriptions collections() {
-    return followed.collections();
+    return subscriptions.collections();
   }
 
   @Override
   public Subscriptions documents() {
-    return followed.documents();
+    return subscriptions.documents();
   }
 
   /**
@@ -195,7 +178,7 @@ final class PeerReplication implements Replication {
                       target.docIds(),
                       target.trusted(),
                       target.filters());
-                  recovery.resume(peer.id());
+                  pushing.recovery.resume(peer.id());
                 }));
   }
 
@@ -251,20 +234,13 @@ final class PeerReplication implements Replication {
   @Override
   public void forget(Set<String> collectionIds) {
     replicators.forget(collectionIds);
-    followed.forget(collectionIds);
+    subscriptions.forget(collectionIds);
     reports.forget(collectionIds);
   }
 
   @Override
   public List<PeerStatus> status() {
-    return replicators.status().stream()
-        .map(
-            status ->
-                peerProblems
-                    .apply(PeerId.parse(status.peerId()))
-                    .map(status::withProblem)
-                    .orElse(status))
-        .toList();
+    return pushing.status();
   }
 
   @Override

@@ -1,0 +1,76 @@
+package io.defradb.replication.service;
+
+import io.defradb.db.Database;
+import io.defradb.libp2p.host.Host;
+import io.defradb.libp2p.protocol.bitswap.Bitswap;
+import io.defradb.libp2p.protocol.bitswap.BitswapSettings;
+import io.defradb.replication.access.AccessCheckedBlocks;
+import io.defradb.replication.access.AccessCheckedHeads;
+import io.defradb.replication.access.AccessCheckedKeys;
+import io.defradb.replication.access.PeerIdentities;
+import io.defradb.replication.keyexchange.KeyExchange;
+import io.defradb.replication.pushlog.BlockRequestTracker;
+import io.defradb.replication.pushlog.KeySource;
+import io.defradb.replication.rpc.RpcClient;
+import io.defradb.replication.subdag.SubDags;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates and closes the services that transfer blocks and keys to the peers that may read them.
+ */
+final class BlockServices implements AutoCloseable {
+  final RpcClient client;
+  final PeerIdentities identities;
+  final AccessCheckedHeads visibleHeads;
+  final BlockRequestTracker requestTracker;
+  final Bitswap bitswap;
+  final SubDags subDags;
+  private final @Nullable KeyExchange keys;
+
+  BlockServices(PeerContext context, GossipServices gossip) {
+    Host host = context.host();
+    Database database = context.database();
+    Executor workers = context.workers();
+    PeerPolicy policy = context.settings().policy();
+    client = new RpcClient(host);
+    identities = new PeerIdentities(client, host.id(), policy.provenIdentity(), context.clock());
+    host.listen(identities);
+    visibleHeads = new AccessCheckedHeads(database, identities::of, workers);
+    var guard = new AccessCheckedKeys(database, identities, workers);
+    keys =
+        policy.hasKeyExchange()
+            ? new KeyExchange(
+                database,
+                guard,
+                gossip.topics,
+                host.id(),
+                policy.did(),
+                host.loop(),
+                workers,
+                context.random())
+            : null;
+    var blocks = new AccessCheckedBlocks(database, identities, workers);
+    requestTracker = new BlockRequestTracker(blocks, host.loop());
+    bitswap = new Bitswap(host, requestTracker, BitswapSettings.DEFAULT);
+    subDags = new SubDags(host, blocks);
+  }
+
+  KeySource keySource() {
+    return keys == null ? KeySource.NONE : keys;
+  }
+
+  void start() {
+    if (keys != null) {
+      keys.join();
+    }
+  }
+
+  @Override
+  public void close() {
+    if (keys != null) {
+      keys.close();
+    }
+    bitswap.close();
+  }
+}

@@ -1,0 +1,94 @@
+package io.defradb.replication.service;
+
+import io.defradb.acp.Principal;
+import io.defradb.document.DocId;
+import io.defradb.libp2p.host.Host;
+import io.defradb.libp2p.peer.PeerAddresses;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.Problem;
+import io.defradb.replication.access.PeerIdentities;
+import io.defradb.replication.docsync.PeerHeads;
+import io.defradb.replication.headexchange.HeadExchange;
+import io.defradb.replication.headexchange.UnshownDocuments;
+import io.defradb.replication.pushlog.BlockRequestTracker;
+import io.defradb.replication.pushlog.PushLog;
+import io.defradb.replication.pushlog.PushLogSender;
+import io.defradb.replication.pushlog.ResumingPushes;
+import io.defradb.replication.replicator.PushTarget;
+import io.defradb.replication.subdag.SubDags;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Pushes commits to the peers of replicators and to subscribers. */
+record HostPushTarget(
+    Host host,
+    PushLogSender sender,
+    ResumingPushes pushes,
+    SubDags subDags,
+    BlockRequestTracker requestTracker,
+    PeerHeads heads,
+    PeerIdentities identities,
+    UnshownDocuments unshown)
+    implements PushTarget {
+  @Override
+  public CompletionStage<?> connect(PeerId peer) {
+    return host.connect(new PeerAddresses(peer, List.of()));
+  }
+
+  @Override
+  public CompletionStage<Principal> identity(PeerId peer) {
+    return identities.prove(peer);
+  }
+
+  @Override
+  public CompletionStage<List<Problem>> push(PeerId peer, PushLog log, Duration limit) {
+    return pushes.push(peer, log, limit);
+  }
+
+  @Override
+  public CompletionStage<List<Problem>> unshown(PeerId peer, String collectionId) {
+    return host.isConnected(peer) && HeadExchange.isSupportedBy(host, peer)
+        ? unshown.request(peer, collectionId, true)
+        : CompletableFuture.completedFuture(List.of());
+  }
+
+  @Override
+  public CompletionStage<Void> stage(
+      PeerId peer, PushLog log, Collection<Cid> last, Duration limit) {
+    CompletableFuture<Void> processed = requestTracker.watch(peer, last);
+    return sender
+        .sendUntil(peer, log, limit, processed)
+        .whenComplete((done, failure) -> processed.complete(null));
+  }
+
+  @Override
+  public CompletionStage<Void> merge(PeerId peer, PushLog log, Duration limit) {
+    DocId docId = log.docId();
+    return stage(peer, log, log.parts(), limit)
+        .thenCompose(
+            done ->
+                docId == null
+                    ? CompletableFuture.completedFuture(null)
+                    : heads.await(peer, docId, log.cid(), limit));
+  }
+
+  @Override
+  public CompletionStage<Map<DocId, List<Cid>>> heads(PeerId peer, Collection<DocId> docIds) {
+    return heads.request(peer, docIds);
+  }
+
+  @Override
+  public CompletionStage<Void> awaitIdentified(PeerId peer) {
+    return subDags.awaitIdentified(peer);
+  }
+
+  @Override
+  public boolean takesBlocks(PeerId peer) {
+    return subDags.isSupportedBy(peer);
+  }
+}

@@ -1,0 +1,63 @@
+package io.defradb.replication.service;
+
+import io.defradb.crypto.PrivateKey;
+import io.defradb.db.Database;
+import io.defradb.engine.DaemonThreads;
+import io.defradb.event.EventBus;
+import io.defradb.libp2p.host.Host;
+import java.time.InstantSource;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+
+/**
+ * The resources that all replication services of one database share. Closing it closes the network
+ * and the workers.
+ *
+ * @param workers run the tasks that read or write the store
+ * @param key the private key of the peer ID
+ */
+record PeerContext(
+    PeerNetwork network,
+    ExecutorService workers,
+    ReplicationSettings settings,
+    PrivateKey key,
+    Database database,
+    EventBus events,
+    InstantSource clock,
+    RandomGenerator random)
+    implements AutoCloseable {
+  private static final int WORKERS_MIN = 2;
+  private static final int TASKS_MAX = 200_000;
+
+  static ExecutorService newWorkers() {
+    int count = Math.max(WORKERS_MIN, Runtime.getRuntime().availableProcessors());
+    var executor =
+        new ThreadPoolExecutor(
+            count,
+            count,
+            1,
+            TimeUnit.MINUTES,
+            new LinkedBlockingQueue<>(TASKS_MAX),
+            new DaemonThreads("peers"));
+    executor.allowCoreThreadTimeOut(true);
+    return executor;
+  }
+
+  Host host() {
+    return network.host();
+  }
+
+  @Override
+  public void close() {
+    network.close();
+    workers.shutdown();
+    try {
+      workers.awaitTermination(10, TimeUnit.SECONDS);
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,97 @@
+package io.defradb.replication.service;
+
+import io.defradb.db.Database;
+import io.defradb.graphql.GraphqlParser;
+import io.defradb.graphql.execution.JsonFilters;
+import io.defradb.libp2p.host.Host;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.PeerStatus;
+import io.defradb.replication.access.PeerIdentities;
+import io.defradb.replication.clone.ClonedPeers;
+import io.defradb.replication.pushlog.PushLogSender;
+import io.defradb.replication.pushlog.ResumingPushes;
+import io.defradb.replication.replicator.FilterCompiler;
+import io.defradb.replication.replicator.PushTarget;
+import io.defradb.replication.replicator.Replicators;
+import io.defradb.replication.restore.CommitRecovery;
+import io.defradb.replication.restore.CommitReturn;
+import io.defradb.replication.restore.SignedHeads;
+import io.defradb.v019.json.JsonBody;
+import java.util.List;
+import java.util.concurrent.Executor;
+
+/** Creates and closes the replicators, and the recovery of lost commits from their targets. */
+final class PushingServices implements AutoCloseable {
+  final FilterCompiler filters;
+  final PushTarget target;
+  final Replicators replicators;
+  final CommitRecovery recovery;
+  final ClonedPeers clones;
+  private final PeerIdentities identities;
+
+  PushingServices(
+      PeerContext context,
+      GossipServices gossip,
+      BlockServices blocks,
+      ReceivingServices receiving) {
+    Host host = context.host();
+    Database database = context.database();
+    Executor workers = context.workers();
+    String did = context.settings().policy().did();
+    identities = blocks.identities;
+    clones = ClonedPeers.watch(host, context.random());
+    var sender = new PushLogSender(blocks.client);
+    target =
+        new HostPushTarget(
+            host,
+            sender,
+            new ResumingPushes(host, sender, blocks.subDags),
+            blocks.subDags,
+            blocks.requestTracker,
+            gossip.heads,
+            identities,
+            receiving.unshown);
+    var json = new JsonFilters(new GraphqlParser());
+    filters =
+        (collection, filter, catalog) -> json.compile(collection, JsonBody.parse(filter), catalog);
+    replicators =
+        new Replicators(
+            database,
+            host,
+            target,
+            context.events(),
+            workers,
+            context.clock(),
+            context.settings().retryIntervals(),
+            filters);
+    recovery =
+        new CommitRecovery(
+            database,
+            host,
+            replicators,
+            receiving.sentCommits,
+            new SignedHeads(database, gossip.heads, blocks.bitswap, replicators, did, workers),
+            new CommitReturn(database, receiving.documentSync, replicators, did, workers),
+            workers);
+    host.listen(recovery);
+  }
+
+  /** Returns the progress of each replicator, with the problems of its peer's identity. */
+  List<PeerStatus> status() {
+    return replicators.status().stream().map(this::withPeerProblem).toList();
+  }
+
+  private PeerStatus withPeerProblem(PeerStatus status) {
+    PeerId peer = PeerId.parse(status.peerId());
+    return clones
+        .problem(peer)
+        .or(() -> identities.problem(peer))
+        .map(status::withProblem)
+        .orElse(status);
+  }
+
+  @Override
+  public void close() {
+    replicators.close();
+  }
+}

@@ -1,0 +1,125 @@
+package io.defradb.replication.service;
+
+import io.defradb.acp.Principal;
+import io.defradb.db.Database;
+import io.defradb.db.merge.MergeQueue;
+import io.defradb.libp2p.host.Connection;
+import io.defradb.libp2p.host.ConnectionListener;
+import io.defradb.libp2p.host.Host;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.libp2p.protocol.gossipsub.TopicMessage;
+import io.defradb.multiformats.Bytes;
+import io.defradb.replication.DocumentHeads;
+import io.defradb.replication.FetchedDocument;
+import io.defradb.replication.digest.HeadSets;
+import io.defradb.replication.docsync.DocumentSync;
+import io.defradb.replication.headexchange.HeadExchange;
+import io.defradb.replication.headexchange.HeadReports;
+import io.defradb.replication.headexchange.UnshownDocuments;
+import io.defradb.replication.pushlog.PushLogReceiver;
+import io.defradb.replication.pushlog.PushLogSender;
+import io.defradb.replication.restore.SentCommits;
+import io.defradb.replication.rpc.RpcServer;
+import io.defradb.replication.topic.SubscribedTopics;
+import io.defradb.schema.CollectionVersion;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/**
+ * Creates and closes the services by which commits arrive: pushes, subscriptions, document sync and
+ * the head exchange.
+ */
+final class ReceivingServices implements ConnectionListener, AutoCloseable {
+  private static final int MERGES_MAX = 10_000;
+
+  final MergeQueue merges;
+  final PushLogReceiver receiver;
+  final UnshownDocuments unshown;
+  final SentCommits sentCommits;
+  final SubscribedTopics subscriptions;
+  final DocumentSync documentSync;
+  final HeadReports reports;
+  private final HeadExchange headExchange;
+  private volatile boolean isClosed;
+
+  ReceivingServices(PeerContext context, GossipServices gossip, BlockServices blocks) {
+    Host host = context.host();
+    Database database = context.database();
+    Executor workers = context.workers();
+    String did = context.settings().policy().did();
+    merges = new MergeQueue(database, workers, context.clock(), MERGES_MAX, did);
+    receiver =
+        new PushLogReceiver(
+            database,
+            merges,
+            blocks.bitswap,
+            blocks.subDags,
+            blocks.keySource(),
+            blocks.identities::prove,
+            workers);
+    unshown = new UnshownDocuments(database, merges, blocks.visibleHeads, blocks.client, workers);
+    sentCommits = new SentCommits(database, blocks.visibleHeads, blocks.client, workers);
+    var handlers = new HashMap<>(PushLogSender.handlers(receiver, blocks.identities.handler()));
+    handlers.put(UnshownDocuments.METHOD, unshown::respond);
+    handlers.put(SentCommits.METHOD, sentCommits::respond);
+    RpcServer.register(host, handlers);
+
+    subscriptions =
+        new SubscribedTopics(
+            database,
+            gossip.commitTopics,
+            this::receiveAnnounced,
+            gossip.settings.documentsMax(),
+            gossip.settings.isAutomatic());
+    documentSync =
+        new DocumentSync(
+            database,
+            blocks.visibleHeads,
+            gossip.topics,
+            host.id(),
+            host.loop(),
+            host::sinceProgress,
+            receiver::fetchAndMerge,
+            receiver::fetchForOwner,
+            workers);
+    var headSets = new HeadSets(database, workers);
+    headExchange =
+        new HeadExchange(
+            host, database, subscriptions, headSets, blocks.identities::of, this::fetch, workers);
+    reports = new HeadReports(headSets, headExchange, unshown);
+    host.listen(this);
+  }
+
+  private CompletionStage<Bytes> receiveAnnounced(TopicMessage message) {
+    return receiver
+        .receiveAnnounced(message.data(), message.sender(), message.author())
+        .thenApply(done -> Bytes.EMPTY);
+  }
+
+  CompletionStage<List<FetchedDocument>> fetch(
+      PeerId peer, CollectionVersion collection, List<DocumentHeads> documents) {
+    return documentSync.fetch(peer, collection, documents, Principal.ANONYMOUS);
+  }
+
+  void start() {
+    documentSync.join();
+    headExchange.start();
+  }
+
+  /** Retries pending commits, since the peer may have what they wait for. */
+  @Override
+  public void identified(Connection connection, Set<String> protocols) {
+    if (!isClosed && protocols.contains(RpcServer.PROTOCOL)) {
+      receiver.retryPendingCommits();
+    }
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    headExchange.close();
+  }
+}
