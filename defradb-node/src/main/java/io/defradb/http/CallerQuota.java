@@ -18,7 +18,7 @@ public record CallerQuota(Principal principal, Administration administration) {
    *
    * @param resource the name of the units, in the plural
    */
-  void require(String resource, int used, int max) {
+  public void require(String resource, int used, int max) {
     if (!allows(used, max)) {
       throw new DefraException(ErrorCode.BUSY, "too many open " + resource, "Max", max);
     }
@@ -30,7 +30,7 @@ public record CallerQuota(Principal principal, Administration administration) {
    * @param used the units that all callers hold
    * @param max the limit for anonymous callers
    */
-  boolean allows(int used, int max) {
+  public boolean allows(int used, int max) {
     int reserve = max / RESERVE_DIVISOR;
     return used < max
         || !principal.isAnonymous()

@@ -8,7 +8,7 @@ import io.defradb.error.ErrorCode;
  * Converts the node's exceptions and error codes to HTTP error responses with a status and a JSON
  * body.
  */
-final class ErrorResponses {
+public final class ErrorResponses {
   private ErrorResponses() {}
 
   /**
@@ -16,7 +16,7 @@ final class ErrorResponses {
    * a text alone for a permanent rejection. A conflict has no code, because its response is the
    * reference's and clients recognize it by its text.
    */
-  static Response of(DefraException failure, Operation.ErrorForm form) {
+  public static Response of(DefraException failure, Operation.ErrorForm form) {
     boolean hasStatus =
         switch (failure.code()) {
           case BUSY, TOO_LARGE, FOREIGN_PAGE -> true;
@@ -34,18 +34,18 @@ final class ErrorResponses {
     };
   }
 
-  static Response busy() {
+  public static Response busy() {
     return coded(503, "the node is busy, try again", ErrorCode.BUSY);
   }
 
-  static Response tooLarge(long bytesMax) {
+  public static Response tooLarge(long bytesMax) {
     return coded(
         413,
         "request body is larger than the node accepts. MaxBytes: " + bytesMax,
         ErrorCode.TOO_LARGE);
   }
 
-  static Response needsTooMuch(long bytes, long bytesMax) {
+  public static Response needsTooMuch(long bytes, long bytesMax) {
     return coded(
         413,
         "request needs more memory than the node has for requests, send less at a time. Bytes: "
@@ -55,7 +55,7 @@ final class ErrorResponses {
         ErrorCode.TOO_LARGE);
   }
 
-  static Response unexpected(String requestId) {
+  public static Response unexpected(String requestId) {
     return coded(500, "internal error. RequestID: " + requestId, ErrorCode.INTERNAL);
   }
 

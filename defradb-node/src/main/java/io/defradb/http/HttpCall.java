@@ -22,11 +22,12 @@ import org.jspecify.annotations.Nullable;
 public final class HttpCall {
   private final Request request;
   private final Map<String, String> pathParameters;
-  private final Admission admission;
+  private final Credentials caller;
+  private final boolean mayChange;
   private final TransactionSessions transactions;
   private final Administration administration;
   private final @Nullable TransactionSession session;
-  private final RunningQuery query;
+  private final QuerySupervisor query;
 
   /**
    * The received request.
@@ -34,23 +35,30 @@ public final class HttpCall {
    * @param query all values of every parameter, decoded
    */
   @SuppressWarnings("ArrayRecordComponent") // passed on, never compared
-  record Request(
+  public record Request(
       String method,
       String path,
       Map<String, List<String>> query,
       Function<String, @Nullable String> headers,
       byte[] body) {}
 
-  HttpCall(
+  /**
+   * Creates the call of an admitted request.
+   *
+   * @param mayChange false for a web page that may only read
+   */
+  public HttpCall(
       Request request,
       Map<String, String> pathParameters,
-      Admission admission,
+      Credentials caller,
+      boolean mayChange,
       HttpApi httpApi,
       @Nullable TransactionSession session,
-      RunningQuery query) {
+      QuerySupervisor query) {
     this.request = request;
     this.pathParameters = pathParameters;
-    this.admission = admission;
+    this.caller = caller;
+    this.mayChange = mayChange;
     this.transactions = httpApi.transactions();
     this.administration = httpApi.administration();
     this.session = session;
@@ -115,12 +123,12 @@ public final class HttpCall {
   }
 
   public Principal principal() {
-    return admission.principal();
+    return caller.principal();
   }
 
   /** Returns the remaining lifetime of the caller's token on arrival; {@code null} = unlimited. */
   public @Nullable Duration tokenValidFor() {
-    return admission.caller().validFor();
+    return caller.validFor();
   }
 
   /** Returns the caller's share of the resources that all callers use. */
@@ -135,7 +143,7 @@ public final class HttpCall {
    * @throws DefraException FOREIGN_PAGE
    */
   public void requireChanging() {
-    if (!admission.mayChange()) {
+    if (!mayChange) {
       throw new DefraException(
           ErrorCode.FOREIGN_PAGE, "web pages must not change data by GET: send a POST");
     }

@@ -43,7 +43,7 @@ public sealed interface Response {
    */
   @SuppressWarnings("ArrayRecordComponent") // passed on, never compared
   record Buffered(int status, String contentType, byte[] bytes, int length) implements Response {
-    boolean isJson() {
+    public boolean isJson() {
       return contentType.equals(Operation.JSON);
     }
 

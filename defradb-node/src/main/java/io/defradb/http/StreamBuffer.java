@@ -57,7 +57,7 @@ public final class StreamBuffer {
   }
 
   /** Returns what was written and empties the buffer. */
-  ByteBuffer take() {
+  public ByteBuffer take() {
     ByteBuffer taken;
     if (bytes.length > KEPT_BYTES_MAX) {
       taken = ByteBuffer.wrap(bytes, 0, length);

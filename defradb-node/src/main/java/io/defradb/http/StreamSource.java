@@ -24,7 +24,7 @@ public interface StreamSource extends AutoCloseable {
     public static final Progress MORE = new Progress(Kind.MORE, 0);
     public static final Progress END = new Progress(Kind.END, 0);
 
-    static final Progress CUT = new Progress(Kind.CUT, 0);
+    public static final Progress CUT = new Progress(Kind.CUT, 0);
 
     /** Waits indefinitely for a wake-up. */
     public static final Progress WAIT = new Progress(Kind.WAIT, Long.MAX_VALUE);

@@ -56,7 +56,7 @@ public final class TransactionSession {
    * Returns whether a principal may use the transaction. IDs are sequential, so other callers could
    * guess them.
    */
-  boolean serves(Principal principal) {
+  public boolean serves(Principal principal) {
     return opener.isAnonymous() || opener.equals(principal);
   }
 
@@ -101,7 +101,7 @@ public final class TransactionSession {
    * Registers the check of a permission that a request in this transaction has used. The commit
    * repeats it, so that an administrator whose relation is revoked cannot complete a change.
    */
-  void checkAtCommit(Permission permission, Runnable check) {
+  public void checkAtCommit(Permission permission, Runnable check) {
     commitChecks.putIfAbsent(permission, check);
   }
 
@@ -151,7 +151,7 @@ public final class TransactionSession {
    *
    * @return false if too many requests are waiting
    */
-  boolean enter(Runnable turn) {
+  public boolean enter(Runnable turn) {
     synchronized (this) {
       if (isBusy) {
         return waiting.size() < WAITING_MAX && waiting.add(turn);
@@ -163,7 +163,7 @@ public final class TransactionSession {
   }
 
   /** Ends the turn of a request. */
-  void leave() {
+  public void leave() {
     Runnable next;
     synchronized (this) {
       lastUsedNanos = nanoClock.getAsLong();
@@ -184,7 +184,7 @@ public final class TransactionSession {
     return true;
   }
 
-  static DefraException invalid() {
+  public static DefraException invalid() {
     return new DefraException(ErrorCode.TXN_NOT_FOUND, "invalid transaction id");
   }
 }

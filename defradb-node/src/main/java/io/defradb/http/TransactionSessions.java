@@ -90,7 +90,7 @@ public final class TransactionSessions implements AutoCloseable {
    * Returns the transaction with an ID, or {@code null} if the ID is not a number or not open. An
    * expired transaction, or one of an earlier run, is returned as closed.
    */
-  @Nullable TransactionSession find(@Nullable String id) {
+  public @Nullable TransactionSession find(@Nullable String id) {
     if (id == null || id.isEmpty()) {
       return null;
     }
@@ -111,7 +111,7 @@ public final class TransactionSessions implements AutoCloseable {
    * missing, empty or 0. Any other ID that is not open is returned as closed, so that the request
    * fails instead of running outside of a transaction.
    */
-  @Nullable TransactionSession named(@Nullable String id) {
+  public @Nullable TransactionSession named(@Nullable String id) {
     if (id == null || id.isEmpty() || id.equals("0")) {
       return null;
     }
@@ -132,7 +132,7 @@ public final class TransactionSessions implements AutoCloseable {
   }
 
   /** Discards idle transactions. */
-  void sweep() {
+  public void sweep() {
     for (TransactionSession session : open.values()) {
       if (session.enterIfIdle(idleNanos)) {
         expired.put(session.id(), session);

@@ -3,7 +3,7 @@ package io.defradb.node;
 import io.defradb.db.feed.FeedConsumer;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import io.defradb.http.HttpStats;
+import io.defradb.http.dispatch.HttpStats;
 import io.defradb.replication.service.PeerServices;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.telemetry.MetricNames;

@@ -3,6 +3,8 @@ package io.defradb.http;
 import io.defradb.acp.Principal;
 import io.defradb.db.Database;
 import io.defradb.heap.HeapBudget;
+import io.defradb.http.connection.HttpServer;
+import io.defradb.http.dispatch.HttpStats;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

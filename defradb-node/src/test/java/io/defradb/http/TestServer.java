@@ -6,6 +6,8 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.heap.HeapBudget;
 import io.defradb.heap.HeapLimits;
+import io.defradb.http.connection.HttpServer;
+import io.defradb.http.dispatch.HttpStats;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;

@@ -1,0 +1,89 @@
+package io.defradb.http.dispatch;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The access log of the HTTP server: logs and counts every completed request, and logs every
+ * internal error.
+ */
+public final class RequestLog {
+  private static final Logger LOG = LoggerFactory.getLogger("http");
+
+  private final HttpStats stats;
+
+  public RequestLog(HttpStats stats) {
+    this.stats = stats;
+  }
+
+  public void answered(String method, String path, int status, long lengthBytes, long startNanos) {
+    long elapsed = System.nanoTime() - startNanos;
+    stats.requests.increment();
+    stats.nanos.add(elapsed);
+    if (status >= 400) {
+      stats.failures.increment();
+    }
+    if (status >= 500) {
+      stats.faults.increment();
+    }
+    if (LOG.isInfoEnabled()) {
+      LOG.atInfo()
+          .addKeyValue("Method", method)
+          .addKeyValue("Path", path)
+          .addKeyValue("Status", status)
+          .addKeyValue("LengthBytes", lengthBytes)
+          .addKeyValue("ElapsedTime", duration(elapsed))
+          .log("Request");
+    }
+  }
+
+  /**
+   * Logs an internal error. A lack of memory is also reported to the thread's exception handler,
+   * which may end the process.
+   */
+  public void failed(String requestId, String method, String path, Throwable failure) {
+    if (failure instanceof OutOfMemoryError) {
+      Thread thread = Thread.currentThread();
+      thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
+    }
+    LOG.atError()
+        .addKeyValue("RequestID", requestId)
+        .addKeyValue("Method", method)
+        .addKeyValue("Path", path)
+        .addKeyValue("Error", String.valueOf(failure.getMessage()))
+        .setCause(failure)
+        .log("Request failed");
+  }
+
+  /** Formats a duration, such as {@code 49.4µs}, {@code 1.25ms} or {@code 2.5s}. */
+  static String duration(long nanos) {
+    if (nanos < 1_000) {
+      return nanos + "ns";
+    }
+    if (nanos < 1_000_000) {
+      return thousandths(nanos) + "µs";
+    }
+    if (nanos < 1_000_000_000) {
+      return thousandths((nanos + 500) / 1_000) + "ms";
+    }
+    return thousandths((nanos + 500_000) / 1_000_000) + "s";
+  }
+
+  /**
+   * Formats thousandths without trailing zeros. A formatter would cost more than reading a
+   * document.
+   */
+  private static String thousandths(long value) {
+    long whole = value / 1_000;
+    long rest = value % 1_000;
+    if (rest == 0) {
+      return Long.toString(whole);
+    }
+    String digits = Long.toString(1_000 + rest);
+    int end = digits.length();
+    while (digits.charAt(end - 1) == '0') {
+      end--;
+    }
+    return whole + "." + digits.substring(1, end);
+  }
+}

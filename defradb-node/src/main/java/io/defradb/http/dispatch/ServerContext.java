@@ -1,0 +1,34 @@
+package io.defradb.http.dispatch;
+
+import io.defradb.heap.HeapBudget;
+import io.defradb.http.HttpSettings;
+import io.defradb.http.browser.BrowserRequestPolicy;
+import io.defradb.http.browser.CorsPolicy;
+import io.defradb.http.scheduling.EventLoops;
+import io.defradb.http.scheduling.LongQueryScheduler;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/**
+ * The objects that all connections of the HTTP server share: settings, current endpoints, worker
+ * pools, browser policies, counters, access log and memory budget.
+ *
+ * @param memory budget of running requests and long headers
+ * @param workers bounded; rejects with {@link java.util.concurrent.RejectedExecutionException}
+ * @param probeWorkers bounded, too; for probes, which must not wait behind requests
+ * @param turns scheduler of long queries
+ */
+public record ServerContext(
+    HttpSettings settings,
+    Supplier<ApiDeployment> served,
+    EventLoops loops,
+    ExecutorService workers,
+    ExecutorService probeWorkers,
+    LongQueryScheduler turns,
+    CorsPolicy cors,
+    BrowserRequestPolicy pages,
+    HttpStats stats,
+    RequestLog log,
+    HeapBudget memory,
+    AtomicLong requestIds) {}
