@@ -1,6 +1,7 @@
 package io.defradb.engine;
 
 import io.defradb.db.feed.FeedState;
+import io.defradb.db.txn.DatabaseOptions;
 import io.defradb.db.txn.StoreDatabase;
 import io.defradb.event.EventBus;
 import io.defradb.lens.LensEngine;
@@ -45,11 +46,11 @@ public final class DatabaseEngine implements AutoCloseable {
     this.database =
         StoreDatabase.open(
             store,
-            settings.durability(),
-            WriteSetup.settings(settings, signing, clock, random),
-            events,
-            lenses,
-            loading);
+            DatabaseOptions.of(
+                    settings.durability(), WriteSetup.settings(settings, signing, clock, random))
+                .withLenses(lenses)
+                .withBackground(loading),
+            events);
     this.maintenance =
         StoreMaintenance.begin(store, database, feedState, clock, settings.afterLoad());
   }

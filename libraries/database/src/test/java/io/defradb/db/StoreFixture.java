@@ -7,6 +7,7 @@ import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.feed.FeedState;
 import io.defradb.db.index.DocumentIndexes;
 import io.defradb.db.index.IndexKeys;
+import io.defradb.db.txn.DatabaseOptions;
 import io.defradb.db.txn.StoreDatabase;
 import io.defradb.db.write.BlockFactory;
 import io.defradb.db.write.IdleCoreExecutor;
@@ -41,13 +42,14 @@ public final class StoreFixture implements AutoCloseable {
     this.database =
         StoreDatabase.open(
             store,
-            Durability.OS,
-            new WriteSettings(
-                new BlockFactory(signer, IdleCoreExecutor.NONE),
-                new DocumentIndexes(new IndexKeys(null)),
-                WriteRandom.of(new Random(2)),
-                AccessControl.OPEN,
-                InstantSource.system()),
+            DatabaseOptions.of(
+                Durability.OS,
+                new WriteSettings(
+                    new BlockFactory(signer, IdleCoreExecutor.NONE),
+                    new DocumentIndexes(new IndexKeys(null)),
+                    WriteRandom.of(new Random(2)),
+                    AccessControl.OPEN,
+                    InstantSource.system())),
             events);
   }
 

@@ -6,6 +6,7 @@ import io.defradb.db.Database;
 import io.defradb.db.index.DocumentIndexes;
 import io.defradb.db.index.IndexKeys;
 import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.txn.DatabaseOptions;
 import io.defradb.db.txn.StoreDatabase;
 import io.defradb.db.write.BlockFactory;
 import io.defradb.db.write.IdleCoreExecutor;
@@ -61,7 +62,8 @@ final class OpenDatabase implements AutoCloseable {
             WriteRandom.of(random),
             AccessControl.OPEN,
             InstantSource.system());
-    database = StoreDatabase.open(store, Durability.OS, settings, new EventBus());
+    database =
+        StoreDatabase.open(store, DatabaseOptions.of(Durability.OS, settings), new EventBus());
   }
 
   Database database() {

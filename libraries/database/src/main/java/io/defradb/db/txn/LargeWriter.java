@@ -14,31 +14,31 @@ import java.util.concurrent.locks.ReentrantLock;
  * until they have used the sequence numbers reserved for them.
  */
 final class LargeWriter {
-  private final StoreDatabase database;
+  private final CommittedState state;
   private final KeyValueStore store;
   private final Durability durability;
   private final BlockLocationIndex locations;
   private final ReentrantLock lock;
-  private final WriteScheduler turns;
+  private final WriteScheduler scheduler;
 
   /**
    * Creates a writer.
    *
-   * @param lock the database's lock, which {@code turns} uses, too
+   * @param lock the database's lock, which {@code scheduler} uses, too
    */
   LargeWriter(
-      StoreDatabase database,
+      CommittedState state,
       KeyValueStore store,
       Durability durability,
       BlockLocationIndex locations,
       ReentrantLock lock,
-      WriteScheduler turns) {
-    this.database = database;
+      WriteScheduler scheduler) {
+    this.state = state;
     this.store = store;
     this.durability = durability;
     this.locations = locations;
     this.lock = lock;
-    this.turns = turns;
+    this.scheduler = scheduler;
   }
 
   /** Returns after the transaction is stored; throws if it could not be stored. */
@@ -50,10 +50,10 @@ final class LargeWriter {
       commit.addFixed(write, fixedFrom);
       lock.lock();
       try {
-        turns.beginLarge();
+        scheduler.beginLarge();
         writeRest(transaction, commit, write, fixedFrom);
       } finally {
-        turns.end();
+        scheduler.end();
         lock.unlock();
       }
     } finally {
@@ -64,7 +64,7 @@ final class LargeWriter {
   private void returnNumbers() {
     lock.lock();
     try {
-      turns.returnNumbers();
+      scheduler.returnNumbers();
     } finally {
       lock.unlock();
     }
@@ -77,14 +77,14 @@ final class LargeWriter {
   private long takeNumbers(StoreTransaction transaction, LargeCommit commit) {
     lock.lock();
     try {
-      turns.beginOnlyLarge();
+      scheduler.beginOnlyLarge();
       try {
-        database.requireNoConflict(transaction);
-        long fixedFrom = database.lastSeq() + 1 + commit.gapMax();
-        turns.takeNumbers(fixedFrom);
+        state.requireNoConflict(transaction);
+        long fixedFrom = state.lastSeq() + 1 + commit.gapMax();
+        scheduler.takeNumbers(fixedFrom);
         return fixedFrom;
       } finally {
-        turns.end();
+        scheduler.end();
       }
     } finally {
       lock.unlock();
@@ -94,9 +94,10 @@ final class LargeWriter {
   /** Requires the lock, and releases it while the store writes. */
   private void writeRest(
       StoreTransaction transaction, LargeCommit commit, BulkWrite write, long fixedFrom) {
-    database.requireNoConflict(transaction);
-    turns.setCatalogWritten(transaction.ownCatalog().isChanged());
-    long first = database.lastSeq() + 1;
+    state.requireNoConflict(transaction);
+    boolean isCatalogChanged = transaction.ownCatalog().isChanged();
+    scheduler.setCatalogWritten(isCatalogChanged);
+    long first = state.lastSeq() + 1;
     lock.unlock();
     try {
       locations.fileAll();
@@ -105,7 +106,10 @@ final class LargeWriter {
     } finally {
       lock.lock();
     }
-    database.noteStored(transaction, commit);
+    state.addWrites(commit.written());
+    state.advance(
+        state.lastSeq() + commit.entries(),
+        isCatalogChanged ? transaction.ownCatalog().state() : state.catalog());
     var removals = new WriteBatch();
     transaction.ownCatalog().deleteRemoved(removals);
     RemovedData.write(removals, store, durability);

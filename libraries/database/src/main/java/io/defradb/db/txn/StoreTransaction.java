@@ -78,7 +78,7 @@ final class StoreTransaction implements Transaction {
             database::nextGeneration,
             versionId -> noteSchema(versionId, LogEntry.Op.DELETE));
     this.reader =
-        new StoreCommits(overlay, catalog, commits, database.recentBlocks(), database.lastSeq());
+        new StoreCommits(overlay, catalog, commits, database.blockCache(), database.lastSeq());
     this.accessStore = database.accessStore(overlay);
     this.access =
         new LoggedAccess(
@@ -94,7 +94,7 @@ final class StoreTransaction implements Transaction {
             database.settings().clock(),
             origin,
             commits);
-    overlay.onFull(() -> database.makeRoom(this));
+    overlay.onFull(() -> database.memory().spillIfNeeded(this));
   }
 
   @Override
@@ -184,7 +184,7 @@ final class StoreTransaction implements Transaction {
 
   @Override
   public void checkCapacity(long changes) {
-    database.requireRoom(this, changes);
+    database.memory().requireCapacity(this, changes);
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.defradb.db.Transaction;
 import io.defradb.db.index.DocumentIndexes;
 import io.defradb.db.index.IndexKeys;
 import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.txn.DatabaseOptions;
 import io.defradb.db.txn.StoreDatabase;
 import io.defradb.db.txn.TransactionLimits;
 import io.defradb.db.write.BlockFactory;
@@ -91,7 +92,8 @@ final class KilledWriter {
             WriteRandom.of(new SecureRandom()),
             AccessControl.OPEN,
             InstantSource.system());
-    return StoreDatabase.open(store, Durability.OS, settings, new EventBus(), LIMITS);
+    return StoreDatabase.open(
+        store, DatabaseOptions.of(Durability.OS, settings).withLimits(LIMITS), new EventBus());
   }
 
   private static void addSchema(Database database) {

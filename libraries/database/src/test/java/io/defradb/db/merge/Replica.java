@@ -25,6 +25,7 @@ import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogImage;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
+import io.defradb.db.txn.DatabaseOptions;
 import io.defradb.db.txn.StoreDatabase;
 import io.defradb.db.txn.TransactionLimits;
 import io.defradb.db.write.BlockFactory;
@@ -109,7 +110,7 @@ public final class Replica {
                 ? AccessControl.OPEN
                 : new LocalAccessControl(true, clock, new PolicyText()),
             clock);
-    this.database = StoreDatabase.open(store, Durability.OS, settings, events);
+    this.database = StoreDatabase.open(store, DatabaseOptions.of(Durability.OS, settings), events);
     if (!hasCollections()) {
       addSchema(protection == null ? sdl : sdl.replace("POLICY", add(protection)));
     }
@@ -144,12 +145,14 @@ public final class Replica {
 
   /** Restarts the database like after a kill: unsaved data are lost. */
   public void restart() {
-    database = StoreDatabase.open(store, Durability.OS, settings, events);
+    database = StoreDatabase.open(store, DatabaseOptions.of(Durability.OS, settings), events);
   }
 
   /** Restarts the database with other limits of transactions. */
   public void restart(TransactionLimits limits) {
-    database = StoreDatabase.open(store, Durability.OS, settings, events, limits);
+    database =
+        StoreDatabase.open(
+            store, DatabaseOptions.of(Durability.OS, settings).withLimits(limits), events);
   }
 
   public DocId create(String collection, String json, EncryptionChoice encryption) {

@@ -9,6 +9,7 @@ import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.Transaction;
 import io.defradb.db.index.DocumentIndexes;
 import io.defradb.db.index.IndexKeys;
+import io.defradb.db.txn.DatabaseOptions;
 import io.defradb.db.txn.StoreDatabase;
 import io.defradb.db.write.BlockFactory;
 import io.defradb.db.write.IdleCoreExecutor;
@@ -39,16 +40,17 @@ class MigrationsTest {
   private final StoreDatabase database =
       StoreDatabase.open(
           new MemoryStore(),
-          Durability.OS,
-          new WriteSettings(
-              new BlockFactory(null, IdleCoreExecutor.NONE),
-              new DocumentIndexes(new IndexKeys(null)),
-              WriteRandom.of(new Random(1)),
-              AccessControl.OPEN,
-              InstantSource.system()),
-          new EventBus(),
-          lenses,
-          Runnable::run);
+          DatabaseOptions.of(
+                  Durability.OS,
+                  new WriteSettings(
+                      new BlockFactory(null, IdleCoreExecutor.NONE),
+                      new DocumentIndexes(new IndexKeys(null)),
+                      WriteRandom.of(new Random(1)),
+                      AccessControl.OPEN,
+                      InstantSource.system()))
+              .withLenses(lenses)
+              .withBackground(Runnable::run),
+          new EventBus());
 
   /** Lenses that change nothing and record their registrations. */
   private static final class NotedLenses implements Lenses {

@@ -125,7 +125,9 @@ class LargeTransactionTest {
   }
 
   private void openDatabase() {
-    database = StoreDatabase.open(store, Durability.OS, settings, new EventBus(), LIMITS);
+    database =
+        StoreDatabase.open(
+            store, DatabaseOptions.of(Durability.OS, settings).withLimits(LIMITS), new EventBus());
   }
 
   @AfterEach

@@ -257,6 +257,7 @@ class LocalWriteVectorsTest {
             random,
             AccessControl.OPEN,
             InstantSource.system());
-    return StoreDatabase.open(new MemoryStore(), Durability.OS, settings, new EventBus());
+    return StoreDatabase.open(
+        new MemoryStore(), DatabaseOptions.of(Durability.OS, settings), new EventBus());
   }
 }

@@ -105,7 +105,9 @@ class TransactionRulesTest {
     CollectionVersion users = fixture.collection("User");
     try (var database =
             StoreDatabase.open(
-                fixture.store(), Durability.OS, settings(store -> refusing), fixture.events());
+                fixture.store(),
+                DatabaseOptions.of(Durability.OS, settings(store -> refusing)),
+                fixture.events());
         Transaction transaction = database.begin(false)) {
       DocumentWriter writer = transaction.writer(Principal.ANONYMOUS);
       assertThatThrownBy(() -> writer.create(users, user("Ann", 1), EncryptionChoice.NONE))
@@ -214,7 +216,9 @@ class TransactionRulesTest {
     try (var store = new MemoryStore();
         var database =
             StoreDatabase.open(
-                store, Durability.OS, settings(AccessControl.OPEN), new EventBus(), limits)) {
+                store,
+                DatabaseOptions.of(Durability.OS, settings(AccessControl.OPEN)).withLimits(limits),
+                new EventBus())) {
       CollectionVersion users;
       try (Transaction transaction = database.begin(false)) {
         String sdl = "type User {name: String @index}";
