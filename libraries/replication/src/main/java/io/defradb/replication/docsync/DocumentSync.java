@@ -10,6 +10,7 @@ import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.FetchedDocument;
+import io.defradb.replication.pushlog.HeadFetcher;
 import io.defradb.replication.topic.RequestReplyTopics;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;

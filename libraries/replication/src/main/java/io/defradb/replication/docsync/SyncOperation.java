@@ -6,6 +6,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.pushlog.HeadFetcher;
 import io.defradb.replication.topic.RequestReplyTopics;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

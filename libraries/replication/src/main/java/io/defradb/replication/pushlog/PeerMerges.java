@@ -17,12 +17,12 @@ import java.util.concurrent.CompletionStage;
 final class PeerMerges {
   private final MergeQueue merges;
   private final PeerProof proof;
-  private final RefusedCommits refusedCommits;
+  private final UnauthorizedCommits unauthorized;
 
-  PeerMerges(MergeQueue merges, PeerProof proof, RefusedCommits refusedCommits) {
+  PeerMerges(MergeQueue merges, PeerProof proof, UnauthorizedCommits unauthorized) {
     this.merges = merges;
     this.proof = proof;
-    this.refusedCommits = refusedCommits;
+    this.unauthorized = unauthorized;
   }
 
   /**
@@ -40,7 +40,7 @@ final class PeerMerges {
         .thenApply(
             outcome -> {
               if (outcome instanceof MergeOutcome.Refused some) {
-                throw refusedCommits.note(some.refusals(), request.peerId());
+                throw unauthorized.note(some.refusals(), request.peerId());
               }
               return outcome;
             });

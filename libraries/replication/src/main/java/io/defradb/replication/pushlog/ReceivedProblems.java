@@ -54,7 +54,7 @@ final class ReceivedProblems {
   }
 
   /**
-   * Logs a commit that was not merged. A busy node and {@link RefusedCommits} have their own
+   * Logs a commit that was not merged. A busy node and {@link UnauthorizedCommits} have their own
    * counts, and blocks of protected documents are withheld on purpose.
    *
    * @param collection {@code null} if it is unknown

@@ -174,12 +174,12 @@ public final class PeerServices implements AutoCloseable {
 
   /** See {@link PushLogReceiver#refused}. */
   public long refusedLogs() {
-    return receiving.receiver.refused();
+    return receiving.receiver.countOverloadRejections();
   }
 
   /** See {@link PushLogReceiver#refusedCommits}. */
   public long refusedCommits() {
-    return receiving.receiver.refusedCommits();
+    return receiving.receiver.countUnauthorizedCommits();
   }
 
   /** See {@link PushLogReceiver#countProblems} and {@link ClonedPeers#count}. */

@@ -82,8 +82,8 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             host.id(),
             host.loop(),
             host::sinceProgress,
-            receiver::fetchAndMerge,
-            receiver::fetchForOwner,
+            receiver.fetcher(Principal.ANONYMOUS),
+            receiver.fetcher(Principal.NODE),
             workers);
     var headSets = new HeadSets(database, workers);
     headExchange =

@@ -16,6 +16,7 @@ import io.defradb.libp2p.protocol.gossipsub.GossipSub;
 import io.defradb.libp2p.protocol.identify.Identify;
 import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.replication.access.AccessCheckedHeads;
+import io.defradb.replication.pushlog.HeadFetcher;
 import io.defradb.replication.topic.RequestReplyTopics;
 import java.time.Duration;
 import java.time.Instant;

@@ -12,6 +12,7 @@ import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.FetchedDocument;
 import io.defradb.replication.digest.MemoryHeads;
+import io.defradb.replication.pushlog.HeadFetcher;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;

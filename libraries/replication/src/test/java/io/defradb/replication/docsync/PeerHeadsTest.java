@@ -14,6 +14,7 @@ import io.defradb.libp2p.protocol.identify.Identify;
 import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.access.AccessCheckedHeads;
+import io.defradb.replication.pushlog.HeadFetcher;
 import io.defradb.replication.topic.RequestReplyTopics;
 import io.defradb.storage.memory.MemoryStore;
 import java.time.Duration;

@@ -2,6 +2,7 @@ package io.defradb.replication.pushlog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.defradb.acp.Principal;
 import io.defradb.dag.BlockCodec;
 import io.defradb.db.BlockMerger;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
@@ -55,7 +56,10 @@ class EncryptedCommitsTest {
     LogEntry last = log.get(log.size() - 1);
     assertThat(last.kind()).isEqualTo(LogEntry.Kind.COLLECTION);
     String collectionId = replica.collectionId("User");
-    hosts.await(b.receiver().fetchAndMerge(collectionId, null, last.cid(), a.host().id()));
+    hosts.await(
+        b.receiver()
+            .fetcher(Principal.ANONYMOUS)
+            .fetchAndMerge(collectionId, null, last.cid(), a.host().id(), List.of()));
 
     boolean isRead =
         hosts

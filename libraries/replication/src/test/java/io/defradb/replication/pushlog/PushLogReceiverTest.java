@@ -2,6 +2,7 @@ package io.defradb.replication.pushlog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.defradb.acp.Principal;
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
@@ -69,7 +70,10 @@ class PushLogReceiverTest {
     }
     Cid tip = a.replica().tips().keySet().iterator().next();
     String collectionId = replica.collectionId("User");
-    hosts.await(b.receiver().fetchAndMerge(collectionId, docId, tip, a.host().id()));
+    hosts.await(
+        b.receiver()
+            .fetcher(Principal.ANONYMOUS)
+            .fetchAndMerge(collectionId, docId, tip, a.host().id(), List.of()));
     assertThat(b.isEqualTo(a)).isTrue();
     StoreAudit.run(replica.store(), replica.database());
   }
@@ -80,7 +84,11 @@ class PushLogReceiverTest {
     reader.connect(from);
     String collectionId = reader.replica().collectionId("User");
     long start = hosts.network().schedule().nanoTime();
-    hosts.await(reader.receiver().fetchAndMerge(collectionId, docId, tip, from.host().id(), below));
+    hosts.await(
+        reader
+            .receiver()
+            .fetcher(Principal.ANONYMOUS)
+            .fetchAndMerge(collectionId, docId, tip, from.host().id(), below));
     assertThat(reader.isEqualTo(from)).isTrue();
     return Duration.ofNanos(hosts.network().schedule().nanoTime() - start).toMillis();
   }
@@ -312,7 +320,7 @@ class PushLogReceiverTest {
       silent.replica().create("User", "{\"name\":\"" + i + "\"}", EncryptionChoice.NONE);
     }
     tellAndFallSilent(silent, b);
-    assertThat(b.receiver().refused()).isPositive();
+    assertThat(b.receiver().countOverloadRejections()).isPositive();
     a.replica().create("User", "{\"name\":\"x\",\"n\":1}", EncryptionChoice.NONE);
     a.pushAll(b, "User");
     assertThat(b.isEqualTo(a)).isTrue();
@@ -333,7 +341,7 @@ class PushLogReceiverTest {
           new PushLog(null, tip, b.replica().collectionId("User"), from, a.replica().raw(tip));
       var unused = b.receiver().receiveAnnounced(log.encode(), from, from);
     }
-    assertThat(b.receiver().refused()).isPositive();
+    assertThat(b.receiver().countOverloadRejections()).isPositive();
     hosts.network().schedule().runFor(Duration.ofMinutes(1));
     assertThat(b.isEqualTo(a)).isFalse();
     b.receiver().retryPendingCommits();

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * Counts the commits from peers that were rejected because their signers may not change the
  * document, and logs the first ones of each minute. Thread-safe.
  */
-final class RefusedCommits {
+final class UnauthorizedCommits {
   private static final Logger LOG = LoggerFactory.getLogger("net");
   private static final int LINES_MAX = 10;
   private static final long WINDOW_NANOS = Duration.ofMinutes(1).toNanos();
@@ -25,7 +25,7 @@ final class RefusedCommits {
   private int lines;
   private long unlogged;
 
-  RefusedCommits(LongSupplier nanoTime) {
+  UnauthorizedCommits(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
     this.windowBegan = nanoTime.getAsLong();
   }

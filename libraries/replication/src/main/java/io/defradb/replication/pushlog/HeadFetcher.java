@@ -1,4 +1,4 @@
-package io.defradb.replication.docsync;
+package io.defradb.replication.pushlog;
 
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;

@@ -1,0 +1,118 @@
+package io.defradb.replication.pushlog;
+
+import io.defradb.db.merge.MergeQueue;
+import io.defradb.db.merge.PendingCommit;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.libp2p.peer.PeerId;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Retries the commits that wait for blocks or keys, and the announced commits for which this node
+ * was too busy. Thread-safe and non-blocking.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // a commit whose retry fails stays pending
+final class CommitRetries {
+  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final int PENDING_MAX = 10_000;
+
+  private final IncomingCommits incoming;
+  private final MergeQueue merges;
+  private final RetryRoundRobin roundRobin;
+  private final EncryptedCommits encrypted;
+  private final Executor workers;
+  private final PostponedCommits postponedCommits = new PostponedCommits();
+  private final AtomicBoolean isScheduled = new AtomicBoolean();
+
+  CommitRetries(
+      IncomingCommits incoming,
+      MergeQueue merges,
+      RetryRoundRobin roundRobin,
+      EncryptedCommits encrypted,
+      Executor workers) {
+    this.incoming = incoming;
+    this.merges = merges;
+    this.roundRobin = roundRobin;
+    this.encrypted = encrypted;
+    this.workers = workers;
+  }
+
+  /** Queues a commit for a later round if it failed with BUSY, and returns whether it did. */
+  boolean postponeIfBusy(ReportedCommit commit, PeerId from, @Nullable Throwable failure) {
+    boolean isBusy = failure instanceof DefraException known && known.code() == ErrorCode.BUSY;
+    if (isBusy) {
+      postponedCommits.add(new PostponedCommits.Postponed(commit, from));
+    }
+    return isBusy;
+  }
+
+  /** Schedules a round of retries, unless one is scheduled that has not started yet. */
+  void schedule() {
+    if (isScheduled.compareAndSet(false, true)) {
+      try {
+        workers.execute(this::runRound);
+      } catch (RejectedExecutionException full) {
+        isScheduled.set(false); // the next call retries them
+      }
+    }
+  }
+
+  private void runRound() {
+    isScheduled.set(false);
+    try {
+      nextPendingCommits().forEach(this::retry);
+      encrypted.retry();
+      for (int i = 0; i < RetryRoundRobin.LENGTH; i++) {
+        receiveNextPostponed();
+      }
+    } catch (DefraException unavailable) {
+      LOG.atWarn()
+          .addKeyValue("Error", unavailable.getMessage())
+          .log("Retrying pending commits failed");
+    }
+  }
+
+  /**
+   * Retries a commit, and then the next pending one, because many may have waited for the same
+   * peer.
+   */
+  private void retry(PendingCommit pendingCommit) {
+    ReportedCommit reportedCommit = ReportedCommit.again(pendingCommit);
+    incoming
+        .receive(reportedCommit, reportedCommit.owner(), List.of())
+        .thenRunAsync(
+            () -> roundRobin.next(PendingCommit.Reason.BLOCKS, 1).forEach(this::retry), workers);
+  }
+
+  /** Receives a postponed commit, and then the next one unless this node is busy again. */
+  private void receiveNextPostponed() {
+    PostponedCommits.Postponed next = postponedCommits.next();
+    if (next != null) {
+      incoming
+          .receive(next.commit(), next.from(), List.of())
+          .whenComplete(
+              (done, failure) -> {
+                if (!postponeIfBusy(next.commit(), next.from(), failure)) {
+                  receiveNextPostponed();
+                }
+              });
+    }
+  }
+
+  /** Returns the next commits that wait for blocks. */
+  private List<PendingCommit> nextPendingCommits() {
+    int dropped = merges.expirePendingCommits(PENDING_MAX);
+    if (dropped > 0) {
+      LOG.atWarn()
+          .addKeyValue("Count", dropped)
+          .log("Dropped pending commits that no peer could provide");
+    }
+    return roundRobin.next(PendingCommit.Reason.BLOCKS, RetryRoundRobin.LENGTH);
+  }
+}

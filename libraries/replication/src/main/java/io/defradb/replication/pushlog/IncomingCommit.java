@@ -1,0 +1,302 @@
+package io.defradb.replication.pushlog;
+
+import io.defradb.db.CommitReader;
+import io.defradb.db.MergeOutcome;
+import io.defradb.db.Transaction;
+import io.defradb.db.merge.MergeQueue;
+import io.defradb.document.DocId;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.libp2p.protocol.bitswap.BlockExchange;
+import io.defradb.libp2p.protocol.bitswap.BlockSession;
+import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.Problem;
+import io.defradb.replication.problem.CommitProblems;
+import io.defradb.schema.CollectionVersion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machine that takes one commit from a peer's report to its merge.
+ *
+ * <pre>
+ * QUEUED → CHECKING → FETCHING → MERGING → DONE
+ *              ↑          ↓
+ *           AWAITING_ANCESTORS
+ * </pre>
+ *
+ * <p>A commit that is already applied goes from CHECKING to DONE, and every state can end in
+ * FAILED. Each step starts after the previous one has completed, though possibly on another thread.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // each step passes its failure to onFailure
+final class IncomingCommit {
+  /**
+   * Maximum number of commits waiting for keys that are reported to a peer, so that it does not
+   * send them again.
+   */
+  private static final int KNOWN_MAX = 256;
+
+  private enum State {
+    /** The commit waits for a worker. */
+    QUEUED,
+    /** The store is asked whether the commit is applied, and for the heads of its document. */
+    CHECKING,
+    /** Missing ancestors and other linked blocks are fetched from the peer. */
+    FETCHING,
+    /** The history is too long to examine at once, so an older part is received first. */
+    AWAITING_ANCESTORS,
+    /** The commit is in the database's merge queue. */
+    MERGING,
+    /** The commit is applied, or completely stored and waiting for its key. */
+    DONE,
+    FAILED
+  }
+
+  /** The services that all incoming commits share. */
+  record Services(
+      DagFetch.Services fetching,
+      BlockExchange exchange,
+      MergeQueue merges,
+      PeerMerges peerMerges,
+      EncryptedCommits encrypted,
+      ReceivedProblems problems) {}
+
+  /** The resources that are held in the states FETCHING and MERGING. */
+  private record Transfer(BlockSession session, DagFetch fetch) {}
+
+  private final IncomingCommits registry;
+  private final Services services;
+  private final ReportedCommit commit;
+  private final PeerId from;
+  private final List<Bytes> bundled;
+  private final CompletableFuture<List<Problem>> result = new CompletableFuture<>();
+  private State state = State.QUEUED;
+  private @Nullable CollectionVersion collection;
+  private @Nullable Transfer transfer;
+
+  IncomingCommit(
+      IncomingCommits registry,
+      Services services,
+      ReportedCommit commit,
+      PeerId from,
+      List<Bytes> bundled) {
+    this.registry = registry;
+    this.services = services;
+    this.commit = commit;
+    this.from = from;
+    this.bundled = bundled;
+  }
+
+  /** Returns why this node does not show the commit as it was sent; empty if it does. */
+  CompletionStage<List<Problem>> result() {
+    return result;
+  }
+
+  /** Hands the commit to a worker, or fails with BUSY. Call it once. */
+  void start() {
+    try {
+      services.fetching.workers().execute(() -> step(this::check));
+    } catch (RejectedExecutionException full) {
+      onFailure(registry.rejectAsOverload());
+    }
+  }
+
+  private void check() {
+    state = State.CHECKING;
+    List<Cid> heads;
+    try (Transaction transaction = services.fetching.database().begin(true)) {
+      CollectionVersion version =
+          MergeQueue.collection(transaction.catalog(), commit.collectionId());
+      collection = version;
+      boolean mayBePending = bundled.isEmpty(); // only a merge removes a pending commit
+      if (!mayBePending && transaction.merger().isApplied(commit.cid())) {
+        succeed(new CommitProblems(transaction, version).of(commit.docId(), commit.cid()));
+        return;
+      }
+      heads = heads(transaction.commits(), version, commit.docId());
+    }
+    fetch(heads);
+  }
+
+  private void fetch(List<Cid> heads) {
+    BlockSession session = services.exchange.session(List.of(from));
+    var fetch =
+        new DagFetch(
+            services.fetching,
+            session,
+            from,
+            () -> known(heads),
+            blocks -> services.merges.keep(commit.merge(blocks)));
+    transfer = new Transfer(session, fetch);
+    await(State.FETCHING, fetch.start(commit.cid(), bundled), this::merge);
+  }
+
+  private void merge(Map<Cid, Bytes> fetched) {
+    await(
+        State.MERGING,
+        services.peerMerges.submit(commit.merge(fetched)),
+        outcome -> onMerged(outcome, fetched.keySet()));
+  }
+
+  private void onMerged(MergeOutcome outcome, Set<Cid> stored) {
+    services.exchange.stored(stored);
+    if (outcome instanceof MergeOutcome.MissingBlocks missing) {
+      throw new DefraException(
+          ErrorCode.BLOCK_NOT_FOUND, "ipld: could not find " + missing.blocks().iterator().next());
+    }
+    List<Problem> found = services.problems.find(commit, outcome);
+    if (outcome instanceof MergeOutcome.MissingKeys missing) {
+      services
+          .encrypted
+          .mergeWithKeys(commit.merge(Map.of()), missing.keys())
+          .thenAccept(isApplied -> services.problems.log(commit, isApplied ? List.of() : found));
+    } else {
+      services.problems.log(commit, found);
+    }
+    succeed(found);
+  }
+
+  /** Receives one of the commits at which the fetch stopped, and then checks this commit again. */
+  private void receiveAncestors(List<Cid> rest) {
+    state = State.AWAITING_ANCESTORS;
+    closeTransfer();
+    Cid part =
+        rest.stream()
+            .filter(cid -> !isApplied(cid))
+            .findFirst()
+            .orElseThrow(FetchMemoryBudget::tooManyBlocks);
+    CompletionStage<Boolean> applied =
+        registry
+            .receive(commit.below(part), from, List.of())
+            .thenApplyAsync(problems -> isApplied(part), services.fetching.workers());
+    await(State.AWAITING_ANCESTORS, applied, this::onAncestorsReceived);
+  }
+
+  private void onAncestorsReceived(boolean areApplied) {
+    if (!areApplied) { // they wait for a key
+      throw FetchMemoryBudget.tooManyBlocks();
+    }
+    check();
+  }
+
+  private void onFailure(Throwable failure) {
+    switch (state) {
+      case QUEUED, AWAITING_ANCESTORS -> fail(failure); // an ancestor logs its own failure
+      case CHECKING -> failAndLog(failure);
+      case FETCHING, MERGING -> onTransferFailure(failure);
+      case DONE, FAILED -> {} // the peer has its result
+    }
+  }
+
+  private void onTransferFailure(Throwable failure) {
+    List<Cid> rest = Objects.requireNonNull(transfer).fetch.rest();
+    if (!rest.isEmpty()) {
+      step(() -> receiveAncestors(rest));
+      return;
+    }
+    try {
+      if (isPermanent(failure)) {
+        services.merges.refuse(commit.cid(), commit.collectionId());
+      }
+    } finally {
+      failAndLog(failure);
+    }
+  }
+
+  private void succeed(List<Problem> found) {
+    finish(State.DONE);
+    result.complete(found);
+  }
+
+  private void fail(Throwable failure) {
+    finish(State.FAILED);
+    result.completeExceptionally(failure);
+  }
+
+  private void failAndLog(Throwable failure) {
+    fail(failure);
+    services.problems.failed(commit, collection, failure);
+  }
+
+  /** Frees all resources before the result is known, because callers then send the next commit. */
+  private void finish(State last) {
+    state = last;
+    closeTransfer();
+    registry.remove(commit.cid(), from);
+  }
+
+  private void closeTransfer() {
+    if (transfer != null) {
+      transfer.session.close();
+      transfer.fetch.release();
+      transfer = null;
+    }
+  }
+
+  /** Enters a state until {@code stage} completes, and continues with {@code next} on success. */
+  private <T> void await(State waiting, CompletionStage<T> stage, Consumer<T> next) {
+    state = waiting;
+    stage.whenComplete(
+        (value, failure) -> {
+          if (failure == null) {
+            step(() -> next.accept(value));
+          } else {
+            onFailure(cause(failure));
+          }
+        });
+  }
+
+  private void step(Runnable action) {
+    try {
+      action.run();
+    } catch (RuntimeException | Error failure) {
+      onFailure(failure);
+    }
+  }
+
+  private boolean isApplied(Cid cid) {
+    try (Transaction transaction = services.fetching.database().begin(true)) {
+      return transaction.merger().isApplied(cid);
+    }
+  }
+
+  /** Returns this node's heads of the document or collection that the commit belongs to. */
+  private static List<Cid> heads(
+      CommitReader commits, CollectionVersion collection, @Nullable DocId docId) {
+    return docId == null
+        ? commits.collectionHeads(collection)
+        : commits.tip(collection, docId).map(CommitReader.Tip::heads).orElse(List.of());
+  }
+
+  /** Returns the heads, and the complete commits that wait for keys. */
+  private List<Cid> known(List<Cid> heads) {
+    List<Cid> known = new ArrayList<>(heads);
+    known.addAll(services.merges.waitingForKeys(commit.docId(), KNOWN_MAX));
+    return known;
+  }
+
+  /** Returns whether the commit is permanently invalid, regardless of its sender. */
+  private static boolean isPermanent(Throwable failure) {
+    return failure instanceof DefraException known
+        && switch (known.code().category()) {
+          case INVALID, REFUSED, TOO_LARGE -> true;
+          case NOT_FOUND, GONE, FORBIDDEN, RETRY, INTERNAL -> false;
+        };
+  }
+
+  private static Throwable cause(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return failure instanceof CompletionException && cause != null ? cause : failure;
+  }
+}
