@@ -172,12 +172,12 @@ public final class PeerServices implements AutoCloseable {
     return receiving.receiver.countPendingCommits();
   }
 
-  /** See {@link PushLogReceiver#refused}. */
+  /** See {@link PushLogReceiver#countOverloadRejections}. */
   public long refusedLogs() {
     return receiving.receiver.countOverloadRejections();
   }
 
-  /** See {@link PushLogReceiver#refusedCommits}. */
+  /** See {@link PushLogReceiver#countUnauthorizedCommits}. */
   public long refusedCommits() {
     return receiving.receiver.countUnauthorizedCommits();
   }
