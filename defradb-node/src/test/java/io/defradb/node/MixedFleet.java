@@ -30,8 +30,7 @@ final class MixedFleet implements AutoCloseable {
   static final Duration PATIENCE = Duration.ofSeconds(90);
 
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final String SDL =
-      "type User {name: String n: Int points: Int @crdt(type: pncounter)}";
+  static final String SDL = "type User {name: String n: Int points: Int @crdt(type: pncounter)}";
 
   private final Path root;
   private final HttpClient client = HttpClient.newHttpClient();

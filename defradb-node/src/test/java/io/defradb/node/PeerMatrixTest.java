@@ -17,6 +17,7 @@ import io.defradb.multiformats.Cid;
 import io.defradb.node.PeerPair.Kind;
 import io.defradb.node.PeerPair.Setup;
 import io.defradb.node.SimulatedNode.Proof;
+import io.defradb.replication.pull.PullServer;
 import io.defradb.replication.pushlog.PushLogSender;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -73,6 +74,7 @@ class PeerMatrixTest {
   void givenEverythingThatANodeServes_thenItIsInTheMatrixOrHasNoDocuments() {
     Set<String> known = new TreeSet<>(WITHOUT_DOCUMENTS);
     known.add(DHT);
+    known.add(PullServer.PROTOCOL); // see PullAccessTest
     Stream.of(PeerWay.values()).map(PeerWay::carriers).forEach(known::addAll);
     assertThat(served(pair(PeerRole.STRANGER, Kind.PROTECTED).home)).isEqualTo(known);
   }

@@ -32,7 +32,9 @@ public interface LocalState {
     /** Sums of the heads of large collections, by which nodes compare their documents. */
     HEAD_SUM(10),
     /** The external tables that are written to each collection, with their keys and columns. */
-    INGEST_SOURCE(11);
+    INGEST_SOURCE(11),
+    /** The peer key of an embedded database, and its positions in the logs of its peers. */
+    SYNC(12);
 
     private final int number;
 

@@ -6,6 +6,7 @@ import io.defradb.db.Transaction;
 import io.defradb.db.backup.UnfinishedExports;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.FeedReader;
+import io.defradb.embedded.sync.SyncBuilder;
 import io.defradb.engine.DatabaseEngine;
 import io.defradb.error.DefraException;
 import java.nio.file.Path;
@@ -42,12 +43,19 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
   private final DatabaseEngine engine;
   private final RetryingTransactions transactions;
   private final Feed feed;
+  private final SyncStarter syncStarter;
   private final UnfinishedExports exports;
   private final OpenResources open = new OpenResources();
 
   EmbeddedDatabase(
-      DatabaseEngine engine, Feed feed, UnfinishedExports exports, RequestServices services) {
+      DatabaseEngine engine,
+      Feed feed,
+      UnfinishedExports exports,
+      RequestServices services,
+      SyncStarter syncStarter) {
     super(services);
+    this.syncStarter = syncStarter;
+    open.add(syncStarter);
     this.exports = exports;
     this.engine = engine;
     this.feed = feed;
@@ -135,6 +143,14 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
   }
 
   /**
+   * Returns a builder that starts to sync collections with nodes and other embedded databases. It
+   * needs the library {@code defradb-replication}.
+   */
+  public SyncBuilder sync() {
+    return new SyncBuilder(settings -> open.use(() -> syncStarter.start(settings)));
+  }
+
+  /**
    * Writes all documents to a JSON file, as of one moment. An existing file is replaced when the
    * new one is complete. What the file leaves out, such as owners and encryption, is logged.
    *
@@ -182,8 +198,8 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
   }
 
   /**
-   * Waits for running requests, discards open transactions, ends subscriptions and closes the
-   * files. It may be called repeatedly; any other method then throws an {@link
+   * Waits for running requests, discards open transactions, ends subscriptions and the sync, and
+   * closes the files. It may be called repeatedly; any other method then throws an {@link
    * IllegalStateException}.
    */
   @Override

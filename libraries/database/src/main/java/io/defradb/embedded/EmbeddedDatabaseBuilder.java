@@ -3,6 +3,7 @@ package io.defradb.embedded;
 import io.defradb.acp.Principal;
 import io.defradb.db.backup.UnfinishedExports;
 import io.defradb.db.feed.Feed;
+import io.defradb.embedded.spi.SyncedDatabase;
 import io.defradb.engine.DatabaseEngine;
 import io.defradb.engine.EngineSettings;
 import io.defradb.engine.StoreLocation;
@@ -135,7 +136,8 @@ public final class EmbeddedDatabaseBuilder {
         engine,
         new Feed(engine.database(), engine.feedState(), events, clock),
         exports,
-        services(signer == null ? Principal.ANONYMOUS : new Principal(signer.did())));
+        services(signer == null ? Principal.ANONYMOUS : new Principal(signer.did())),
+        new SyncStarter(new SyncedDatabase(engine.database(), events, signer)));
   }
 
   private static RequestServices services(Principal principal) {

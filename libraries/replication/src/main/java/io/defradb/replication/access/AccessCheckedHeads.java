@@ -8,6 +8,7 @@ import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.Sharing;
 import io.defradb.replication.docsync.HeadSource;
 import io.defradb.replication.replicator.ReplicatorTargets;
 import java.util.LinkedHashMap;
@@ -26,6 +27,7 @@ import java.util.function.Function;
  */
 public final class AccessCheckedHeads implements HeadSource {
   private final Database database;
+  private final Sharing sharing;
   private final Function<PeerId, CompletionStage<Principal>> identities;
   private final Executor workers;
 
@@ -35,9 +37,11 @@ public final class AccessCheckedHeads implements HeadSource {
   /** Creates the reader. For {@code identities} see {@link PeerIdentities#of}. */
   public AccessCheckedHeads(
       Database database,
+      Sharing sharing,
       Function<PeerId, CompletionStage<Principal>> identities,
       Executor workers) {
     this.database = database;
+    this.sharing = sharing;
     this.identities = identities;
     this.workers = workers;
   }
@@ -54,6 +58,14 @@ public final class AccessCheckedHeads implements HeadSource {
                         .thenApplyAsync(principal -> find(peer, principal, docIds).heads, workers));
   }
 
+  private boolean isShared(Transaction transaction, String collectionId) {
+    return transaction
+        .catalog()
+        .activeById(collectionId)
+        .map(sharing::includes)
+        .orElse(sharing == Sharing.ALL);
+  }
+
   private Found find(PeerId peer, Principal principal, List<DocId> docIds) {
     Map<DocId, List<Cid>> found = new LinkedHashMap<>();
     boolean isWhole = true;
@@ -61,7 +73,9 @@ public final class AccessCheckedHeads implements HeadSource {
       var access = new CommitAccess(transaction, principal);
       for (DocId docId : docIds) {
         CommitReader.DocumentHeads heads = transaction.commits().heads(docId).orElse(null);
-        if (heads == null || heads.composite().isEmpty()) {
+        if (heads == null
+            || heads.composite().isEmpty()
+            || !isShared(transaction, heads.collectionId())) {
           continue;
         }
         if (access.isVisible(docId)

@@ -41,19 +41,31 @@ public final class PeerHeads {
    * Returns the heads, without documents that the peer lacks. Empty if the peer does not respond.
    */
   public CompletionStage<Map<DocId, List<Cid>>> request(PeerId peer, Collection<DocId> docIds) {
+    return require(peer, docIds).exceptionally(unavailable -> Map.of());
+  }
+
+  /** Returns the heads like {@link #request}, but fails if the peer does not respond. */
+  public CompletionStage<Map<DocId, List<Cid>>> require(PeerId peer, Collection<DocId> docIds) {
     var answer = new CompletableFuture<Map<DocId, List<Cid>>>();
     Bytes request = new SyncRequest(List.copyOf(docIds)).encode();
     try {
       RequestReplyTopics.Request openRequest =
           topics.request(DocumentSync.TOPIC, request, new Answer(peer, answer), peer::equals);
-      EventLoop.Timer limit = loop.schedule(ANSWER_LIMIT, () -> answer.complete(Map.of()));
+      EventLoop.Timer limit =
+          loop.schedule(
+              ANSWER_LIMIT,
+              () ->
+                  answer.completeExceptionally(
+                      new DefraException(
+                          ErrorCode.PEER_TIMEOUT,
+                          "the peer does not respond to document sync; it needs pubsub enabled")));
       answer.whenComplete(
           (heads, failure) -> {
             limit.cancel();
             openRequest.close();
           });
     } catch (DefraException busy) {
-      answer.complete(Map.of());
+      answer.completeExceptionally(busy);
     }
     return answer;
   }
@@ -66,7 +78,7 @@ public final class PeerHeads {
         try {
           answer.complete(SyncReply.decode(data).heads());
         } catch (DefraException malformed) {
-          answer.complete(Map.of());
+          answer.completeExceptionally(malformed);
         }
       }
     }
@@ -74,7 +86,8 @@ public final class PeerHeads {
     @Override
     public void failed(PeerId from, String error) {
       if (from.equals(peer)) {
-        answer.complete(Map.of());
+        answer.completeExceptionally(
+            new DefraException(ErrorCode.PEER_FAULT, "document sync failed", "Error", error));
       }
     }
   }

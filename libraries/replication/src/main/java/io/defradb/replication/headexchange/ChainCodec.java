@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code bytes} follow their length as a varint. A collection's own chain has a UUID of zeros.
  */
-final class ChainCodec {
+public final class ChainCodec {
   /** Maximum number of heads sent for one chain. More of them follow when these are merged. */
   private static final int HEADS_MAX = 256;
 
   private ChainCodec() {}
 
-  static void write(ByteSink out, List<ChainHeads> chains) {
+  public static void write(ByteSink out, List<ChainHeads> chains) {
     out.varint(chains.size());
     for (ChainHeads chain : chains) {
       write(out, chain.docId());
@@ -41,11 +41,11 @@ final class ChainCodec {
   }
 
   /** Writes a DocID, or nothing for the end of a range without one. */
-  static void write(ByteSink out, @Nullable DocId docId) {
+  public static void write(ByteSink out, @Nullable DocId docId) {
     out.prefixed(docId == null ? Bytes.EMPTY : Bytes.wrap(DocIdRange.uuid(docId)));
   }
 
-  static List<ChainHeads> chains(ByteSource in) {
+  public static List<ChainHeads> chains(ByteSource in) {
     List<ChainHeads> chains = new ArrayList<>();
     for (int i = in.count(); i > 0; i--) {
       DocId docId = docId(in);
@@ -58,7 +58,7 @@ final class ChainCodec {
     return chains;
   }
 
-  static DocId docId(ByteSource in) {
+  public static DocId docId(ByteSource in) {
     DocId docId = end(in);
     if (docId == null) {
       throw fault();
@@ -78,7 +78,7 @@ final class ChainCodec {
     return DocumentKey.docId(uuid.unsafeArray(), 0);
   }
 
-  static DefraException fault() {
+  public static DefraException fault() {
     return new DefraException(ErrorCode.PEER_FAULT, "unexpected content");
   }
 }

@@ -5,6 +5,7 @@ import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.host.Stream;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.rpc.SingleMessages;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -15,7 +16,6 @@ import java.util.function.BiFunction;
  * the documents that differ between them. Each request has its own stream: both sides write one
  * message and close their direction. Thread-safe and non-blocking.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // a failed write fails the stream's reader, too
 final class ExchangeProtocol {
   private static final int RESPONSES_MAX = 64;
   private static final int FAIR_RESPONSES = 2;
@@ -45,11 +45,8 @@ final class ExchangeProtocol {
   CompletionStage<Bytes> request(PeerId peer, ExchangeRequest request, Duration limit) {
     return host.open(peer, List.of(HeadExchange.PROTOCOL))
         .thenCompose(
-            stream -> {
-              stream.write(request.encode());
-              stream.closeWrite();
-              return stream.readToEnd(CompareResponse.BYTES_MAX, limit);
-            });
+            stream ->
+                SingleMessages.request(stream, request.encode(), CompareResponse.BYTES_MAX, limit));
   }
 
   /** Reduces the number of items in a request, so that its messages pass a relay's limit. */
@@ -58,23 +55,11 @@ final class ExchangeProtocol {
   }
 
   private void serve(Stream stream) {
-    PeerId peer = stream.remotePeer();
-    if (!limiter.tryAcquire(peer)) {
-      stream.reset();
-      return;
-    }
-    stream
-        .readToEnd(ExchangeRequest.BYTES_MAX, REQUEST_LIMIT)
-        .thenCompose(message -> responder.apply(peer, ExchangeRequest.decode(message)))
-        .whenComplete(
-            (response, failure) -> {
-              limiter.release(peer);
-              if (failure == null) {
-                stream.write(response);
-                stream.closeWrite();
-              } else {
-                stream.reset();
-              }
-            });
+    SingleMessages.serve(
+        stream,
+        limiter,
+        ExchangeRequest.BYTES_MAX,
+        REQUEST_LIMIT,
+        message -> responder.apply(stream.remotePeer(), ExchangeRequest.decode(message)));
   }
 }

@@ -11,6 +11,7 @@ import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.Sharing;
 import io.defradb.replication.digest.HeadSelection;
 import io.defradb.replication.digest.HeadSets;
 import io.defradb.replication.replicator.ReplicatorTargets;
@@ -74,13 +75,14 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
       Database database,
       SubscribedTopics subscriptions,
       HeadSets sets,
+      Sharing sharing,
       Function<PeerId, CompletionStage<Principal>> identities,
       DocumentFetcher fetcher,
       Executor workers) {
     this.host = host;
     this.subscriptions = subscriptions;
     this.sets = sets;
-    this.heads = new VisibleHeads(sets, identities);
+    this.heads = new VisibleHeads(sets, sharing, identities);
     this.missing = new MissingDocuments(database, fetcher, workers, host.loop());
     this.protocol = new ExchangeProtocol(host, this::respond);
     host.listen(this);

@@ -7,6 +7,7 @@ import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.Sharing;
 import io.defradb.replication.digest.ChainHeads;
 import io.defradb.replication.digest.HeadSelection;
 import io.defradb.replication.digest.HeadSet;
@@ -24,8 +25,9 @@ import java.util.function.Predicate;
  * one, a trusted replicator target may learn everything, other peers the documents that their
  * identity may read. A peer's identity is requested only when a decision needs it.
  */
-final class VisibleHeads {
+public final class VisibleHeads {
   private final HeadSets sets;
+  private final Sharing sharing;
   private final Function<PeerId, CompletionStage<Principal>> identities;
 
   /** The direction of a transfer. It decides whether documents without an owner are visible. */
@@ -42,8 +44,10 @@ final class VisibleHeads {
     PULL
   }
 
-  VisibleHeads(HeadSets sets, Function<PeerId, CompletionStage<Principal>> identities) {
+  VisibleHeads(
+      HeadSets sets, Sharing sharing, Function<PeerId, CompletionStage<Principal>> identities) {
     this.sets = sets;
+    this.sharing = sharing;
     this.identities = identities;
   }
 
@@ -53,8 +57,7 @@ final class VisibleHeads {
    */
   <T> CompletionStage<T> read(
       PeerId peer, String collectionId, Use use, Function<HeadSet, T> task) {
-    return sets.query(
-            transaction -> isOpen(transaction, peer, collection(transaction, collectionId)))
+    return sets.query(transaction -> isOpen(transaction, peer, compared(transaction, collectionId)))
         .thenCompose(
             isOpen ->
                 isOpen
@@ -64,6 +67,22 @@ final class VisibleHeads {
             principal ->
                 sets.read(
                     transaction -> select(transaction, peer, principal, collectionId, use), task));
+  }
+
+  /** Returns a collection that is sent unfiltered. Throws COLLECTION_NOT_FOUND for any other. */
+  private CollectionVersion compared(Transaction transaction, String collectionId) {
+    CollectionVersion collection = collection(transaction, collectionId);
+    if (sharing.sentFilter(collection).filter(Sharing.UNFILTERED::equals).isEmpty()) {
+      throw new DefraException(ErrorCode.COLLECTION_NOT_FOUND, "collection not found");
+    }
+    return collection;
+  }
+
+  /** Returns a test for the documents that may be named to a peer that fetches them. */
+  public static Predicate<DocId> listedTo(
+      Transaction transaction, PeerId peer, Principal principal, String collectionId) {
+    HeadSelection selection = select(transaction, peer, principal, collectionId, Use.PULL);
+    return selection.isVisible().and(selection.isListed());
   }
 
   /** Returns a collection. Throws COLLECTION_NOT_FOUND. */

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * for such calls from peers.
  */
 public final class PushLogSender {
-  private static final String PUSH_LOG = "PushLog";
+  public static final String PUSH_LOG = "PushLog";
   private static final String GET_IDENTITY = "GetIdentity";
   private static final String REFUSED = "Refused";
   private static final String PROBLEMS = "Problems";

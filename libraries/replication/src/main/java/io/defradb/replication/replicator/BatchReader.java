@@ -15,6 +15,7 @@ import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.pushlog.BundledBlocks;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.replication.replicator.DocumentSelection.Occasion;
@@ -264,13 +265,7 @@ final class BatchReader {
       note(docId, entry, documents);
       return;
     }
-    String collectionId =
-        transaction
-            .catalog()
-            .byVersionId(entry.schemaVersionId())
-            .map(CollectionVersion::collectionId)
-            .orElseGet(
-                () -> docId == null ? "" : transaction.commits().collectionOf(docId).orElse(""));
+    String collectionId = LoggedCollection.id(transaction, entry);
     if (!state.collectionIds().contains(collectionId)
         || isAhead(docId, state.backfill().get(collectionId))) {
       return;

@@ -1,5 +1,7 @@
 package io.defradb.replication.replicator;
 
+import io.defradb.replication.Sharing;
+
 /**
  * The filter condition that limits which documents of one collection a replicator pushes to its
  * peer. A removed one stays as {@link #NONE} until all existing documents were pushed, so that it
@@ -11,7 +13,7 @@ package io.defradb.replication.replicator;
  */
 record CollectionFilter(String json, boolean wasWhole) {
   /** The filter that all documents match. */
-  static final String NONE = "{}";
+  static final String NONE = Sharing.UNFILTERED;
 
   boolean isRemoved() {
     return json.equals(NONE);

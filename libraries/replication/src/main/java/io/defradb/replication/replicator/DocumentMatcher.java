@@ -1,8 +1,10 @@
 package io.defradb.replication.replicator;
 
+import io.defradb.acp.Principal;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.DocumentFilter;
+import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * caches the compiled filters. A filter is compiled again when the collections change. For one
  * thread at a time.
  */
-final class DocumentMatcher {
+public final class DocumentMatcher {
   private final FilterCompiler compiler;
 
   /** The compiled filters by collection ID. */
@@ -65,6 +67,19 @@ final class DocumentMatcher {
       throw Objects.requireNonNull(usable.misfit);
     }
     return usable.test.predicate().test(name -> document.value(collection.place(name)));
+  }
+
+  /** Returns whether a document exists and matches. A deleted document has its last values. */
+  public static boolean matches(
+      Transaction transaction,
+      CollectionVersion collection,
+      DocumentFilter.Test filter,
+      DocId docId) {
+    return transaction
+        .documents(Principal.NODE)
+        .get(collection, docId, true)
+        .filter(document -> filter.predicate().test(name -> document.value(collection.place(name))))
+        .isPresent();
   }
 
   private CompiledFilter compiled(

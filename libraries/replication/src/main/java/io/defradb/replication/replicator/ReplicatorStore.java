@@ -9,6 +9,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.schema.CollectionVersion;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -176,6 +177,16 @@ final class ReplicatorStore {
   static List<String> rejected(LocalState local, PeerId peer) {
     byte[] prefix = rejectedPrefix(peer);
     return names(prefix, local.list(Space.REPLICATOR, prefix));
+  }
+
+  /** Returns the first names of each kind: pending, rejected, and not shown by the peer. */
+  static List<String> unconfirmed(LocalState local, PeerId peer) {
+    List<String> names = new ArrayList<>();
+    for (byte[] prefix :
+        List.of(pendingPrefix(peer), rejectedPrefix(peer), ProblemStore.unshownPrefix(peer))) {
+      names.addAll(names(prefix, local.list(Space.REPLICATOR, prefix, ReplicatorTask.PENDING_MAX)));
+    }
+    return names;
   }
 
   /** Adds rejected names and removes those that the peer has accepted since. */

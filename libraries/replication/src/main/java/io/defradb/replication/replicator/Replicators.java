@@ -22,7 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,6 +30,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -140,9 +141,9 @@ public final class Replicators implements AutoCloseable {
         store.change(
             target.id(),
             known ->
-                trusting(
-                    filtered(
-                        added(
+                ReplicatorChanges.trusting(
+                    ReplicatorChanges.filtered(
+                        ReplicatorChanges.added(
                             known, target, docIds.isEmpty() ? ids : Set.of(), docIds, lastSeq, now),
                         known,
                         filtersById),
@@ -179,80 +180,9 @@ public final class Replicators implements AutoCloseable {
     return checked;
   }
 
-  /**
-   * Sets filters. The existing documents of a collection are tested again if its filter changes.
-   *
-   * @param known the state before; {@code null} if the replicator is new
-   * @param filters by collection ID
-   */
-  private static ReplicatorState filtered(
-      ReplicatorState state, @Nullable ReplicatorState known, Map<String, String> filters) {
-    var all = new TreeMap<>(state.filters());
-    List<String> changed = new ArrayList<>();
-    filters.forEach(
-        (id, json) -> {
-          CollectionFilter last = all.get(id);
-          if (json.equals(last == null ? CollectionFilter.NONE : last.json())) {
-            return;
-          }
-          changed.add(id);
-          boolean wasWhole = last == null ? known != null && known.hasPushed(id) : last.wasWhole();
-          all.put(id, new CollectionFilter(json, wasWhole));
-        });
-    return state.withFilters(all).again(changed);
-  }
-
-  /** Sets whether the peer is trusted. If it becomes trusted, withheld documents are pushed. */
-  private static ReplicatorState trusting(
-      ReplicatorState state, @Nullable Boolean trusted, Set<String> protectedIds) {
-    return trusted == null || trusted == state.isTrusted()
-        ? state
-        : state.withTrusted(trusted).again(protectedIds);
-  }
-
   /** Starts pushing to a peer without changing whether it is trusted, and without new filters. */
   public void set(PeerAddresses target, List<String> collections, List<String> docIds) {
     set(target, collections, docIds, null, Map.of());
-  }
-
-  private static ReplicatorState added(
-      @Nullable ReplicatorState known,
-      PeerAddresses target,
-      Set<String> collectionIds,
-      List<String> docIds,
-      long lastSeq,
-      Instant now) {
-    List<String> addresses = new ArrayList<>();
-    target.addresses().forEach(address -> addresses.add(address.toString()));
-    if (known == null) {
-      var backfill = new TreeMap<String, String>();
-      collectionIds.forEach(id -> backfill.put(id, ""));
-      return new ReplicatorState(
-          addresses,
-          new TreeSet<>(collectionIds),
-          new TreeSet<>(docIds),
-          true,
-          now,
-          lastSeq,
-          backfill);
-    }
-    known.addresses().stream().filter(text -> !addresses.contains(text)).forEach(addresses::add);
-    var allCollections = new TreeSet<>(known.collectionIds());
-    var allDocuments = new TreeSet<>(known.docIds());
-    var backfill = new TreeMap<>(known.backfill());
-    collectionIds.stream().filter(allCollections::add).forEach(id -> backfill.put(id, ""));
-    allDocuments.addAll(docIds);
-    return new ReplicatorState(
-        addresses,
-        allCollections,
-        allDocuments,
-        known.isActive(),
-        known.since(),
-        known.cursor(),
-        backfill,
-        known.isTrusted(),
-        known.reader(),
-        known.filters());
   }
 
   /**
@@ -273,7 +203,7 @@ public final class Replicators implements AutoCloseable {
               if (known == null) {
                 throw new DefraException(ErrorCode.KEY_NOT_FOUND, "replicator not found");
               }
-              ReplicatorState rest = removed(known, collections, ids, docIds);
+              ReplicatorState rest = ReplicatorChanges.removed(known, collections, ids, docIds);
               return rest.isEmpty() ? null : rest;
             });
     use(peer, left);
@@ -281,19 +211,46 @@ public final class Replicators implements AutoCloseable {
 
   /** Removes deleted collections from every replicator. */
   public synchronized void forget(Set<String> collectionIds) {
-    for (PeerId peer : store.all().keySet()) {
-      ReplicatorState left =
-          store.change(
-              peer,
-              known -> {
-                if (known == null || Collections.disjoint(known.collectionIds(), collectionIds)) {
-                  return known;
-                }
-                ReplicatorState rest =
-                    removed(known, List.copyOf(collectionIds), collectionIds, List.of());
-                return rest.isEmpty() ? null : rest;
-              });
-      use(peer, left);
+    store.all().keySet().forEach(peer -> removeIf(peer, collectionIds::contains));
+  }
+
+  /** Removes the collections with the selected IDs from a peer's replicator, if it has one. */
+  public synchronized void removeIf(PeerId peer, Predicate<String> isRemoved) {
+    ReplicatorState left =
+        store.change(
+            peer,
+            known -> {
+              List<String> ids =
+                  known == null
+                      ? List.of()
+                      : known.collectionIds().stream().filter(isRemoved).toList();
+              if (known == null || ids.isEmpty()) {
+                return known;
+              }
+              ReplicatorState rest =
+                  ReplicatorChanges.removed(known, ids, Set.copyOf(ids), List.of());
+              return rest.isEmpty() ? null : rest;
+            });
+    use(peer, left);
+  }
+
+  /** Pushes all documents to a peer again, because it has lost some. */
+  public synchronized void pushAgain(PeerId peer) {
+    use(
+        peer,
+        store.change(peer, known -> known == null ? null : known.again(known.collectionIds())));
+  }
+
+  /** Pushes some documents to a peer again. */
+  public synchronized void pushAgain(PeerId peer, Collection<String> docIds) {
+    use(peer, store.change(peer, known -> known, docIds, Set.of()));
+  }
+
+  /** Stops pushing to a peer until {@link #set} is called. Its progress stays stored. */
+  public synchronized void suspend(PeerId peer) {
+    ReplicatorTask task = tasks.remove(peer);
+    if (task != null) {
+      task.stop();
     }
   }
 
@@ -322,37 +279,6 @@ public final class Replicators implements AutoCloseable {
       }
       SentDocuments.remove(database, peer, lost);
     }
-  }
-
-  private static ReplicatorState removed(
-      ReplicatorState known, List<String> collections, Set<String> ids, List<String> docIds) {
-    var leftCollections = new TreeSet<>(known.collectionIds());
-    var leftDocuments = new TreeSet<>(known.docIds());
-    var backfill = new TreeMap<>(known.backfill());
-    var filters = new TreeMap<>(known.filters());
-    if (!docIds.isEmpty()) {
-      docIds.forEach(leftDocuments::remove);
-    } else if (collections.isEmpty()) {
-      leftCollections.clear();
-      leftDocuments.clear();
-      backfill.clear();
-      filters.clear();
-    } else {
-      leftCollections.removeAll(ids);
-      backfill.keySet().removeAll(ids);
-      filters.keySet().removeAll(ids);
-    }
-    return new ReplicatorState(
-        known.addresses(),
-        leftCollections,
-        leftDocuments,
-        known.isActive(),
-        known.since(),
-        known.cursor(),
-        backfill,
-        known.isTrusted(),
-        known.reader(),
-        filters);
   }
 
   private static List<CollectionVersion> collections(Transaction transaction, List<String> names) {

@@ -12,10 +12,10 @@ import io.defradb.ipld.CborWriter;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.LogPosition;
 import io.defradb.replication.docsync.HeadSource;
 import io.defradb.replication.rpc.RpcClient;
 import io.defradb.schema.CollectionVersion;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -98,7 +98,7 @@ public final class SentCommits {
     try (Transaction transaction = database.begin(true)) {
       LogReader log = transaction.log();
       long newest = log.newestSeq();
-      long last = in.arrayHeader() == 0 ? newest : seq(in.bytes(), log);
+      long last = in.arrayHeader() == 0 ? newest : LogPosition.seq(in.bytes(), log);
       long end = Math.min(newest, last + ENTRIES_MAX);
       var origin = new Origin.Remote(caller.toString());
       Map<Cid, LogEntry> sent = new LinkedHashMap<>();
@@ -122,7 +122,7 @@ public final class SentCommits {
                           commits.add(
                               new SentCommit(
                                   found.collectionId(), found.name(), entry.docId(), cid))));
-      return new SentPage(position(last, log), last < newest, commits);
+      return new SentPage(LogPosition.after(last, log), last < newest, commits);
     }
   }
 
@@ -136,25 +136,5 @@ public final class SentCommits {
             .byVersionId(entry.schemaVersionId())
             .flatMap(version -> catalog.activeById(version.collectionId()))
             .filter(active -> active.policy() == null);
-  }
-
-  /** Returns the position after an entry: its number, and its time to recognize another log. */
-  private static Bytes position(long seq, LogReader log) {
-    return log.entry(seq)
-        .map(
-            entry ->
-                Bytes.wrap(
-                    ByteBuffer.allocate(2 * Long.BYTES)
-                        .putLong(seq)
-                        .putLong(entry.time().toEpochMilli())
-                        .array()))
-        .orElse(Bytes.EMPTY);
-  }
-
-  /** Returns the number of a position's entry; 0 if this node was restored to before it. */
-  private static long seq(Bytes position, LogReader log) {
-    long seq =
-        position.length() < Long.BYTES ? 0 : ByteBuffer.wrap(position.unsafeArray()).getLong();
-    return seq > 0 && position(seq, log).equals(position) ? seq : 0;
   }
 }

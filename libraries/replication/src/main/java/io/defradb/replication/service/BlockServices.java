@@ -36,7 +36,7 @@ final class BlockServices implements AutoCloseable {
     client = new RpcClient(host);
     identities = new PeerIdentities(client, host.id(), policy.provenIdentity(), context.clock());
     host.listen(identities);
-    visibleHeads = new AccessCheckedHeads(database, identities::of, workers);
+    visibleHeads = new AccessCheckedHeads(database, context.sharing(), identities::of, workers);
     var guard = new AccessCheckedKeys(database, identities, workers);
     keys =
         policy.hasKeyExchange()

@@ -5,6 +5,7 @@ import io.defradb.db.Database;
 import io.defradb.engine.DaemonThreads;
 import io.defradb.event.EventBus;
 import io.defradb.libp2p.host.Host;
+import io.defradb.replication.Sharing;
 import java.time.InstantSource;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -13,16 +14,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * The resources that all replication services of one database share. Closing it closes the network
- * and the workers.
+ * The resources that all replication services of one database share. Closing it stops the workers.
  *
  * @param workers run the tasks that read or write the store
  * @param key the private key of the peer ID
  */
 record PeerContext(
-    PeerNetwork network,
+    Host host,
     ExecutorService workers,
     ReplicationSettings settings,
+    Sharing sharing,
     PrivateKey key,
     Database database,
     EventBus events,
@@ -46,13 +47,8 @@ record PeerContext(
     return executor;
   }
 
-  Host host() {
-    return network.host();
-  }
-
   @Override
   public void close() {
-    network.close();
     workers.shutdown();
     try {
       workers.awaitTermination(10, TimeUnit.SECONDS);

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class PeerNetwork implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("net");
-  private static final String AGENT = "defradb-jvm@0.2.0";
+  static final String AGENT = "defradb-jvm@0.2.0";
   private static final int LOOPS_MAX = 4;
 
   private final NetworkHost host;

@@ -59,8 +59,12 @@ final class PeerReplication implements Replication {
   private final ExecutorService workers;
   private final Ping ping;
 
-  PeerReplication(PeerContext context, ReceivingServices receiving, PushingServices pushing) {
-    this.network = context.network();
+  PeerReplication(
+      PeerNetwork network,
+      PeerContext context,
+      ReceivingServices receiving,
+      PushingServices pushing) {
+    this.network = network;
     this.database = context.database();
     this.subscriptions = receiving.subscriptions;
     this.documentSync = receiving.documentSync;

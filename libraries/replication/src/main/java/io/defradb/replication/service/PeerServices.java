@@ -10,6 +10,7 @@ import io.defradb.libp2p.protocol.bitswap.BitswapStats;
 import io.defradb.libp2p.protocol.gossipsub.GossipStats;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Replication;
+import io.defradb.replication.Sharing;
 import io.defradb.replication.clone.ClonedPeers;
 import io.defradb.replication.docsync.SubscribedDocumentSync;
 import io.defradb.replication.headexchange.HeadExchange;
@@ -80,13 +81,15 @@ public final class PeerServices implements AutoCloseable {
       InstantSource clock,
       RandomGenerator random) {
     this.network = network;
-    context = new PeerContext(network, workers, config, key, database, events, clock, random);
+    context =
+        new PeerContext(
+            network.host(), workers, config, Sharing.ALL, key, database, events, clock, random);
     gossip = new GossipServices(context);
     blocks = new BlockServices(context, gossip);
     receiving = new ReceivingServices(context, gossip, blocks);
     pushing = new PushingServices(context, gossip, blocks, receiving);
     announcing = new AnnouncingServices(context, gossip, blocks, pushing);
-    replication = new PeerReplication(context, receiving, pushing);
+    replication = new PeerReplication(network, context, receiving, pushing);
     periodicTasks = new PeriodicTasks(network.host().loop(), workers, maintenanceTasks());
   }
 
@@ -211,6 +214,7 @@ public final class PeerServices implements AutoCloseable {
     pushing.close();
     blocks.close();
     gossip.close();
+    network.close();
     context.close();
   }
 }

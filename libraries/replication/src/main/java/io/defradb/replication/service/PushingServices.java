@@ -8,6 +8,8 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.PeerStatus;
 import io.defradb.replication.access.PeerIdentities;
 import io.defradb.replication.clone.ClonedPeers;
+import io.defradb.replication.pull.PageReader;
+import io.defradb.replication.pull.PullServer;
 import io.defradb.replication.pushlog.PushLogSender;
 import io.defradb.replication.pushlog.ResumingPushes;
 import io.defradb.replication.replicator.FilterCompiler;
@@ -20,7 +22,10 @@ import io.defradb.v019.json.JsonBody;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/** Creates and closes the replicators, and the recovery of lost commits from their targets. */
+/**
+ * Creates and closes the replicators, the server for pulls, and the recovery of lost commits from
+ * their targets.
+ */
 final class PushingServices implements AutoCloseable {
   final FilterCompiler filters;
   final PushTarget target;
@@ -28,6 +33,7 @@ final class PushingServices implements AutoCloseable {
   final CommitRecovery recovery;
   final ClonedPeers clones;
   private final PeerIdentities identities;
+  private final PullServer pullServer;
 
   PushingServices(
       PeerContext context,
@@ -74,6 +80,13 @@ final class PushingServices implements AutoCloseable {
             new CommitReturn(database, receiving.documentSync, replicators, did, workers),
             workers);
     host.listen(recovery);
+    pullServer =
+        new PullServer(
+            host,
+            new PageReader(database, context.sharing(), filters),
+            context.events(),
+            identities::prove,
+            workers);
   }
 
   /** Returns the progress of each replicator, with the problems of its peer's identity. */
@@ -92,6 +105,7 @@ final class PushingServices implements AutoCloseable {
 
   @Override
   public void close() {
+    pullServer.close();
     replicators.close();
   }
 }

@@ -11,6 +11,7 @@ import io.defradb.libp2p.protocol.gossipsub.TopicMessage;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.FetchedDocument;
+import io.defradb.replication.Sharing;
 import io.defradb.replication.digest.HeadSets;
 import io.defradb.replication.docsync.DocumentSync;
 import io.defradb.replication.headexchange.HeadExchange;
@@ -25,6 +26,7 @@ import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
@@ -43,12 +45,14 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
   final DocumentSync documentSync;
   final HeadReports reports;
   private final HeadExchange headExchange;
+  private final Sharing sharing;
   private volatile boolean isClosed;
 
   ReceivingServices(PeerContext context, GossipServices gossip, BlockServices blocks) {
     Host host = context.host();
     Database database = context.database();
     Executor workers = context.workers();
+    sharing = context.sharing();
     String did = context.settings().policy().did();
     merges = new MergeQueue(database, workers, context.clock(), MERGES_MAX, did);
     receiver =
@@ -63,6 +67,10 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
     unshown = new UnshownDocuments(database, merges, blocks.visibleHeads, blocks.client, workers);
     sentCommits = new SentCommits(database, blocks.visibleHeads, blocks.client, workers);
     var handlers = new HashMap<>(PushLogSender.handlers(receiver, blocks.identities.handler()));
+    if (sharing != Sharing.ALL) {
+      handlers.computeIfPresent(
+          PushLogSender.PUSH_LOG, (method, handler) -> new ReceivedCollections(context, handler));
+    }
     handlers.put(UnshownDocuments.METHOD, unshown::respond);
     handlers.put(SentCommits.METHOD, sentCommits::respond);
     RpcServer.register(host, handlers);
@@ -88,12 +96,19 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
     var headSets = new HeadSets(database, workers);
     headExchange =
         new HeadExchange(
-            host, database, subscriptions, headSets, blocks.identities::of, this::fetch, workers);
+            host,
+            database,
+            subscriptions,
+            headSets,
+            sharing,
+            blocks.identities::of,
+            this::fetch,
+            workers);
     reports = new HeadReports(headSets, headExchange, unshown);
     host.listen(this);
   }
 
-  private CompletionStage<Bytes> receiveAnnounced(TopicMessage message) {
+  CompletionStage<Bytes> receiveAnnounced(TopicMessage message) {
     return receiver
         .receiveAnnounced(message.data(), message.sender(), message.author())
         .thenApply(done -> Bytes.EMPTY);
@@ -101,7 +116,9 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
 
   CompletionStage<List<FetchedDocument>> fetch(
       PeerId peer, CollectionVersion collection, List<DocumentHeads> documents) {
-    return documentSync.fetch(peer, collection, documents, Principal.ANONYMOUS);
+    return sharing.receives(collection)
+        ? documentSync.fetch(peer, collection, documents, Principal.ANONYMOUS)
+        : CompletableFuture.failedFuture(ReceivedCollections.rejection());
   }
 
   void start() {

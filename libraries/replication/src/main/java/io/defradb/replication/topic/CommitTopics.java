@@ -39,7 +39,7 @@ public final class CommitTopics {
   }
 
   /** Subscribes to the commits of a collection or document. Idempotent. */
-  void join(String id, RequestHandler receiver) {
+  public void join(String id, RequestHandler receiver) {
     topics.subscribe(topic(id), receiver);
   }
 

@@ -15,6 +15,7 @@ import io.defradb.libp2p.protocol.gossipsub.GossipSettings;
 import io.defradb.libp2p.protocol.gossipsub.GossipSub;
 import io.defradb.libp2p.protocol.identify.Identify;
 import io.defradb.libp2p.testing.MemoryHosts;
+import io.defradb.replication.Sharing;
 import io.defradb.replication.access.AccessCheckedHeads;
 import io.defradb.replication.pushlog.HeadFetcher;
 import io.defradb.replication.topic.RequestReplyTopics;
@@ -47,6 +48,7 @@ class DocumentSyncTest {
               replica.database(),
               new AccessCheckedHeads(
                   replica.database(),
+                  Sharing.ALL,
                   peer -> CompletableFuture.completedFuture(Principal.ANONYMOUS),
                   Runnable::run),
               new RequestReplyTopics(pubSub, host.id(), Runnable::run),

@@ -13,6 +13,7 @@ import io.defradb.libp2p.protocol.gossipsub.GossipSub;
 import io.defradb.libp2p.protocol.identify.Identify;
 import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.Sharing;
 import io.defradb.replication.access.AccessCheckedHeads;
 import io.defradb.replication.pushlog.HeadFetcher;
 import io.defradb.replication.topic.RequestReplyTopics;
@@ -65,7 +66,10 @@ class PeerHeadsTest {
         (collectionId, document, head, from, below) -> CompletableFuture.completedFuture(null);
     var reportedHeads =
         new AccessCheckedHeads(
-            replica.database(), peer -> CompletableFuture.completedFuture(known), Runnable::run);
+            replica.database(),
+            Sharing.ALL,
+            peer -> CompletableFuture.completedFuture(known),
+            Runnable::run);
     new DocumentSync(
             replica.database(),
             reportedHeads,

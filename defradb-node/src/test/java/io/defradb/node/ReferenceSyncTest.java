@@ -1,0 +1,79 @@
+package io.defradb.node;
+
+import static io.defradb.node.MixedFleet.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.defradb.embedded.DocumentCollection;
+import io.defradb.embedded.EmbeddedDatabase;
+import io.defradb.embedded.sync.Sync;
+import io.defradb.embedded.sync.SyncBuilder;
+import io.defradb.embedded.sync.SyncProblem;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Syncs an embedded database with the Go node, given as {@code -Dreference=<path>}. */
+@Tag("slow")
+class ReferenceSyncTest {
+  @TempDir Path root;
+
+  @Test
+  void givenAGoNode_whenBothSidesWriteOnlineAndOffline_thenBothHaveEverything() throws Exception {
+    try (var fleet = new MixedFleet(root);
+        var device = EmbeddedDatabase.builder().open()) {
+      MixedFleet.Peer hub = fleet.reference();
+      device.addSchema(MixedFleet.SDL);
+      DocumentCollection users = device.collection("User");
+      SyncBuilder builder = device.sync().with(hub.address()).pushAndPull("User");
+      IntStream.range(0, 300).forEach(i -> users.create(Map.of("n", i)));
+      String shared = users.create(Map.of("name", "Ada", "points", 1));
+      try (Sync sync = builder.start()) {
+        sync.awaitSynced(PATIENCE);
+        assertThat(hub.count()).isEqualTo(301);
+        String live = hub.create("{name:\"live\"}");
+        await().atMost(PATIENCE).until(() -> users.get(live).isPresent());
+      }
+      hub.update(shared, "{points:10}");
+      users.update(shared, Map.of("name", "Grace"));
+      String missed = hub.create("{name:\"missed\"}");
+
+      Sync sync = builder.start();
+      sync.awaitSynced(PATIENCE);
+      assertThat(users.get(shared).orElseThrow()).containsEntry("points", 11L);
+      assertThat(hub.users()).anyMatch(user -> user.contains("Grace"));
+      assertThat(sync.status().warnings())
+          .extracting(SyncProblem::cause)
+          .containsExactly("unlisted_documents");
+      hub.post(
+          "/p2p/replicators",
+          "{\"Info\":{\"ID\":\"" + sync.peerId() + "\"},\"Collections\":[\"User\"]}");
+      await().atMost(PATIENCE).until(() -> users.get(missed).isPresent());
+    }
+  }
+
+  @Test
+  void givenAGoNodeWithoutTheType_whenItAcknowledgesPushes_thenTheyStayPending() throws Exception {
+    try (var fleet = new MixedFleet(root);
+        var device = EmbeddedDatabase.builder().open()) {
+      MixedFleet.Peer hub = fleet.reference();
+      device.addSchema(SyncHub.NOTE);
+      device.collection("Note").create(Map.of("text", "a"));
+      Sync sync = device.sync().with(hub.address()).push("Note").start();
+      assertThatThrownBy(() -> sync.awaitSynced(Duration.ofSeconds(5)))
+          .hasMessageContaining("Pending: 1");
+      await()
+          .atMost(PATIENCE)
+          .until(() -> sync.status().problems().toString().contains("same type"));
+
+      hub.post("/schema", SyncHub.NOTE);
+      sync.awaitSynced(PATIENCE);
+      assertThat(hub.graphql("query{Note{text}}").get("Note")).hasSize(1);
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package io.defradb.embedded.sync;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * A running sync of an embedded database. It connects, transfers changes and reconnects in the
+ * background until it or its database is closed. Its progress is stored in the database.
+ * Thread-safe.
+ */
+public interface Sync extends AutoCloseable {
+  /** Returns the current status. */
+  SyncStatus status();
+
+  /**
+   * Calls a listener with the current status, and whenever the status has changed. All listeners
+   * run on one background thread, and may skip a status that lasted only a moment.
+   *
+   * @return a handle that removes the listener
+   */
+  Registration onStatus(Consumer<? super SyncStatus> listener);
+
+  /**
+   * Waits until the named peers have all earlier changes of this database, and this database has
+   * all earlier changes of the named and the connected peers. An unavailable peer is dialled at
+   * once.
+   *
+   * @throws io.defradb.error.DefraException with the code {@code PEER_TIMEOUT} and the cause, if
+   *     the time has passed. The sync continues
+   * @throws IllegalStateException if the sync is closed
+   */
+  void awaitSynced(Duration timeout) throws InterruptedException;
+
+  /** Returns the ID by which peers know this database. It stays the same after a restart. */
+  String peerId();
+
+  /**
+   * Returns the addresses at which peers can dial this database, with its peer ID. It has none
+   * unless it listens.
+   */
+  List<String> addresses();
+
+  /**
+   * Returns a hash of a collection's commits. It is equal on all peers with the same documents, and
+   * {@code defradb client p2p digest} shows that of a node.
+   *
+   * @throws io.defradb.error.DefraException if the collection does not exist
+   */
+  String digest(String collection);
+
+  /** Disconnects from all peers. Pending changes are pushed by the next sync. Idempotent. */
+  @Override
+  void close();
+
+  /** A registered listener. */
+  interface Registration extends AutoCloseable {
+    /** Removes the listener. */
+    @Override
+    void close();
+  }
+}

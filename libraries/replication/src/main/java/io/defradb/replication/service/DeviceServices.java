@@ -1,0 +1,159 @@
+package io.defradb.replication.service;
+
+import io.defradb.crypto.PrivateKey;
+import io.defradb.db.Database;
+import io.defradb.engine.DaemonThreads;
+import io.defradb.event.EventBus;
+import io.defradb.libp2p.TcpHost;
+import io.defradb.libp2p.address.Multiaddr;
+import io.defradb.libp2p.host.Host;
+import io.defradb.libp2p.host.NetworkHost;
+import io.defradb.libp2p.peer.PeerAddresses;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.libp2p.protocol.identify.Identify;
+import io.defradb.libp2p.protocol.ping.Ping;
+import io.defradb.libp2p.protocol.relay.RelayTransport;
+import io.defradb.replication.Problem;
+import io.defradb.replication.Sharing;
+import io.defradb.replication.docsync.PeerHeads;
+import io.defradb.replication.headexchange.DocumentFetcher;
+import io.defradb.replication.headexchange.HeadReports;
+import io.defradb.replication.replicator.FilterCompiler;
+import io.defradb.replication.replicator.Replicators;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Wires, starts and closes replication for an embedded database. Unlike a node, it joins no DHT,
+ * announces no commits and resumes no stored replicators, so it contacts only the peers that its
+ * caller names.
+ */
+public final class DeviceServices implements AutoCloseable {
+  private static final List<Duration> RETRY_INTERVALS =
+      List.of(
+          Duration.ofSeconds(2),
+          Duration.ofSeconds(10),
+          Duration.ofSeconds(30),
+          Duration.ofMinutes(2));
+
+  private final TcpHost tcp;
+  private final PeerContext context;
+  private final GossipServices gossip;
+  private final BlockServices blocks;
+  private final ReceivingServices receiving;
+  private final PushingServices pushing;
+  private final PeriodicTasks periodicTasks;
+
+  /** Creates the services; no peer is contacted yet. */
+  public DeviceServices(
+      Database database, EventBus events, PrivateKey key, PeerPolicy policy, Sharing sharing) {
+    var random = new SecureRandom();
+    InstantSource clock = InstantSource.system();
+    tcp = new TcpHost(key, random, clock, 1, DaemonThreads::new);
+    NetworkHost host = tcp.host();
+    Identify.serve(host, key, PeerNetwork.AGENT, clock);
+    Ping.serve(host);
+    RelayTransport.serve(host);
+    var settings =
+        new ReplicationSettings(ReplicationSettings.Topics.DEFAULT, RETRY_INTERVALS, policy);
+    context =
+        new PeerContext(
+            host,
+            PeerContext.newWorkers(),
+            settings,
+            sharing,
+            key,
+            database,
+            events,
+            clock,
+            random);
+    gossip = new GossipServices(context);
+    blocks = new BlockServices(context, gossip);
+    receiving = new ReceivingServices(context, gossip, blocks);
+    pushing = new PushingServices(context, gossip, blocks, receiving);
+    periodicTasks =
+        new PeriodicTasks(
+            host.loop(),
+            context.workers(),
+            List.of(
+                receiving.receiver::retryPendingCommits,
+                pushing.recovery::poll,
+                () -> host.loop().execute(host::refreshAddresses)));
+  }
+
+  /**
+   * Binds the addresses and starts the services. Throws {@code ADDRESS_IN_USE}.
+   *
+   * @param hasDiscovery whether to search the local network, unless only this machine can connect
+   */
+  public void start(List<Multiaddr> addresses, boolean hasDiscovery) {
+    tcp.host().bind(addresses);
+    receiving.start();
+    blocks.start();
+    periodicTasks.start();
+    if (hasDiscovery && tcp.host().listensBeyondLoopback()) {
+      tcp.discover();
+    }
+  }
+
+  public Host host() {
+    return context.host();
+  }
+
+  public FilterCompiler filters() {
+    return pushing.filters;
+  }
+
+  public Replicators replicators() {
+    return pushing.replicators;
+  }
+
+  /** Pushes collections to a peer. {@code filters} has a filter for the name of each. */
+  public void push(PeerAddresses peer, Map<String, String> filters) {
+    pushing.replicators.set(peer, List.copyOf(filters.keySet()), List.of(), null, filters);
+    pushing.recovery.resume(peer.id());
+  }
+
+  /** Returns the problems of the pushes to a peer. */
+  public List<Problem> pushProblems(PeerId peer) {
+    return pushing.status().stream()
+        .filter(status -> status.peerId().equals(peer.toString()))
+        .flatMap(status -> status.problems().stream())
+        .toList();
+  }
+
+  /** Receives the commits of a collection that connected peers announce by gossip. Idempotent. */
+  public void subscribe(String collectionId) {
+    gossip.commitTopics.join(
+        collectionId,
+        message ->
+            ReceivedCollections.check(context, message.data())
+                .thenCompose(accepted -> receiving.receiveAnnounced(message)));
+  }
+
+  public PeerHeads peerHeads() {
+    return gossip.heads;
+  }
+
+  public DocumentFetcher fetcher() {
+    return receiving::fetch;
+  }
+
+  public HeadReports reports() {
+    return receiving.reports;
+  }
+
+  @Override
+  public void close() {
+    periodicTasks.close();
+    receiving.close();
+    pushing.close();
+    blocks.close();
+    gossip.close();
+    tcp.close();
+    context.close();
+  }
+}

@@ -1,0 +1,104 @@
+package io.defradb.replication.sync;
+
+import io.defradb.db.Catalog;
+import io.defradb.db.Transaction;
+import io.defradb.embedded.spi.SyncProvider;
+import io.defradb.embedded.spi.SyncedDatabase;
+import io.defradb.embedded.sync.Sync;
+import io.defradb.embedded.sync.SyncSettings;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.libp2p.address.Multiaddr;
+import io.defradb.libp2p.peer.PeerKeys;
+import io.defradb.multiformats.Bytes;
+import io.defradb.replication.Sharing;
+import io.defradb.replication.pull.PullRequest;
+import io.defradb.replication.service.DeviceServices;
+import io.defradb.replication.service.PeerPolicy;
+import io.defradb.schema.CollectionVersion;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Validates the settings of an embedded database's sync, and starts it. */
+public final class EmbeddedSyncProvider implements SyncProvider {
+  @Override
+  public Sync start(SyncedDatabase database, SyncSettings settings, Runnable onClose) {
+    List<Multiaddr> peers = settings.peers().stream().map(EmbeddedSyncProvider::address).toList();
+    List<Multiaddr> listening =
+        settings.listenAddresses().stream().map(EmbeddedSyncProvider::address).toList();
+    var store = new SyncStore(database.database());
+    Bytes key = settings.peerKey();
+    var services =
+        new DeviceServices(
+            database.database(),
+            database.events(),
+            PeerKeys.decodePrivate(key == null ? store.peerKey() : key),
+            new PeerPolicy(database.identity(), true, settings.hasKeyExchange()),
+            new NamedCollections(settings));
+    try {
+      var context = new SyncContext(database.database(), settings, services, store, new Signal());
+      checkFilters(context);
+      services.start(listening, settings.hasDiscovery());
+      var sync = new RunningSync(context, peers, database.events(), onClose);
+      sync.start();
+      return sync;
+    } catch (RuntimeException | Error failure) {
+      services.close();
+      throw failure;
+    }
+  }
+
+  private static Multiaddr address(String text) {
+    try {
+      return Multiaddr.parse(text);
+    } catch (DefraException invalid) {
+      throw invalid.with(
+          "Expected", "the address of a peer port, such as /dns4/hub.example.org/tcp/9171");
+    }
+  }
+
+  /** Checks the filters of the existing collections. Others are checked when their types arrive. */
+  private static void checkFilters(SyncContext context) {
+    int bytes =
+        context.settings().pulled().values().stream()
+            .mapToInt(filter -> Bytes.utf8(filter).length())
+            .sum();
+    if (bytes > PullRequest.FILTER_BYTES_MAX
+        || context.settings().collections().size() > PullRequest.COLLECTIONS_MAX) {
+      throw new DefraException(
+          ErrorCode.TOO_LARGE,
+          "a sync has too many collections, or its filters are too long",
+          "MaxCollections",
+          PullRequest.COLLECTIONS_MAX,
+          "MaxFilterBytes",
+          PullRequest.FILTER_BYTES_MAX);
+    }
+    try (Transaction transaction = context.database().begin(true)) {
+      Catalog catalog = transaction.catalog();
+      for (Map<String, String> filters :
+          List.of(context.settings().pushed(), context.settings().pulled())) {
+        filters.forEach(
+            (name, filter) ->
+                catalog
+                    .activeByName(name)
+                    .ifPresent(
+                        collection ->
+                            context.services().filters().compile(collection, filter, catalog)));
+      }
+    }
+  }
+
+  /** Shares the collections that the application has named, in their directions. */
+  private record NamedCollections(SyncSettings settings) implements Sharing {
+    @Override
+    public Optional<String> sentFilter(CollectionVersion collection) {
+      return Optional.ofNullable(settings.pushed().get(collection.name()));
+    }
+
+    @Override
+    public boolean receives(CollectionVersion collection) {
+      return settings.pulled().containsKey(collection.name());
+    }
+  }
+}

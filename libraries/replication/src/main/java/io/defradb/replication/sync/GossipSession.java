@@ -1,0 +1,143 @@
+package io.defradb.replication.sync;
+
+import io.defradb.document.DocId;
+import io.defradb.libp2p.host.Connection;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.Problem;
+import io.defradb.replication.Sharing;
+import io.defradb.replication.digest.ChainHeads;
+import io.defradb.schema.CollectionVersion;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Syncs with a peer that lacks the pull protocol, such as the Go node. Its changes arrive by
+ * gossip, and the session regularly requests the heads of all local documents. That finds missed
+ * changes, and also checks the pushes, because the Go node acknowledges a commit before it merges
+ * it.
+ */
+final class GossipSession implements Session {
+  private static final Duration INTERVAL = Duration.ofSeconds(30);
+
+  /**
+   * A pause is longer by this multiple of the last comparison, which limits the load of large
+   * collections.
+   */
+  private static final int PAUSE_FACTOR = 20;
+
+  /** Number of comparisons after which an unmerged document is a problem, and is pushed again. */
+  private static final int UNMERGED_ATTEMPTS = 4;
+
+  private final SyncContext context;
+  private final LinkState state;
+  private final PeerRole role;
+  private final Connection connection;
+  private final IncomingDocuments incoming;
+  private final RetryTimer retries = new RetryTimer();
+  private int unmergedAttempts;
+
+  GossipSession(SyncContext context, LinkState state, PeerRole role, Connection connection) {
+    this.context = context;
+    this.state = state;
+    this.role = role;
+    this.connection = connection;
+    this.incoming = new IncomingDocuments(context, state, connection.remotePeer());
+  }
+
+  @Override
+  public void step() throws InterruptedException {
+    long round = state.requestedRound();
+    long start = System.nanoTime();
+    List<CollectionVersion> collections = context.collections();
+    role.push(collections.stream().filter(context::isPushed).toList());
+    var findings = new Findings(context, state, Map.of(), true);
+    findings.checkLocal();
+    incoming.retry();
+    Set<DocId> unmerged = new HashSet<>();
+    for (CollectionVersion collection : collections) {
+      List<DocId> found = compare(collection, subscribe(collection, findings));
+      unmerged.addAll(found);
+      if (!found.isEmpty() && unmergedAttempts >= UNMERGED_ATTEMPTS) {
+        pushAgain(collection, found, findings);
+      }
+    }
+    unmergedAttempts = unmerged.isEmpty() ? 0 : unmergedAttempts + 1;
+    findings.problems.addAll(incoming.problems());
+    state.publish(new LinkState.Report(true, true, findings.problems, findings.warnings, unmerged));
+    Duration pause = INTERVAL.plusNanos(PAUSE_FACTOR * (System.nanoTime() - start));
+    if (unmerged.isEmpty() && findings.problems.isEmpty()) {
+      state.complete(round);
+      retries.reset();
+    } else {
+      retries.backOff();
+      pause = retries.left();
+    }
+    state.pause(round, pause, () -> !connection.isOpen());
+  }
+
+  /** Subscribes to a collection if it is pulled without a filter, and returns whether it is. */
+  private boolean subscribe(CollectionVersion collection, Findings findings) {
+    String filter = context.pullFilter(collection);
+    if (filter.equals(Sharing.UNFILTERED)) {
+      context.services().subscribe(collection.collectionId());
+      findings.warnings.add(
+          state.problem(
+              "unlisted_documents",
+              collection.name(),
+              "",
+              "the peer cannot list its documents: those created while this database was not connected arrive only with their next change, or by a replicator on the peer to "
+                  + context.services().host().id()));
+      return true;
+    }
+    if (!filter.isEmpty()) {
+      findings.problems.add(
+          state.problem(
+              "invalid_filter",
+              collection.name(),
+              "",
+              "the peer cannot filter what it sends. Pull without a filter, or use a Java node of version 0.2 or later"));
+    }
+    return false;
+  }
+
+  /**
+   * Compares all local documents, and returns the acknowledged documents that the peer has not
+   * merged.
+   */
+  private List<DocId> compare(CollectionVersion collection, boolean isPulled)
+      throws InterruptedException {
+    var pushes = new PushCheck(context, connection.remotePeer(), collection);
+    var documents = new LocalDocuments(context, collection);
+    List<DocId> page = documents.next();
+    do { // even the response to an empty request shows that the peer knows of the subscription
+      Map<DocId, List<Cid>> heads =
+          state.signal.join(context.services().peerHeads().require(connection.remotePeer(), page));
+      if (isPulled && !incoming.isFull()) {
+        incoming.fetch(
+            collection,
+            page.stream()
+                .map(docId -> new ChainHeads(docId, heads.getOrDefault(docId, List.of())))
+                .toList());
+      }
+      pushes.check(page, heads);
+      page = documents.next();
+    } while (!page.isEmpty());
+    return pushes.unmerged();
+  }
+
+  private void pushAgain(CollectionVersion collection, List<DocId> unmerged, Findings findings) {
+    context
+        .services()
+        .replicators()
+        .pushAgain(connection.remotePeer(), unmerged.stream().map(DocId::text).toList());
+    findings.problems.add(
+        state.problem(
+            Problem.Cause.PUSH_FAILED.label(),
+            collection.name(),
+            unmerged.get(0).text(),
+            "the peer acknowledges the commits, but does not merge them. It needs the same type with the same history"));
+  }
+}

@@ -1,0 +1,45 @@
+package io.defradb.replication.sync;
+
+import io.defradb.db.Transaction;
+import io.defradb.document.DocId;
+import io.defradb.replication.digest.ChainHeads;
+import io.defradb.replication.pull.PullRequest;
+import io.defradb.schema.CollectionVersion;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Reads the IDs of a collection's documents page by page, also of deleted documents. Not
+ * thread-safe.
+ */
+final class LocalDocuments {
+  private final SyncContext context;
+  private final CollectionVersion collection;
+  private DocId last = ChainHeads.COLLECTION;
+
+  LocalDocuments(SyncContext context, CollectionVersion collection) {
+    this.context = context;
+    this.collection = collection;
+  }
+
+  /** Returns the next documents; none after the last. */
+  List<DocId> next() {
+    List<DocId> page = new ArrayList<>();
+    try (Transaction transaction = context.database().begin(true)) {
+      transaction
+          .commits()
+          .scanHeads(
+              collection,
+              last,
+              null,
+              (docId, heads) -> {
+                if (!docId.equals(last)) {
+                  page.add(docId);
+                  last = docId;
+                }
+                return page.size() < PullRequest.DOCUMENTS_MAX;
+              });
+    }
+    return page;
+  }
+}

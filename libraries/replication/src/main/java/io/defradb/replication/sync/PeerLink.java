@@ -1,0 +1,118 @@
+package io.defradb.replication.sync;
+
+import io.defradb.embedded.sync.SyncProblem;
+import io.defradb.engine.DaemonThreads;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.libp2p.host.Connection;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.problem.PushFailures;
+import io.defradb.replication.pull.PullServer;
+import io.defradb.replication.rpc.RpcServer;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The thread that keeps one peer in sync: it connects, runs a session, and starts again after a
+ * failure.
+ */
+final class PeerLink {
+  private static final Duration IDENTIFY_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
+
+  /** A session that has lasted this long resets the backoff. */
+  private static final Duration STABLE = Duration.ofSeconds(10);
+
+  final LinkState state;
+  final PeerRole role;
+  private final SyncContext context;
+  private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
+  private final RetryTimer retries = new RetryTimer();
+
+  PeerLink(SyncContext context, String name, PeerRole role) {
+    this.context = context;
+    this.role = role;
+    this.state = new LinkState(name, context.changes());
+  }
+
+  void start() {
+    new DaemonThreads("sync").newThread(this::run).start();
+  }
+
+  private void run() {
+    try {
+      while (!state.signal.isClosed()) {
+        long round = state.requestedRound();
+        attempt();
+        retries.backOff();
+        boolean wasConnected = isConnected();
+        state.pause(round, retries.left(), () -> !wasConnected && isConnected());
+      }
+    } catch (CancellationException | InterruptedException stopped) {
+      state.signal.close();
+    } finally {
+      ended.complete(null);
+    }
+  }
+
+  private void attempt() throws InterruptedException {
+    try {
+      exchange(role.connect(state));
+    } catch (RuntimeException failure) {
+      if (!state.signal.isClosed() && (role.isNamed() || isConnected())) {
+        boolean isConnected = isConnected();
+        SyncProblem problem =
+            isConnected
+                ? state.problem("pull_failed", "", "", String.valueOf(failure.getMessage()))
+                : state.problem(PushFailures.ofConnection(failure));
+        state.publish(
+            new LinkState.Report(
+                isConnected, false, List.of(problem), List.of(), state.report().unmerged()));
+      }
+    }
+  }
+
+  private void exchange(Connection connection) throws InterruptedException {
+    state.signal.await(
+        () -> !connection.protocols().isEmpty() || !connection.isOpen(), IDENTIFY_TIMEOUT);
+    if (connection.isOpen() && !connection.protocols().contains(RpcServer.PROTOCOL)) {
+      connection.close();
+      throw new DefraException(
+          ErrorCode.PROTOCOL_NOT_SPOKEN, "the peer does not serve the protocols of DefraDB v0.19");
+    }
+    if (!state.report().isConnected()) {
+      state.publish(
+          new LinkState.Report(true, false, List.of(), List.of(), state.report().unmerged()));
+    }
+    Session session =
+        connection.protocols().contains(PullServer.PROTOCOL)
+            ? new PullSession(context, state, role, connection)
+            : new GossipSession(context, state, role, connection);
+    long start = System.nanoTime();
+    try {
+      while (connection.isOpen()) {
+        session.step();
+      }
+    } finally {
+      if (connection.isLimited() || System.nanoTime() - start > STABLE.toNanos()) {
+        retries.reset();
+      }
+    }
+    throw new DefraException(ErrorCode.PEER_CLOSED, "the connection was closed");
+  }
+
+  boolean isConnected() {
+    PeerId id = role.id();
+    return id != null && context.services().host().isConnected(id);
+  }
+
+  /** Stops the thread, and waits until it has stopped using the database. */
+  void stop() {
+    state.signal.close();
+    ended.completeOnTimeout(null, STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+  }
+}
