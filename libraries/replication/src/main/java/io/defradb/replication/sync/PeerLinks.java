@@ -83,7 +83,7 @@ final class PeerLinks implements ConnectionListener, AutoCloseable {
             .filter(connection -> connection.protocols().contains(PullServer.PROTOCOL))
             .map(Connection::remotePeer)
             .collect(Collectors.toCollection(HashSet::new));
-    for (PeerLink link : links) { // the named peers come first
+    for (PeerLink link : all()) { // the named peers come first
       if (!local.remove(link.role.id()) && !link.role.isNamed()) {
         links.remove(link);
         link.stop();

@@ -93,7 +93,7 @@ final class StatusListeners {
       SyncStatus status = reader.read();
       pause = pause.plusNanos(PAUSE_FACTOR * (System.nanoTime() - start));
       if (status.pending() > 0 && !status.peers().isEmpty()) {
-        interval = PUSHING_INTERVAL;
+        interval = status.problems().isEmpty() ? PUSHING_INTERVAL : PAUSE_MAX;
       }
       deliver(status);
     } catch (DefraException failure) {
