@@ -176,6 +176,16 @@ class StreamingTaskTest {
   }
 
   @Test
+  void givenAReportedVersion_whenItsCollectionIsDroppedAndAddedAgain_thenBothAreReported() {
+    String drop = entry("schema", "A", 11, 11, 0, 1).replace("\"create\"", "\"delete\"");
+    log = once(entry("schema", "A", 10, 10, 0, 1), drop, entry("schema", "A", 12, 12, 0, 1));
+    goOnAt(at(9), A, B);
+    assertThat(read(Map.of("include.schema.changes", "true"), all -> all.size() > 2))
+        .extracting(record -> ((Struct) record.value()).getInt64("seq"))
+        .containsExactly(10L, 11L, 12L);
+  }
+
+  @Test
   void givenANodeThatIsBrokenForAMoment_whenQueriedAgain_thenTheTaskContinues() {
     failuresOfChanges.set(2);
     log = once(entry("document", "A", 10, 10, 0, 1));

@@ -55,7 +55,8 @@ public final class AuxiliaryEvents {
       List<SourceRecord> records) {
     Change<?> entry = change.last();
     if (change.op().equals(DocumentChange.SCHEMA)) {
-      String version = entry.schemaVersionId();
+      // The entry of a dropped collection names its last version, which may be reported already.
+      String version = entry.op() == Change.Op.DELETE ? "" : entry.schemaVersionId();
       String last = pending.getOrDefault(entry.collection(), reported.get(entry.collection()));
       if (version.equals(last)) {
         return false; // another change, such as an index
