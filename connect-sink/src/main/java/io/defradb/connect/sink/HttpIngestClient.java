@@ -172,14 +172,21 @@ final class HttpIngestClient implements IngestClient {
     writeIfAny(out, "owner", row.owner());
     writeIfAny(out, "table", row.table());
     writeIfAny(out, "missing", row.missing());
-    if (row.isKeepingMissing()) {
-      out.writeBooleanField("keepMissing", true);
+    if (!row.units().isEmpty()) {
+      nodes.defaultSerializeField("units", row.units(), out);
     }
+    writeIfAny(out, "decimals", row.decimals());
     writeIfAny(out, "unchanged", row.unchanged());
-    if (row.formerKey() != null) {
-      out.writeFieldName("formerKey");
-      row.formerKey().serialize(out, nodes);
-      out.writeBooleanField("deleteFormer", row.isDeletingFormer());
+    Row.KeyChange change = row.keyChange();
+    if (change.formerKey() != null) {
+      nodes.defaultSerializeField("formerKey", change.formerKey(), out);
+      out.writeBooleanField("deleteFormer", change.isDeletingFormer());
+    }
+    if (change.nextKey() != null) {
+      nodes.defaultSerializeField("nextKey", change.nextKey(), out);
+    }
+    if (change.position() != 0) {
+      out.writeNumberField("position", change.position());
     }
     out.writeEndObject();
   }

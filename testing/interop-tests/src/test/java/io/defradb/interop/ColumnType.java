@@ -27,7 +27,7 @@ record ColumnType(
   static final String DEFINITIONS =
       "CREATE EXTENSION hstore; CREATE TYPE mood AS ENUM ('sad', 'ok', 'very happy')";
 
-  private static final String JSON = "nullif(to_jsonb(%s), 'null')";
+  private static final String JSON = "to_jsonb(%s)";
   private static final List<String> WORDS =
       List.of(
           "",
@@ -35,6 +35,8 @@ record ColumnType(
           "null",
           "true",
           "007",
+          "1e3",
+          "-0",
           "-1.5",
           "Grüße",
           "東京",
@@ -49,7 +51,11 @@ record ColumnType(
           "00ff",
           "%_,{}");
   private static final String[] EXTREME_JSON = {
-    "{\"n\": 1234567890123456.78}", "[9007199254740993]", "12345678901234567890123", "[1e400]"
+    "{\"n\": 1234567890123456.78}",
+    "[9007199254740993]",
+    "12345678901234567890123",
+    "[1e400]",
+    "null"
   };
 
   static final List<ColumnType> ALL =
@@ -117,8 +123,8 @@ record ColumnType(
               "interval",
               "%s::interval",
               random -> random.nextInt(30) + " mons -3 days " + time(random)),
-          of("json", JSON, random -> json(random, 2), EXTREME_JSON),
-          of("jsonb", JSON, random -> json(random, 2), EXTREME_JSON),
+          of("json", JSON, ColumnType::json, EXTREME_JSON),
+          of("jsonb", JSON, ColumnType::json, EXTREME_JSON),
           of("hstore", JSON, random -> "a=>NULL, \"b c\"=>" + quoted(text(random))),
           of(
               "integer[]",
@@ -218,6 +224,12 @@ record ColumnType(
 
   private static String timestamp(Random random) {
     return date(random) + " " + time(random);
+  }
+
+  /** Returns any JSON but {@code null}, which is one of the extreme values. */
+  private static String json(Random random) {
+    String json = json(random, 2);
+    return json.equals("null") ? "[null]" : json;
   }
 
   private static String json(Random random, int depth) {

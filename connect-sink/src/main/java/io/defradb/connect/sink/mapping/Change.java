@@ -99,9 +99,30 @@ record Change(
     return namespace == null ? table : namespace + "." + table;
   }
 
+  /** Returns the position of a change event in PostgreSQL's log; 0 for other records. */
+  long position() {
+    return envelope != null && envelope.source().value("lsn") instanceof Number lsn
+        ? lsn.longValue()
+        : 0;
+  }
+
+  /** Returns whether the record says that its row existed before. */
+  boolean isOfExistingRow() {
+    return isDelete() || isUpdateEvent() || flattened("__op").equals("u");
+  }
+
+  /** Returns whether the record has a field that Debezium adds when it removes the envelope. */
+  boolean isMarkedAsFlattened() {
+    return envelope == null && fields != null && (fields.has("__op") || fields.has("__deleted"));
+  }
+
   /** Returns whether the record says that its row was inserted. */
   boolean isInsert() {
     return "c".equals(envelope == null ? flattened("__op") : envelope.op());
+  }
+
+  boolean isSnapshotEvent() {
+    return envelope != null && envelope.op().equals("r");
   }
 
   boolean isUpdateEvent() {

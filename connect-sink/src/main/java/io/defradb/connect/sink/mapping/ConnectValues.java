@@ -206,10 +206,17 @@ final class ConnectValues {
     return object;
   }
 
+  /** Returns a map's key as the name of a JSON property. */
+  private static String name(@Nullable Object key) {
+    boolean isLostByToString =
+        key instanceof byte[] || key instanceof ByteBuffer || key instanceof Date;
+    return isLostByToString ? plain(null, key).asText() : String.valueOf(key);
+  }
+
   private static ObjectNode object(@Nullable Schema schema, Map<?, ?> map) {
     Schema element = schema == null ? null : schema.valueSchema();
     ObjectNode object = JSON.objectNode();
-    map.forEach((key, item) -> object.set(String.valueOf(key), nested(element, item)));
+    map.forEach((key, item) -> object.set(name(key), nested(element, item)));
     return object;
   }
 }

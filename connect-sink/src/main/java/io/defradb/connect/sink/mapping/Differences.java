@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.document.FieldKind;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,25 @@ import org.jspecify.annotations.Nullable;
  */
 final class Differences {
   private Differences() {}
+
+  /**
+   * Adds a zero for each counter that an update has set to null, so that its former value is
+   * subtracted.
+   */
+  static void countNullAsZero(
+      ObjectNode increments,
+      Set<String> counters,
+      @Nullable RecordFields before,
+      RecordFields after) {
+    for (String name : counters) {
+      if (before != null
+          && before.value(name) != null
+          && after.has(name)
+          && after.value(name) == null) {
+        increments.put(name, 0);
+      }
+    }
+  }
 
   /**
    * Subtracts the former values from the increments.

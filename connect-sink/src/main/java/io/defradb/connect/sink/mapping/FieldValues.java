@@ -31,9 +31,16 @@ final class FieldValues {
   JsonNode toJson(String field, RecordFields.Entry entry, FieldKind kind) {
     Object value = entry.value();
     try {
-      return kind == FieldKind.BLOB && value instanceof CharSequence text
-          ? blob(text.toString())
-          : ConnectValues.toJson(entry.schema(), value, kind);
+      JsonNode json =
+          kind == FieldKind.BLOB && value instanceof CharSequence text
+              ? blob(text.toString())
+              : ConnectValues.toJson(entry.schema(), value, kind);
+      if (json.isNull() && value != null && !settings.isJsonNullAccepted()) {
+        throw new UnmappableRecordException(
+            "a JSON field cannot distinguish JSON null from SQL NULL: set json.null.as.null=true to"
+                + " store both as null, or send the column to a String field with field.rename");
+      }
+      return json;
     } catch (UnmappableRecordException e) {
       throw refused(e.text(), e.context(), e.getCause(), field, kind, value);
     } catch (RuntimeException e) {

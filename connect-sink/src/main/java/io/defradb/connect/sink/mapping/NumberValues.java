@@ -20,6 +20,13 @@ final class NumberValues {
   private static final JsonNodeFactory JSON = new JsonNodeFactory(true);
   private static final Pattern NUMBER =
       Pattern.compile("-?(0|[1-9][0-9]*)(\\.[0-9]+)?([eE][-+]?[0-9]+)?");
+
+  /**
+   * Matches numbers as databases print integers and decimals: without an exponent or a negative
+   * zero.
+   */
+  private static final Pattern PLAIN = Pattern.compile("(?!-[0.]+$)-?[0-9.]+");
+
   private static final double EXACT_MAX = 1L << 53;
 
   private NumberValues() {}
@@ -44,6 +51,9 @@ final class NumberValues {
 
   static JsonNode integer(Object value) {
     Number number = number(value);
+    if (value instanceof CharSequence text && !PLAIN.matcher(text).matches()) {
+      throw new UnmappableRecordException("an Int field would change the digits of a string");
+    }
     if (number instanceof BigInteger big) {
       number = new BigDecimal(big);
     }

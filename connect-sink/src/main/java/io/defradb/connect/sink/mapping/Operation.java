@@ -27,6 +27,7 @@ public record Operation(
 
   /** Returns whether the operation continues the document of another key. */
   public boolean isKeyChanged() {
-    return row.formerKey() != null && !row.formerKey().equals(key);
+    ObjectNode formerKey = row.keyChange().formerKey();
+    return formerKey != null && !formerKey.equals(key);
   }
 }

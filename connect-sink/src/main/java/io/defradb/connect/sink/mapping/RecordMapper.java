@@ -4,11 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.connect.sink.mapping.CollectionNames.Target;
+import io.defradb.connect.sink.settings.BinaryText;
 import io.defradb.connect.sink.settings.RelationKey;
 import io.defradb.connect.sink.settings.SinkSettings;
 import io.defradb.connect.sink.settings.SinkSettings.InsertMode;
 import io.defradb.connect.sink.settings.SinkSettings.KeyMode;
 import io.defradb.document.FieldKind;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -49,7 +51,7 @@ public final class RecordMapper {
   private final UnavailableValue placeholder;
   private final RowReader rows;
   private final Set<MetadataEvent> loggedKinds = EnumSet.noneOf(MetadataEvent.class);
-  private boolean isSchemalessLogged;
+  private final MappingWarnings warnings;
 
   public RecordMapper(SinkSettings settings, CollectionCatalog collectionCatalog) {
     this.settings = settings;
@@ -61,6 +63,7 @@ public final class RecordMapper {
     this.selection = new FieldSelection(settings);
     this.placeholder = new UnavailableValue(settings.placeholderBytes());
     this.rows = new RowReader(settings, keys, selection);
+    this.warnings = new MappingWarnings(settings);
   }
 
   /**
@@ -95,7 +98,6 @@ public final class RecordMapper {
     if (received == null || isIgnoredMetadata(record, received)) {
       return Optional.empty();
     }
-    warnIfSchemaless(record, received);
     Change renamed =
         selection
             .selected(record, withoutDeletedValues(received))
@@ -134,9 +136,15 @@ public final class RecordMapper {
                 .map(name -> allowed.getOrDefault(name, name))
                 .collect(Collectors.toSet()));
     RecordFields values = values(parsed.written(), parsed.keyFields());
-    return Optional.of(
+    if (settings.binaryText() == BinaryText.HEX) { // Another mode announces values in base64.
+      SchemalessEvents.requireNoEncodedDecimal(
+          parsed, field -> shapes.wouldCreate(collection, field));
+    }
+    Operation operation =
         shapes.map(
-            collection, parsed.keyFields(), values, shape -> operation(parsed, values, shape)));
+            collection, parsed.keyFields(), values, shape -> operation(parsed, values, shape));
+    warnings.log(parsed, operation, claims(record));
+    return Optional.of(operation);
   }
 
   /** Returns whether a record is metadata for which no collection was declared. */
@@ -156,17 +164,6 @@ public final class RecordMapper {
       LOG.info("Ignoring records of the kind {}, first seen in {}", kind, record.originalTopic());
     }
     return true;
-  }
-
-  private void warnIfSchemaless(SinkRecord record, Change change) {
-    if (!isSchemalessLogged && record.valueSchema() == null && !change.table().isEmpty()) {
-      isSchemalessLogged = true;
-      LOG.warn(
-          "The change events in {} have no schemas, so decimals cannot be told from strings, nor"
-              + " dates from integers. Set key.converter.schemas.enable=true and"
-              + " value.converter.schemas.enable=true in Debezium and in this sink.",
-          record.originalTopic());
-    }
   }
 
   /**
@@ -251,9 +248,10 @@ public final class RecordMapper {
       rows.absentFields(parsed, shape).forEach(document::putNull);
     }
     if (change.isUpdateEvent()
-        && !increments.isEmpty()
+        && !settings.incrementFields().isEmpty()
         && !isDocumentPerRecord()
         && rows.replacedKey(parsed, shape) == null) {
+      Differences.countNullAsZero(increments, settings.incrementFields(), change.before(), values);
       Differences.subtract(increments, change.before(), shape, fieldValues);
     }
     String op =
@@ -343,7 +341,11 @@ public final class RecordMapper {
       return Set.of();
     }
     Set<String> claims = new HashSet<>();
-    for (String value : header.value().toString().split(",", -1)) {
+    String listed =
+        header.value() instanceof byte[] bytes
+            ? new String(bytes, StandardCharsets.UTF_8)
+            : header.value().toString();
+    for (String value : listed.split(",", -1)) {
       if (value.startsWith(AFTER)) {
         String field = value.substring(AFTER.length());
         claims.add(settings.renamedFields().getOrDefault(field, field));

@@ -1,6 +1,7 @@
 package io.defradb.connect.sink.mapping;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -10,23 +11,40 @@ import org.jspecify.annotations.Nullable;
  *
  * @param keyFormat names and formats of the key's fields; empty = not checked
  * @param owner the topic or table that the collection is named after; empty = not checked
- * @param table the table, if the record lists all its columns; empty otherwise
+ * @param table the table, if the record is a delete or lists all its columns; empty otherwise
  * @param missing fields of the collection that the table does not have
- * @param isKeepingMissing whether missing fields keep their values, and only reveal renames
+ * @param units the unit or scale of each field whose stored value does not show it
+ * @param decimals key fields of an existing row whose strings may be decimals of another scale
  * @param unchanged fields whose values the record omits because they have not changed
- * @param formerKey the row's key before the change; {@code null} = not needed, or the row is new
- * @param isDeletingFormer whether the operation deletes the document of {@code formerKey}
  */
 public record Row(
     String keyFormat,
     String owner,
     String table,
     Set<String> missing,
-    boolean isKeepingMissing,
+    Map<String, String> units,
+    Set<String> decimals,
     Set<String> unchanged,
-    @Nullable ObjectNode formerKey,
-    boolean isDeletingFormer) {
+    KeyChange keyChange) {
+
+  /**
+   * The relation of a record to its row's other keys and deleted documents.
+   *
+   * @param formerKey the row's key before the change; {@code null} if unknown or not needed
+   * @param isDeletingFormer whether the operation deletes the document of {@code formerKey}
+   * @param nextKey the key with which the row of a delete continues; {@code null} if it is gone
+   * @param position the position of the event in the source's log, which the delete and the create
+   *     of a key change share; 0 if unknown
+   */
+  public record KeyChange(
+      @Nullable ObjectNode formerKey,
+      boolean isDeletingFormer,
+      @Nullable ObjectNode nextKey,
+      long position) {
+    public static final KeyChange NONE = new KeyChange(null, false, null, 0);
+  }
 
   /** The description for an operation that identifies its document by the DocID. */
-  public static final Row UNKNOWN = new Row("", "", "", Set.of(), false, Set.of(), null, false);
+  public static final Row UNKNOWN =
+      new Row("", "", "", Set.of(), Map.of(), Set.of(), Set.of(), KeyChange.NONE);
 }

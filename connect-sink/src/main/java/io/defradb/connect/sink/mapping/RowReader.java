@@ -1,6 +1,7 @@
 package io.defradb.connect.sink.mapping;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.defradb.connect.sink.mapping.Row.KeyChange;
 import io.defradb.connect.sink.settings.SinkSettings;
 import java.util.List;
 import java.util.Set;
@@ -14,13 +15,13 @@ final class RowReader {
   private final SinkSettings settings;
   private final KeyReader keys;
   private final FieldSelection selection;
-  private final FormerKeys formerKeys;
+  private final ChangedKeys changedKeys;
 
   RowReader(SinkSettings settings, KeyReader keys, FieldSelection selection) {
     this.settings = settings;
     this.keys = keys;
     this.selection = selection;
-    this.formerKeys = new FormerKeys(settings);
+    this.changedKeys = new ChangedKeys(settings);
   }
 
   /**
@@ -31,21 +32,29 @@ final class RowReader {
   Row describe(
       ParsedRecord parsed, RecordFields keyFields, ObjectNode key, CollectionSchema shape) {
     Change change = parsed.change();
-    boolean isFlattened = change.envelope() == null;
-    String table =
-        change.isDelete() ? "" : isFlattened ? flattenedTable(parsed.record()) : change.table();
-    Set<String> missing = table.isEmpty() ? new TreeSet<>() : absentFields(parsed, shape);
+    String table = table(parsed.record(), change);
+    Set<String> missing =
+        table.isEmpty() || change.isDelete() ? new TreeSet<>() : absentFields(parsed, shape);
     missing.removeAll(settings.renamedFields().keySet()); // the column exists under another name
-    ObjectNode replaced = settings.isDeleteEnabled() ? replacedKey(parsed, shape) : null;
     return new Row(
         settings.isShared() ? "" : KeyReader.format(keyFields, shape),
         parsed.owner(),
         table,
         missing,
-        isFlattened && !missing.isEmpty(), // a transform may have removed fields
+        ColumnUnits.of(keyFields, parsed.written(), shape),
+        !table.isEmpty() && change.isOfExistingRow()
+            ? ColumnUnits.possibleDecimals(keyFields, key)
+            : Set.of(),
         parsed.unchanged(),
-        replaced == null ? keyOfUnchanged(parsed, keyFields, key, shape) : replaced,
-        replaced != null);
+        keyChange(parsed, keyFields, key, shape));
+  }
+
+  /** Returns the table of a record that is a delete event or lists all columns; empty otherwise. */
+  private static String table(SinkRecord record, Change change) {
+    if (change.envelope() != null) {
+      return change.table();
+    }
+    return change.isRewrittenDelete() ? "" : flattenedTable(record);
   }
 
   /**
@@ -64,17 +73,24 @@ final class RowReader {
       return "";
     }
     for (Header header : record.headers()) {
-      if (header.value() instanceof List<?>) {
+      if (isList(header.value())) {
         return "";
       }
     }
     return value.substring(0, value.lastIndexOf('.'));
   }
 
+  /** Returns whether a header is a list, which some header converters leave unparsed. */
+  private static boolean isList(@Nullable Object header) {
+    return header instanceof List<?>
+        || (header instanceof String text && text.startsWith("["))
+        || (header instanceof byte[] bytes && bytes.length > 0 && bytes[0] == '[');
+  }
+
   /** Returns the former key if an update has changed it without a delete event; otherwise null. */
   @Nullable ObjectNode replacedKey(ParsedRecord parsed, CollectionSchema shape) {
     RecordFields key = parsed.keyFields();
-    RecordFields fields = key == null ? null : formerKeys.inBeforeImage(parsed.change(), key);
+    RecordFields fields = key == null ? null : changedKeys.inBeforeImage(parsed.change(), key);
     if (key == null || fields == null) {
       return null;
     }
@@ -83,19 +99,42 @@ final class RowReader {
   }
 
   /**
-   * Returns the key whose deleted document has the values that the record omits, or null. That is
-   * the record's own key if a source repeats an update after the row's delete.
+   * Describes where the node finds the values that a record omits. The former key is the record's
+   * own key if a source may be repeating an update after the row's delete.
    */
-  private @Nullable ObjectNode keyOfUnchanged(
+  private KeyChange keyChange(
       ParsedRecord parsed, RecordFields keyFields, ObjectNode key, CollectionSchema shape) {
+    Change change = parsed.change();
+    if (change.isDelete()) {
+      ObjectNode next = nextKey(parsed.record(), keyFields, shape);
+      return new KeyChange(null, false, next, change.position());
+    }
+    ObjectNode replaced = settings.isDeleteEnabled() ? replacedKey(parsed, shape) : null;
+    if (replaced != null) {
+      return new KeyChange(replaced, true, null, 0);
+    }
     if (parsed.unchanged().isEmpty()) {
-      return null;
+      return KeyChange.NONE;
     }
-    RecordFields former = formerKeys.inHeader(parsed.record(), keyFields);
-    if (former != null) {
-      return settings.isDeleteEnabled() ? keys.toJson(former, shape) : null;
+    RecordFields former = changedKeys.beforeCreate(parsed.record(), keyFields);
+    if (former == null) {
+      return change.isInsert()
+          ? KeyChange.NONE
+          : new KeyChange(key, false, null, change.position());
     }
-    return parsed.change().isInsert() ? null : key;
+    return settings.isDeleteEnabled()
+        ? new KeyChange(keys.toJson(former, shape), false, null, change.position())
+        : KeyChange.NONE;
+  }
+
+  private @Nullable ObjectNode nextKey(
+      SinkRecord delete, RecordFields keyFields, CollectionSchema shape) {
+    try {
+      RecordFields next = changedKeys.afterDelete(delete, keyFields);
+      return next == null ? null : keys.toJson(next, shape);
+    } catch (UnmappableRecordException | IllegalArgumentException | ArithmeticException invalid) {
+      return null; // The delete is still valid. The create is rejected if it depends on this key.
+    }
   }
 
   /**

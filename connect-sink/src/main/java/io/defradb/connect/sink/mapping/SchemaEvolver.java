@@ -37,6 +37,14 @@ final class SchemaEvolver {
     return shape == null ? collectionCatalog.refresh(collection) : shape;
   }
 
+  /** Returns whether a record with this field would add it to the collection. */
+  boolean wouldCreate(String collection, String field) {
+    CollectionSchema known = collectionCatalog.find(collection);
+    CollectionSchema now =
+        known != null && known.has(field) ? known : collectionCatalog.refresh(collection);
+    return now == null ? settings.isCreating() : settings.isEvolving() && !now.has(field);
+  }
+
   /**
    * Converts a record for its collection. If the collection must be created or extended, the record
    * is first converted with the future schema, so that a rejected record changes nothing on the

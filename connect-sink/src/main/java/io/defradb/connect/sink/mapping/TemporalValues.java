@@ -57,6 +57,26 @@ final class TemporalValues {
         : null;
   }
 
+  /**
+   * Returns the unit in which a numeric field stores a logical type; {@code null} if it is no time.
+   */
+  static @Nullable String unit(String type) {
+    return switch (type) {
+      case DEBEZIUM + "Date" -> "days";
+      case CONNECT + "Date",
+          CONNECT + "Time",
+          CONNECT + "Timestamp",
+          DEBEZIUM + "Time",
+          DEBEZIUM + "Timestamp" ->
+          "milliseconds";
+      case DEBEZIUM + "MicroTime", DEBEZIUM + "MicroTimestamp", DEBEZIUM + "MicroDuration" ->
+          "microseconds";
+      case DEBEZIUM + "NanoTime", DEBEZIUM + "NanoTimestamp", DEBEZIUM + "NanoDuration" ->
+          "nanoseconds";
+      default -> null;
+    };
+  }
+
   /** Returns a timestamp in UTC, the only format for keys. */
   static String utc(String text) {
     try {

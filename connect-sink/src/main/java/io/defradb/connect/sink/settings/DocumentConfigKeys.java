@@ -24,6 +24,7 @@ public final class DocumentConfigKeys {
   static final String BINARY = "binary.handling.mode";
   static final String PLACEHOLDER = "unavailable.value.placeholder";
   static final String SHARED = "collection.shared";
+  static final String JSON_NULL = "json.null.as.null";
   static final String ENCRYPT = "defradb.encrypt";
   public static final String ENCRYPT_FIELDS = "defradb.encrypt.fields";
   private static final String GROUP = "Documents";
@@ -215,6 +216,16 @@ public final class DocumentConfigKeys {
         16,
         Width.SHORT,
         "Shared collections");
+    def.define(
+        JSON_NULL,
+        Type.BOOLEAN,
+        false,
+        Importance.LOW,
+        "Whether a JSON column's value null is stored like SQL NULL. Otherwise it is rejected.",
+        GROUP,
+        17,
+        Width.SHORT,
+        "JSON null");
   }
 
   private static ConfigDef.Validator placeholder() {

@@ -24,6 +24,7 @@ import org.apache.kafka.common.config.AbstractConfig;
  * @param binaryText encoding of bytes in texts for Blob fields
  * @param placeholder Debezium's placeholder for omitted values: a text, or {@code hex:} and bytes
  * @param isShared whether several tables, and keys with different fields, may share a collection
+ * @param isJsonNullAccepted whether a JSON column's {@code null} may be stored like SQL NULL
  * @param isCreating whether to create missing collections; {@code isEvolving}: whether to add
  *     missing fields
  * @param incrementFields counter fields whose values are amounts to add
@@ -47,6 +48,7 @@ public record SinkSettings(
     BinaryText binaryText,
     String placeholder,
     boolean isShared,
+    boolean isJsonNullAccepted,
     List<RelationKey> relationKeys,
     boolean isCreating,
     boolean isEvolving,
@@ -131,6 +133,7 @@ public record SinkSettings(
         BinaryText.of(config.getString(DocumentConfigKeys.BINARY)),
         config.getString(DocumentConfigKeys.PLACEHOLDER),
         config.getBoolean(DocumentConfigKeys.SHARED),
+        config.getBoolean(DocumentConfigKeys.JSON_NULL),
         config.getList(DocumentConfigKeys.RELATION_FIELDS).stream()
             .map(RelationKey::parse)
             .toList(),

@@ -109,7 +109,7 @@ final class BatchWriter {
         && refused.operation() == 0
         && first != null
         && first.isKeyChanged()
-        && !first.row().isDeletingFormer();
+        && !first.row().keyChange().isDeletingFormer();
   }
 
   private static int half(Batch part) {

@@ -75,6 +75,27 @@ class EventKindsTest {
     assertThat(RecordMapperTest.map(log, KEY, value).document().has("amount")).isTrue();
   }
 
+  @Test
+  void givenADecimalWithoutItsSchema_whenAFieldWouldBeCreatedForIt_thenTheRecordIsRejected() {
+    Map<String, String> settings = Map.of("schema.evolution", "basic");
+    String event =
+        json("{'op':'c','source':{'connector':'postgresql','table':'t'},'after':{'%s':'B88='}}");
+
+    assertThatThrownBy(() -> RecordMapperTest.map(settings, KEY, event.formatted("unknown")))
+        .hasMessageContainingAll("schemas.enable=true", "Field: unknown");
+    assertThat(RecordMapperTest.map(settings, KEY, event.formatted("note")).document())
+        .hasToString(json("{'note':'B88='}"));
+  }
+
+  @Test
+  void givenACountedColumn_whenAnUpdateSetsItToNull_thenItsFormerValueIsSubtracted() {
+    String event = json("{'op':'u','source':{},'before':{'amount':5},'after':{'amount':null}}");
+    Operation operation =
+        RecordMapperTest.map(Map.of("crdt.increment.fields", "amount"), KEY, event);
+
+    assertThat(operation.increments().path("amount").asInt()).isEqualTo(-5);
+  }
+
   private static String json(String text) {
     return text.replace('\'', '"');
   }

@@ -61,6 +61,8 @@ class FieldValuesTest {
         "Boolean   | \"yes\"                       | neither true nor false",
         "Int       | 10.5                          | does not fit an Int field",
         "Int       | \"ten\"                       | not a number",
+        "Int       | \"1e3\"                       | change the digits",
+        "Int       | \"-0\"                        | field.rename",
         "Int       | true                          | not a number",
         "Int       | {\"a\":1}                     | not a number",
         "Float32   | 1e39                          | beyond what its field can hold",
@@ -142,6 +144,12 @@ class FieldValuesTest {
           .message()
           .doesNotContain("secret");
     }
+  }
+
+  @Test
+  void givenAMapWithBytesAsKeys_whenConverted_thenItsPropertiesAreNamedInHexadecimal() {
+    assertThat(convert("hex", FieldKind.STRING, null, Map.of(new byte[] {1, -1}, 2)))
+        .isEqualTo("{\"01ff\":2}");
   }
 
   private static JsonNode convert(FieldKind kind, String json) {

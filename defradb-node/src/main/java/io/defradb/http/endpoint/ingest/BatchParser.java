@@ -213,10 +213,13 @@ final class BatchParser {
     String owner = "";
     String table = "";
     Set<String> missing = Set.of();
-    boolean isKeepingMissing = false;
+    Map<String, String> units = Map.of();
+    Set<String> decimals = Set.of();
     Set<String> unchanged = Set.of();
     Bytes formerKey = null;
     boolean isDeletingFormer = false;
+    Bytes nextKey = null;
+    long position = 0;
     while (json.nextToken() == JsonToken.FIELD_NAME) {
       String name = json.currentName();
       json.nextToken();
@@ -225,15 +228,18 @@ final class BatchParser {
         case "owner" -> owner = text(name);
         case "table" -> table = text(name);
         case "missing" -> missing = texts(name);
-        case "keepMissing" -> isKeepingMissing = bool(name);
+        case "units" -> units = textsByName(name);
+        case "decimals" -> decimals = texts(name);
         case "unchanged" -> unchanged = texts(name);
         case "formerKey" -> formerKey = object(name);
         case "deleteFormer" -> isDeletingFormer = bool(name);
+        case "nextKey" -> nextKey = object(name);
+        case "position" -> position = number(name);
         default -> throw unknown("row", name);
       }
     }
-    return new SourceRow(
-        keyFormat, owner, table, missing, isKeepingMissing, unchanged, formerKey, isDeletingFormer);
+    var keyChange = new SourceRow.KeyChange(formerKey, isDeletingFormer, nextKey, position);
+    return new SourceRow(keyFormat, owner, table, missing, units, decimals, unchanged, keyChange);
   }
 
   private static Target target(@Nullable Bytes key, @Nullable String docId, boolean isByIndex) {
@@ -302,6 +308,16 @@ final class BatchParser {
     Set<String> texts = new LinkedHashSet<>();
     while (json.nextToken() != JsonToken.END_ARRAY) {
       texts.add(text(name));
+    }
+    return texts;
+  }
+
+  private Map<String, String> textsByName(String name) throws IOException {
+    requireObject(name);
+    Map<String, String> texts = new HashMap<>();
+    while (json.nextToken() == JsonToken.FIELD_NAME) {
+      json.nextToken();
+      texts.put(json.currentName(), text(name));
     }
     return texts;
   }

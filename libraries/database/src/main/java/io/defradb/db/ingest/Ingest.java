@@ -50,8 +50,10 @@ public final class Ingest {
   }
 
   private IngestResult applyOnce(IngestBatch batch, Principal principal) {
-    try (Transaction transaction = database.begin(new Origin.Ingest(batch.partition().sink()))) {
-      return apply(batch, principal, transaction);
+    try (Transaction transaction = database.begin(new Origin.Ingest(batch.partition().sink()));
+        Transaction snapshot = database.begin(true)) {
+      var applier = new OperationApplier(transaction, snapshot, principal, batch.partition());
+      return apply(batch, applier, transaction);
     }
   }
 
@@ -82,11 +84,10 @@ public final class Ingest {
     return feedId.get();
   }
 
-  private IngestResult apply(IngestBatch batch, Principal principal, Transaction transaction) {
+  private IngestResult apply(IngestBatch batch, OperationApplier applier, Transaction transaction) {
     Optional<StoredPosition> stored = storedPosition(batch, transaction);
     long done = stored.map(StoredPosition::offset).orElse(NOTHING_APPLIED);
     requireAll(batch.after(), done);
-    var applier = new OperationApplier(transaction, principal, batch.partition());
     List<Outcome> outcomes = new ArrayList<>(batch.operations().size());
     long greatest = NOTHING_APPLIED;
     for (int i = 0; i < batch.operations().size(); i++) {

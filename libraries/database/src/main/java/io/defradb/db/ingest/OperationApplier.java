@@ -41,15 +41,25 @@ final class OperationApplier {
   private final DocumentFinder finder;
   private final DocumentWriter writer;
   private final SourceTables tables;
+  private final KeyChanges keyChanges;
+  private final DuplicateRowCheck duplicates;
+  private final DocumentReader documents;
   private final Referrers referrers;
   private final Map<String, IngestCollection> collections = new HashMap<>();
 
-  OperationApplier(Transaction transaction, Principal principal, SourcePartition partition) {
-    DocumentReader documents = transaction.documents(principal);
+  OperationApplier(
+      Transaction transaction,
+      Transaction snapshot,
+      Principal principal,
+      SourcePartition partition) {
+    var entries = new SourceEntries(transaction);
+    this.documents = transaction.documents(principal);
     this.transaction = transaction;
     this.finder = new DocumentFinder(documents, transaction.local());
     this.writer = transaction.writer(principal);
-    this.tables = new SourceTables(transaction, documents, partition);
+    this.tables = new SourceTables(entries, documents, partition);
+    this.keyChanges = new KeyChanges(entries);
+    this.duplicates = new DuplicateRowCheck(finder, snapshot.documents(principal));
     this.referrers = new Referrers(transaction.catalog(), documents, writer);
   }
 
@@ -90,13 +100,26 @@ final class OperationApplier {
       tables.requireKeyFormat(collection, row);
     }
     Map<String, Value> key = collection.parseKey(target.key());
+    tables.requireUnits(collection, row, key.keySet());
+    Optional<StoredDocument> replaced =
+        operation.kind() == Kind.DELETE
+            ? Optional.empty()
+            : deleteFormer(collection, row.keyChange(), target.isByIndex());
+    Found found = find(collection, row, key, target.isByIndex());
     if (operation.kind() == Kind.DELETE) {
-      return delete(operation, collection, finder.byKey(collection, key, target.isByIndex()));
+      if (found.live() != null) {
+        keyChanges.recordDelete(collection, key, row.keyChange(), found.docId());
+      }
+      return delete(operation, collection, found);
     }
     Map<String, Value> document = document(operation, collection, key);
     Set<String> dropped = tables.droppedFields(collection, row, document.keySet());
-    Optional<StoredDocument> former = formerDocument(collection, row, target.isByIndex());
-    Found found = finder.byKey(collection, key, target.isByIndex());
+    Bytes formerJson = row.keyChange().formerKey();
+    Map<String, Value> formerKey = formerJson == null ? null : collection.parseKey(formerJson);
+    Optional<StoredDocument> former =
+        formerKey == null || row.keyChange().isDeletingFormer()
+            ? replaced
+            : deletedDocument(collection, formerKey, key, row.keyChange().position(), found);
     if (found.live() == null) {
       if (operation.kind() == Kind.UPDATE) {
         throw notFound(found.docId());
@@ -111,30 +134,57 @@ final class OperationApplier {
           "DocID",
           found.docId());
     }
-    if (row.formerKey() != null && !collection.parseKey(row.formerKey()).equals(key)) {
+    if (formerKey != null && !formerKey.equals(key)) {
       requireUnchangedValues(collection, row, former, found.live());
     }
     dropped.forEach(name -> document.putIfAbsent(name, Value.NULL));
     return update(operation, collection, found.live(), document);
   }
 
-  /**
-   * Returns the deleted document of the row's former key, and deletes it first if the operation
-   * says so. A document that stays active is not returned: changes of it may still be waiting in
-   * another partition.
-   */
-  private Optional<StoredDocument> formerDocument(
-      IngestCollection collection, SourceRow row, boolean isByIndex) {
-    if (row.formerKey() == null) {
+  /** Finds the document of a key, and rejects a table's row whose document the key misses. */
+  private Found find(
+      IngestCollection collection, SourceRow row, Map<String, Value> key, boolean isByIndex) {
+    Found found = finder.byKey(collection, key, isByIndex);
+    if (found.live() == null && !row.table().isEmpty() && !row.keyFormat().isEmpty()) {
+      if (found.generation() == 0) {
+        duplicates.requireNoOtherScale(collection, key, row.decimals(), isByIndex);
+      }
+      if (!isByIndex) {
+        duplicates.requireNoClientDocument(collection, key);
+      }
+    }
+    return found;
+  }
+
+  /** Returns the row's document that an earlier operation has deleted. */
+  private Optional<StoredDocument> deletedDocument(
+      IngestCollection collection,
+      Map<String, Value> formerKey,
+      Map<String, Value> key,
+      long position,
+      Found found) {
+    if (formerKey.equals(key)) {
+      return found.live() == null
+          ? finder
+              .predecessor(collection, key, found)
+              .filter(deleted -> !keyChanges.isDeletedBefore(collection, deleted.docId(), position))
+          : Optional.empty();
+    }
+    return keyChanges
+        .claim(collection, formerKey, key, position, found.docId())
+        .flatMap(docId -> documents.get(collection.version(), docId, true));
+  }
+
+  /** Deletes and returns the document of the row's former key, if the operation says so. */
+  private Optional<StoredDocument> deleteFormer(
+      IngestCollection collection, SourceRow.KeyChange change, boolean isByIndex) {
+    if (change.formerKey() == null || !change.isDeletingFormer()) {
       return Optional.empty();
     }
-    Map<String, Value> key = collection.parseKey(row.formerKey());
+    Map<String, Value> key = collection.parseKey(change.formerKey());
     Found found = finder.byKey(collection, key, isByIndex);
     if (found.live() == null) {
       return finder.predecessor(collection, key, found);
-    }
-    if (!row.isDeletingFormer()) {
-      return Optional.empty();
     }
     writer.delete(collection.version(), found.docId());
     return Optional.of(found.live());

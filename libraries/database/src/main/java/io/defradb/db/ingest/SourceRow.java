@@ -1,6 +1,7 @@
 package io.defradb.db.ingest;
 
 import io.defradb.multiformats.Bytes;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -11,29 +12,44 @@ import org.jspecify.annotations.Nullable;
  * @param keyFormat names and formats of the key's fields, which must not change within a topic;
  *     empty: not checked
  * @param owner the only source that may write to the collection; empty: not checked
- * @param table the table, if the record lists all its columns; empty otherwise
+ * @param table the table, if the record is a delete or lists all its columns; empty otherwise
  * @param missing fields of the collection that the table does not have
- * @param isKeepingMissing whether missing fields keep their values, and only reveal renames
+ * @param units the unit or scale of each field whose stored value does not show it
+ * @param decimals key fields of an existing row whose strings may be decimals of another scale
  * @param unchanged fields whose values the record omits because they have not changed
- * @param formerKey JSON object with the row's key before the change; {@code null}: the row is new
- * @param isDeletingFormer whether this operation deletes the document of {@code formerKey}
  */
 public record SourceRow(
     String keyFormat,
     String owner,
     String table,
     Set<String> missing,
-    boolean isKeepingMissing,
+    Map<String, String> units,
+    Set<String> decimals,
     Set<String> unchanged,
-    @Nullable Bytes formerKey,
-    boolean isDeletingFormer) {
+    KeyChange keyChange) {
+
+  /**
+   * The relation of a record to its row's other keys and deleted documents.
+   *
+   * @param formerKey the row's key before the change; {@code null} if unknown or not needed
+   * @param isDeletingFormer whether the operation deletes the document of {@code formerKey}
+   * @param nextKey the key with which the row of a delete continues; {@code null} if it is gone
+   * @param position the position of the event in the source's log, which the delete and the create
+   *     of a key change share; 0 if unknown
+   */
+  public record KeyChange(
+      @Nullable Bytes formerKey, boolean isDeletingFormer, @Nullable Bytes nextKey, long position) {
+    public static final KeyChange NONE = new KeyChange(null, false, null, 0);
+  }
 
   /** The description of a record about whose source nothing is known. */
   public static final SourceRow UNKNOWN =
-      new SourceRow("", "", "", Set.of(), false, Set.of(), null, false);
+      new SourceRow("", "", "", Set.of(), Map.of(), Set.of(), Set.of(), KeyChange.NONE);
 
   public SourceRow {
     missing = Set.copyOf(missing);
+    units = Map.copyOf(units);
+    decimals = Set.copyOf(decimals);
     unchanged = Set.copyOf(unchanged);
   }
 }

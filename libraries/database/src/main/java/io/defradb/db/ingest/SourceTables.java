@@ -1,13 +1,12 @@
 package io.defradb.db.ingest;
 
+import static io.defradb.db.ingest.SourceEntries.SEPARATOR;
+
 import io.defradb.db.DocumentCursor;
 import io.defradb.db.DocumentReader;
-import io.defradb.db.LocalState.Space;
-import io.defradb.db.Transaction;
+import io.defradb.db.ingest.SourceEntries.Entry;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,36 +17,24 @@ import java.util.TreeSet;
 
 /**
  * Remembers which external tables are written to each collection, with their keys and columns, and
- * rejects records that would duplicate or overwrite documents after a change at the source. The
- * entries are stored with the batch, so they hold for all tasks of a sink and after restarts. Their
- * layout is in {@code docs/formats/keys.md}. For one batch.
+ * rejects records that would duplicate or overwrite documents after a change at the source. An
+ * instance serves one batch.
  */
 final class SourceTables {
-  private static final String SEPARATOR = "\0";
-
-  private final Transaction transaction;
+  private final SourceEntries entries;
   private final DocumentReader documents;
   private final SourcePartition partition;
-  private final Map<Entry, String> texts = new HashMap<>();
   private final Map<Entry, Set<String>> fieldSets = new HashMap<>();
 
-  /** The key of a stored entry. */
-  private record Entry(int collection, char type, List<String> names) {
-    byte[] bytes() {
-      byte[] rest = (type + String.join(SEPARATOR, names)).getBytes(StandardCharsets.UTF_8);
-      return ByteBuffer.allocate(Integer.BYTES + rest.length).putInt(collection).put(rest).array();
-    }
-  }
-
-  SourceTables(Transaction transaction, DocumentReader documents, SourcePartition partition) {
-    this.transaction = transaction;
+  SourceTables(SourceEntries entries, DocumentReader documents, SourcePartition partition) {
+    this.entries = entries;
     this.documents = documents;
     this.partition = partition;
   }
 
   /** Rejects a row of a second table, whose keys would identify the documents of the first one. */
   void requireOwner(IngestCollection collection, SourceRow row) {
-    String owner = bind(collection, entry(collection, 'o', List.of()), row.owner());
+    String owner = bind(collection, entries.entry(collection, 'o', List.of()), row.owner());
     if (!owner.equals(row.owner())) {
       throw new DefraException(
           ErrorCode.INVALID_ARGUMENT,
@@ -63,7 +50,7 @@ final class SourceTables {
 
   /** Rejects a key of another format, which would give each existing row a second document. */
   void requireKeyFormat(IngestCollection collection, SourceRow row) {
-    Entry entry = entry(collection, 'k', List.of(partition.topic()));
+    Entry entry = entries.entry(collection, 'k', List.of(partition.topic()));
     String format = bind(collection, entry, row.keyFormat());
     if (!format.equals(row.keyFormat())) {
       throw new DefraException(
@@ -80,16 +67,43 @@ final class SourceTables {
     }
   }
 
+  /** Rejects a value in another unit or scale than the values that its field already has. */
+  void requireUnits(IngestCollection collection, SourceRow row, Set<String> keyFields) {
+    row.units()
+        .forEach(
+            (field, unit) -> {
+              String former =
+                  bind(
+                      collection,
+                      entries.entry(collection, 'u', List.of(partition.topic(), field)),
+                      unit);
+              if (!former.equals(unit)) {
+                String remedy =
+                    keyFields.contains(field)
+                        ? "write a snapshot to another collection with the sink's collection.name.format"
+                        : "send the column to a new field with the sink's field.rename";
+                throw new DefraException(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "the unit or scale of a column has changed: " + remedy,
+                        "Former",
+                        former,
+                        "New",
+                        unit)
+                    .with("Field", field);
+              }
+            });
+  }
+
   /**
    * Returns the stored text of an entry. The given text replaces it if there is none, or if the
    * collection is empty. An empty text matches every entry.
    */
   private String bind(IngestCollection collection, Entry entry, String given) {
-    String stored = given.isEmpty() ? given : read(entry);
+    String stored = given.isEmpty() ? given : entries.read(entry);
     if (stored.equals(given) || !stored.isEmpty() && !isEmpty(collection)) {
       return stored;
     }
-    write(entry, given);
+    entries.write(entry, given);
     return given;
   }
 
@@ -111,22 +125,22 @@ final class SourceTables {
       return Set.of();
     }
     List<String> names = List.of(partition.sink(), partition.topic(), row.table());
-    Entry currentEntry = entry(collection, 'c', names);
-    Entry seenEntry = entry(collection, 's', names);
+    Entry currentEntry = entries.entry(collection, 'c', names);
+    Entry seenEntry = entries.entry(collection, 's', names);
     Set<String> current = fields(currentEntry);
     Set<String> seen = fields(seenEntry);
-    Set<String> dropped = row.isKeepingMissing() ? Set.of() : row.missing();
+    Set<String> dropped = row.missing();
     if (!current.containsAll(written)
         || !current.containsAll(row.unchanged())
         || !Collections.disjoint(current, dropped)) {
       Set<String> present = new HashSet<>(written);
       present.addAll(row.unchanged());
-      requireNoRename(row, difference(present, seen), intersection(current, row.missing()));
+      requireNoRename(row, difference(present, seen), intersection(current, dropped));
       current.removeAll(dropped);
       current.addAll(present);
       seen.addAll(present);
-      write(currentEntry, String.join(SEPARATOR, current));
-      write(seenEntry, String.join(SEPARATOR, seen));
+      entries.write(currentEntry, String.join(SEPARATOR, current));
+      entries.write(seenEntry, String.join(SEPARATOR, seen));
     }
     return dropped.isEmpty() ? Set.of() : intersection(seen, dropped);
   }
@@ -157,33 +171,12 @@ final class SourceTables {
     return result;
   }
 
-  private Entry entry(IngestCollection collection, char type, List<String> names) {
-    int shortId = transaction.catalog().shortId(collection.version().collectionId());
-    return new Entry(shortId, type, names);
-  }
-
   private Set<String> fields(Entry entry) {
     return fieldSets.computeIfAbsent(
         entry,
         key -> {
-          String text = read(key);
+          String text = entries.read(key);
           return new HashSet<>(text.isEmpty() ? List.of() : List.of(text.split(SEPARATOR)));
         });
-  }
-
-  private String read(Entry entry) {
-    return texts.computeIfAbsent(
-        entry,
-        key -> {
-          byte[] value = transaction.local().get(Space.INGEST_SOURCE, key.bytes());
-          return value == null ? "" : new String(value, StandardCharsets.UTF_8);
-        });
-  }
-
-  private void write(Entry entry, String text) {
-    texts.put(entry, text);
-    transaction
-        .local()
-        .put(Space.INGEST_SOURCE, entry.bytes(), text.getBytes(StandardCharsets.UTF_8));
   }
 }

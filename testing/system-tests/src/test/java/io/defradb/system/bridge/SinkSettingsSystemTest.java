@@ -238,6 +238,32 @@ class SinkSettingsSystemTest {
   }
 
   @Test
+  @Proves(of = DefraSinkConnector.class, value = "json.null.as.null")
+  void givenAJsonNull_whenItIsAcceptedAsNull_thenTheRecordIsWritten() throws Exception {
+    String collection = collection("terms: JSON");
+    try (Topic topic = topic()) {
+      testCluster.addSink(
+          topic.name(),
+          collection,
+          Map.of(
+              "json.null.as.null",
+              "true",
+              "value.converter",
+              "org.apache.kafka.connect.json.JsonConverter",
+              "value.converter.schemas.enable",
+              "true"));
+      topic.write(
+          "{\"id\":\"a\"}",
+          """
+          {"payload":{"terms":"null"},"schema":{"type":"struct",
+          "fields":[{"field":"terms","type":"string","name":"io.debezium.data.Json"}]}}
+          """);
+      topic.flush();
+      awaitRows(collection, "terms", Map.of("a", "null"));
+    }
+  }
+
+  @Test
   @Proves(of = DefraSinkConnector.class, value = "relation.fields")
   void givenKeysOfRelatedDocuments_whenSunk_thenTheRelationHoldsWhicheverComesFirst()
       throws Exception {

@@ -17,18 +17,21 @@ import org.jspecify.annotations.Nullable;
 /** The topic of a PostgreSQL table, with change events in Debezium's form and with schemas. */
 final class DebeziumTable {
   private static final String OLD_KEY = "__debezium.oldkey";
+  private static final String NEW_KEY = "__debezium.newkey";
   private static final Schema SOURCE =
       SchemaBuilder.struct()
           .field("connector", Schema.STRING_SCHEMA)
           .field("db", Schema.STRING_SCHEMA)
           .field("schema", Schema.STRING_SCHEMA)
           .field("table", Schema.STRING_SCHEMA)
+          .field("lsn", Schema.OPTIONAL_INT64_SCHEMA)
           .build();
 
   private final String schema;
   private final String name;
   private final Map<String, Schema> columns = new LinkedHashMap<>();
   private final List<SinkRecord> records = new ArrayList<>();
+  private @Nullable Long position;
 
   DebeziumTable(String schema, String name) {
     this.schema = schema;
@@ -68,6 +71,18 @@ final class DebeziumTable {
     return this;
   }
 
+  /** Adds a column, or changes its type. */
+  DebeziumTable column(String column, Schema type) {
+    columns.put(column, type);
+    return this;
+  }
+
+  /** Sets the position in PostgreSQL's log of the events that follow. */
+  DebeziumTable at(long lsn) {
+    position = lsn;
+    return this;
+  }
+
   DebeziumTable insert(@Nullable Object... row) {
     return add("c", null, row, null);
   }
@@ -85,6 +100,11 @@ final class DebeziumTable {
     return add("d", new Object[] {key}, null, null);
   }
 
+  /** Adds the delete event of a key change. */
+  DebeziumTable deleteFor(Object key, Object nextKey) {
+    return add("d", new Object[] {key}, null, nextKey);
+  }
+
   /** Adds the create event of a key change, without the delete event before it. */
   DebeziumTable insertFrom(Object formerKey, @Nullable Object... row) {
     return add("c", null, row, formerKey);
@@ -94,7 +114,7 @@ final class DebeziumTable {
       String op,
       @Nullable Object @Nullable [] before,
       @Nullable Object @Nullable [] after,
-      @Nullable Object formerKey) {
+      @Nullable Object otherKey) {
     SchemaBuilder row = SchemaBuilder.struct().name(topic() + ".Value").optional();
     columns.forEach(row::field);
     Schema image = row.build();
@@ -110,13 +130,13 @@ final class DebeziumTable {
             envelope,
             before == null ? null : struct(image, before),
             after == null ? null : struct(image, after),
-            struct(SOURCE, "postgresql", "shop", schema, name),
+            struct(SOURCE, "postgresql", "shop", schema, name, position),
             op);
     Struct key =
         key(value.getStruct(after == null ? "before" : "after").get(image.fields().get(0)));
     var headers = new ConnectHeaders();
-    if (formerKey != null) {
-      headers.add(OLD_KEY, throughHeaderConverter(key(formerKey)));
+    if (otherKey != null) {
+      headers.add(after == null ? NEW_KEY : OLD_KEY, throughHeaderConverter(key(otherKey)));
     }
     long offset = records.size();
     records.add(

@@ -6,6 +6,9 @@ import static org.apache.kafka.connect.data.Schema.STRING_SCHEMA;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.defradb.testing.FreePorts;
@@ -26,6 +29,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.connect.data.Decimal;
 import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.SchemaBuilder;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -35,6 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /**
  * A sink follows changes of a table's keys and columns, or rejects the records. Every run is a new
@@ -73,7 +78,7 @@ class TableChangesTest {
   void givenALargeValue_whenTheKeyOfItsRowChanges_thenTheNewDocumentHasIt(
       Schema type, Object former, Object key) {
     table.columns("id", type, "title", "text").insert(former, "a", "large");
-    table.delete(former).insertFrom(former, key, "b", UNCHANGED);
+    table.deleteFor(former, key).insertFrom(former, key, "b", UNCHANGED);
     assertThat(run(table)).isEmpty();
     assertThat(rows("title text")).containsExactly("b large");
   }
@@ -96,7 +101,7 @@ class TableChangesTest {
                     "flush.retry.delay.ms",
                     "2000"));
     await().atMost(Duration.ofMinutes(2)).until(() -> rows("id").contains("3"));
-    run(table.update(1, "large").delete(1));
+    run(table.update(1, "large").deleteFor(1, 2));
     assertThat(create.join()).isEmpty();
     assertThat(rows("id text")).containsExactly("2 large", "3 before");
   }
@@ -112,11 +117,43 @@ class TableChangesTest {
     assertThat(rows("id text")).containsExactly("1 large");
   }
 
+  @Test
+  void givenAKeyThatIsDeletedThreeTimes_whenTheCreatesOfItsChangesLag_thenEachGetsItsOwnValue() {
+    table.columns("id", INT32_SCHEMA, "text").insert(1, "first").at(10).deleteFor(1, 2);
+    table.insert(1, "second").at(20).deleteFor(1, 2).insert(1, "third").delete(1).insert(1, "last");
+    table.at(10).insertFrom(1, 2, UNCHANGED).at(15).deleteFor(2, 3).insertFrom(2, 3, UNCHANGED);
+    table.at(20).insertFrom(1, 2, UNCHANGED);
+
+    assertThat(run(table)).isEmpty();
+    assertThat(rows("id text")).containsExactly("1 last", "2 second", "3 first");
+  }
+
+  @Test
+  void givenAnEarlierRowOfAKey_whenTheDeleteOfAKeyChangeLags_thenItsValueIsNotUsed() {
+    table.columns("id", INT32_SCHEMA, "text").insert(1, "earlier").deleteFor(1, 2);
+    table.insertFrom(1, 2, UNCHANGED).delete(2);
+    table.insertFrom(1, 2, UNCHANGED).insertFrom(1, 3, UNCHANGED);
+
+    assertThat(run(table)).hasSize(2).allMatch(message -> message.contains("[text]"));
+    assertThat(rows("id")).isEmpty();
+  }
+
+  @Test
+  void givenAReusedKeyWhoseCreateIsMissing_whenItsRowChanges_thenTheDeletedValueIsNotUsed() {
+    table.columns("id", INT32_SCHEMA, "text").insert(1, "earlier").at(10).delete(1);
+
+    assertThat(run(table.at(30).update(1, UNCHANGED)))
+        .singleElement()
+        .asString()
+        .contains("[text]");
+    assertThat(rows("id")).isEmpty();
+  }
+
   /** A truncate leaves such documents behind. */
   @Test
   void givenADocumentWithoutARow_whenARowWithALargeValueGetsItsKey_thenTheRecordIsRejected() {
     table.columns("id", INT32_SCHEMA, "text").insert(2, "outdated").insert(1, "large");
-    table.delete(1).insertFrom(1, 2, UNCHANGED);
+    table.deleteFor(1, 2).insertFrom(1, 2, UNCHANGED);
     assertThat(run(table)).singleElement().asString().contains("[text]");
   }
 
@@ -124,7 +161,12 @@ class TableChangesTest {
   void givenEventsThatDebeziumRepeats_whenTheirRowIsDeletedAlready_thenNoneIsRejected() {
     table.columns("id", INT32_SCHEMA, "title", "text").insert(1, "a", "large");
     for (int i = 0; i < 2; i++) {
-      table.update(1, "b", UNCHANGED).delete(1).insertFrom(1, 2, "b", UNCHANGED);
+      table
+          .at(10)
+          .update(1, "b", UNCHANGED)
+          .at(20)
+          .deleteFor(1, 2)
+          .insertFrom(1, 2, "b", UNCHANGED);
     }
     assertThat(run(table)).isEmpty();
     assertThat(rows("id title text")).containsExactly("2 b large");
@@ -169,6 +211,72 @@ class TableChangesTest {
   }
 
   @Test
+  void givenADecimalKeyAsAString_whenItsScaleChanges_thenOnlyNewRowsAreWritten() {
+    table.columns("id", STRING_SCHEMA, "name").insert("1.5", "a").insert("20", "b");
+    table.update("1.50", "c").delete("20.00").insert("1.500", "a text key");
+
+    assertThat(run(table))
+        .hasSize(2)
+        .allSatisfy(message -> assertThat(message).contains("scale", "collection.name.format"));
+    assertThat(rows("id name")).containsExactly("1.5 a", "1.500 a text key", "20 b");
+  }
+
+  @Test
+  void givenAKeyWhoseScaleDebeziumDeclares_whenItChanges_thenNewRowsAreRejectedToo() {
+    table.columns("id", STRING_SCHEMA).insert("0.5");
+    for (int scale = 1; scale <= 2; scale++) {
+      Schema numeric =
+          SchemaBuilder.string()
+              .parameter("__debezium.source.column.type", "NUMERIC")
+              .parameter("__debezium.source.column.scale", "" + scale)
+              .build();
+      table.columns("id", numeric).insert(new BigDecimal("1.5").setScale(scale).toString());
+    }
+
+    assertThat(run(table)).singleElement().asString().contains("scale 2", "collection.name.format");
+    assertThat(rows("id")).containsExactly("0.5", "1.5");
+  }
+
+  @Test
+  void givenATimeInAnIntField_whenItsUnitChanges_thenItIsRejectedUntilItGetsAnotherField() {
+    addSchema("type %s { id: Int at: Int micros: Int }");
+    table.columns("id", INT32_SCHEMA);
+    run(table.column("at", time("Timestamp")).insert(1, 5L));
+    table.column("at", time("MicroTimestamp")).update(1, 5000L);
+
+    assertThat(run(table)).singleElement().asString().contains("microseconds", "field.rename");
+    assertThat(run(table.update(1, 5000L), "field.rename", "at:micros")).isEmpty();
+    assertThat(rows("at micros")).containsExactly("5 5000");
+  }
+
+  private static Schema time(String type) {
+    return SchemaBuilder.int64().name("io.debezium.time." + type).build();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "@index", "@index(unique: true)"})
+  void givenADocumentOfAClient_whenItComesBackAsARow_thenTheRecordsAreRejected(String index) {
+    addSchema("type %s { id: Int " + index + " name: String generation: Int }");
+    run(table.columns("id", INT32_SCHEMA, "name").insert(1, "a"));
+    query("mutation { create_%s(input: {id: 7, name: \"mine\"}) { id } }");
+    table.insert(7, "mine").delete(7).delete(1).insert(1, "b");
+
+    assertThat(run(table)).hasSize(2).allMatch(it -> it.contains("primary.key.match=index"));
+    assertThat(rows("id name")).containsExactly("1 b", "7 mine");
+  }
+
+  @Test
+  void givenAJsonNull_whenItWouldBecomeSqlNull_thenItIsRejectedUnlessThatIsAccepted() {
+    Schema json = SchemaBuilder.string().name("io.debezium.data.Json").optional().build();
+    table.columns("id", INT32_SCHEMA).column("terms", json);
+    table.insert(1, "[null]").insert(2, null).insert(3, " null");
+
+    assertThat(run(table)).singleElement().asString().contains("terms", "json.null.as.null");
+    assertThat(run(table.insert(4, "null"), "json.null.as.null", "true")).isEmpty();
+    assertThat(rows("id terms")).containsExactly("1 [null]", "2 null", "4 null");
+  }
+
+  @Test
   void givenAnIntegerKey_whenItBecomesAText_thenRowsKeepTheirDocumentsAndNoOtherKeyGetsThem() {
     table.columns("id", INT32_SCHEMA, "name").insert(1, "a");
     table.columns("id", STRING_SCHEMA, "name").update("1", "b");
@@ -210,7 +318,7 @@ class TableChangesTest {
   }
 
   @Test
-  void givenFlattenedRecords_whenColumnsAreMissing_thenFieldsStayAndARenameIsRejected() {
+  void givenFlattenedRecords_whenColumnsAreMissing_thenADropIsFollowedAndARenameIsRejected() {
     table.columns("id", INT32_SCHEMA, "name", "fax").insert(1, "a", "f");
     table.columns("id", INT32_SCHEMA, "name").update(1, "b");
     table.columns("id", INT32_SCHEMA, "title", "fax").update(1, "c", "g");
@@ -218,7 +326,17 @@ class TableChangesTest {
         .singleElement()
         .asString()
         .contains("field.rename", "[name]", "[title]");
-    assertThat(rows("name fax title")).containsExactly("b f null");
+    assertThat(rows("name fax title")).containsExactly("b null null");
+  }
+
+  @Test
+  void givenFlattenedRecords_whenAHeaderListsTheRemovedFields_thenTheyKeepTheirValues() {
+    table.columns("id", INT32_SCHEMA, "name", "fax").insert(1, "a", "f");
+    table.columns("id", INT32_SCHEMA, "name").update(1, "b").flatten();
+    table.records().get(1).headers().addString("Unchanged", "[id, fax]");
+
+    assertThat(run(table, "collection.name.format", table.name())).isEmpty();
+    assertThat(rows("name fax")).containsExactly("b f");
   }
 
   @Test
@@ -294,6 +412,29 @@ class TableChangesTest {
     } finally {
       provider.stop(0);
     }
+  }
+
+  @Test
+  void givenRecordsThatMayBeWrong_whenTheyAreWritten_thenEachDoubtIsLoggedOnce() {
+    addSchema("type %s { id: String count: Int }");
+    table.columns("id", STRING_SCHEMA, "count").insert("1.5", "1.0").insert("2.5", "2.0");
+    table.records().forEach(record -> record.headers().addString("defradb.claim", "after.photo"));
+    var log = new ListAppender<ILoggingEvent>();
+    var logger = (Logger) LoggerFactory.getLogger("io.defradb.connect.sink.mapping");
+    log.start();
+    logger.addAppender(log);
+    try {
+      assertThat(run(table)).isEmpty();
+    } finally {
+      logger.detachAppender(log);
+    }
+
+    assertThat(log.list)
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .satisfiesExactly(
+            line -> assertThat(line).contains("photo", "event.oversize.handling.mode"),
+            line -> assertThat(line).contains("field id", "column.propagate.source.type"),
+            line -> assertThat(line).contains("count", "field.rename"));
   }
 
   /** Runs a sink with the manual's settings for Debezium, and returns its dead letters. */

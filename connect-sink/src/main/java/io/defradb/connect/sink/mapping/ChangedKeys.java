@@ -17,13 +17,14 @@ import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the key that a row had before a change event gave it another one. Immutable. */
-final class FormerKeys {
-  private static final String HEADER = "__debezium.oldkey";
+/** Reads the other key of a row whose key a change event has changed. Immutable. */
+final class ChangedKeys {
+  private static final String OLD_KEY = "__debezium.oldkey";
+  private static final String NEW_KEY = "__debezium.newkey";
 
   private final SinkSettings settings;
 
-  FormerKeys(SinkSettings settings) {
+  ChangedKeys(SinkSettings settings) {
     this.settings = settings;
   }
 
@@ -43,8 +44,17 @@ final class FormerKeys {
    * Returns the key in Debezium's header; {@code null} if there is none. Debezium reports a changed
    * primary key as a delete and a create, and adds the header to the create.
    */
-  @Nullable RecordFields inHeader(SinkRecord record, RecordFields key) {
-    Header header = record.headers().lastWithName(HEADER);
+  @Nullable RecordFields beforeCreate(SinkRecord record, RecordFields key) {
+    return inHeader(record, OLD_KEY, key);
+  }
+
+  /** Returns the new key in the header of a key change's delete; {@code null} if there is none. */
+  @Nullable RecordFields afterDelete(SinkRecord record, RecordFields key) {
+    return inHeader(record, NEW_KEY, key);
+  }
+
+  private @Nullable RecordFields inHeader(SinkRecord record, String name, RecordFields key) {
+    Header header = record.headers().lastWithName(name);
     Object given = header == null ? null : header.value();
     Object value =
         JsonTexts.structured(
@@ -54,7 +64,7 @@ final class FormerKeys {
     }
     RecordFields fields =
         RecordFields.renamed(RecordFields.of(value), settings.renamedFields(), key::has);
-    return pick(fields, key, FormerKeys::typed);
+    return pick(fields, key, ChangedKeys::typed);
   }
 
   private static @Nullable RecordFields pick(

@@ -1,0 +1,113 @@
+package io.defradb.connect.sink.mapping;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.defradb.connect.sink.settings.SinkSettings;
+import io.defradb.connect.sink.settings.SinkSettings.KeyMode;
+import io.defradb.document.FieldKind;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Warns of records that may lose or duplicate data, but look exactly like records of a correct
+ * setup and therefore cannot be rejected. Each warning is logged once per topic. Not thread-safe.
+ */
+final class MappingWarnings {
+  private static final Logger LOG = LoggerFactory.getLogger(MappingWarnings.class);
+  private static final int WARNINGS_MAX = 10_000;
+
+  private final SinkSettings settings;
+  private final Set<List<String>> logged = new HashSet<>();
+  private final Map<String, String> firstTableByCollection = new HashMap<>();
+
+  MappingWarnings(SinkSettings settings) {
+    this.settings = settings;
+  }
+
+  /**
+   * Logs the warnings of a converted record.
+   *
+   * @param claimed fields whose values the source has left out of a large event
+   */
+  void log(ParsedRecord parsed, Operation operation, Set<String> claimed) {
+    String topic = parsed.record().originalTopic();
+    if (SchemalessEvents.matches(parsed)) {
+      once(
+          "The change events in {} have no schemas, so decimals look like strings, dates like"
+              + " integers, and flattened rows without a dropped column like partial updates: {}",
+          topic,
+          SchemalessEvents.REMEDY);
+    }
+    for (String field : claimed) {
+      once(
+          "Events in {} omit values of {}, so documents lack them or keep older ones: raise the"
+              + " source's event.oversize.threshold.bytes, or change event.oversize.handling.mode",
+          topic,
+          field);
+    }
+    if (settings.keyMode() != KeyMode.KAFKA) {
+      checkOverlap(topic, parsed.change(), operation);
+    }
+    if (!operation.row().table().isEmpty() && parsed.written() != null) {
+      checkStrings(topic, parsed.written(), operation);
+    }
+  }
+
+  private void checkOverlap(String topic, Change change, Operation operation) {
+    if (change.isSnapshotEvent() && !operation.increments().isEmpty()) {
+      once(
+          "A snapshot in {} adds its values to the crdt.increment.fields of {}. If it repeats"
+              + " rows, they count twice: write it to another collection with collection.name.format",
+          topic,
+          operation.collection());
+    }
+    String table = operation.row().table();
+    if (!table.isEmpty() && !settings.isShared()) {
+      String first = firstTableByCollection.computeIfAbsent(operation.collection(), name -> table);
+      if (!first.equals(table)) {
+        once(
+            "Rows in {} overwrite rows of the table {} that have the same key: separate the tables"
+                + " with collection.name.format, or set collection.shared=true if keys never overlap",
+            topic,
+            first);
+      }
+    }
+  }
+
+  private void checkStrings(String topic, RecordFields written, Operation operation) {
+    for (Map.Entry<String, RecordFields.Entry> field : written.entries().entrySet()) {
+      String name = field.getKey();
+      boolean isKey = operation.key() != null && operation.key().has(name);
+      if (isKey && ColumnUnits.isUndeclaredFraction(field.getValue())) {
+        once(
+            "In {}, the key field {} may be a decimal. If its scale changes, a snapshot duplicates"
+                + " its documents: set column.propagate.source.type for the column in Debezium",
+            topic,
+            name);
+      } else if (isRespelled(field.getValue(), operation.document().path(name))) {
+        once(
+            "In {}, strings of {} are stored as numbers or booleans, without their spelling. If the"
+                + " column is text, send it to a String field with field.rename",
+            topic,
+            name);
+      }
+    }
+  }
+
+  private static boolean isRespelled(RecordFields.Entry entry, JsonNode stored) {
+    return (stored.isNumber() || stored.isBoolean())
+        && entry.value() instanceof String text
+        && FieldTypes.of(entry) == FieldKind.STRING
+        && (stored.isFloatingPointNumber() || !text.equals(stored.asText()));
+  }
+
+  private void once(String format, String topic, String detail) {
+    if (logged.size() < WARNINGS_MAX && logged.add(List.of(format, topic, detail))) {
+      LOG.warn(format, topic, detail);
+    }
+  }
+}

@@ -1,0 +1,135 @@
+package io.defradb.db.ingest;
+
+import io.defradb.db.DocumentCursor;
+import io.defradb.db.DocumentReader;
+import io.defradb.db.StoredDocument;
+import io.defradb.db.ingest.DocumentFinder.Found;
+import io.defradb.document.DocId;
+import io.defradb.document.Value;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.IndexDescription;
+import java.math.BigDecimal;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/**
+ * Rejects the row of a table whose key finds no document although the row has one: a document that
+ * a client has created, or one whose decimal key has another scale. A write would duplicate that
+ * document, and a delete would leave it behind. An instance serves one batch.
+ */
+final class DuplicateRowCheck {
+  /** The documents that one search reads. Larger collections need an index on the key. */
+  private static final int DOCUMENTS_MAX = 1000;
+
+  private static final int SCALE_MAX = 20;
+  private static final Pattern DECIMAL = Pattern.compile("-?[0-9]{1,100}(\\.[0-9]{1,100})?");
+
+  private final DocumentFinder finder;
+  private final DocumentReader snapshot;
+  private final Map<Scan, Map<Map<String, Value>, DocId>> scans = new HashMap<>();
+
+  private record Scan(String collection, Set<String> keyFields) {}
+
+  /**
+   * @param snapshot reads outside the batch's transaction, in which a scan would conflict with the
+   *     batches of all other partitions
+   */
+  DuplicateRowCheck(DocumentFinder finder, DocumentReader snapshot) {
+    this.finder = finder;
+    this.snapshot = snapshot;
+  }
+
+  /** Rejects a key that has a document under the same number with more or fewer trailing zeros. */
+  void requireNoOtherScale(
+      IngestCollection collection,
+      Map<String, Value> key,
+      Set<String> decimals,
+      boolean isByIndex) {
+    for (String field : decimals) {
+      if (!(key.get(field) instanceof Value.Text text)
+          || !DECIMAL.matcher(text.value()).matches()) {
+        continue;
+      }
+      BigDecimal number = new BigDecimal(text.value()).stripTrailingZeros();
+      Map<String, Value> other = new HashMap<>(key);
+      for (int scale = Math.max(0, number.scale()); scale <= SCALE_MAX; scale++) {
+        other.put(field, new Value.Text(number.setScale(scale).toPlainString()));
+        Found found = finder.byKey(collection, other, isByIndex);
+        if (found.live() != null) {
+          throw new DefraException(
+              ErrorCode.INVALID_ARGUMENT,
+              "the scale of a decimal key seems to have changed: write a snapshot to another"
+                  + " collection with the sink's collection.name.format, or set collection.shared=true"
+                  + " if the keys are strings of different rows",
+              "Field",
+              field,
+              "DocID",
+              found.docId());
+        }
+      }
+    }
+  }
+
+  /** Rejects a key that a document has without a DocID that is derived from it. */
+  void requireNoClientDocument(IngestCollection collection, Map<String, Value> key) {
+    DocId docId = candidates(collection, key).get(key);
+    StoredDocument live = docId == null ? null : finder.byDocId(collection, docId).live();
+    if (live != null && keyOf(collection, live, key.keySet()).equals(key)) {
+      throw new DefraException(
+          ErrorCode.DOCUMENT_EXISTS,
+          "a document that was not created from this key has the same key values: add a unique"
+              + " index on the key fields, and set the sink's primary.key.match=index",
+          "Fields",
+          new TreeSet<>(key.keySet()),
+          "DocID",
+          live.docId());
+    }
+  }
+
+  private Map<Map<String, Value>, DocId> candidates(
+      IngestCollection collection, Map<String, Value> key) {
+    CollectionVersion version = collection.version();
+    for (IndexDescription index : version.indexes()) {
+      List<String> fields =
+          index.fields().stream()
+              .limit(key.size())
+              .map(IndexDescription.IndexedField::name)
+              .toList();
+      if (fields.containsAll(key.keySet())) {
+        List<Value> values = fields.stream().map(key::get).toList();
+        return byKey(collection, key.keySet(), snapshot.byIndex(version, index, values));
+      }
+    }
+    return scans.computeIfAbsent(
+        new Scan(version.name(), key.keySet()),
+        scan -> byKey(collection, scan.keyFields(), snapshot.scan(version, null, false)));
+  }
+
+  private static Map<Map<String, Value>, DocId> byKey(
+      IngestCollection collection, Set<String> keyFields, DocumentCursor cursor) {
+    Map<Map<String, Value>, DocId> docIds = new HashMap<>();
+    try (cursor) {
+      for (int read = 0; read < DOCUMENTS_MAX; read++) {
+        StoredDocument document = cursor.next();
+        if (document == null) {
+          break;
+        }
+        docIds.put(keyOf(collection, document, keyFields), document.docId());
+      }
+    }
+    return docIds;
+  }
+
+  private static Map<String, Value> keyOf(
+      IngestCollection collection, StoredDocument document, Set<String> keyFields) {
+    Map<String, Value> key = new HashMap<>();
+    keyFields.forEach(field -> key.put(field, document.value(collection.position(field))));
+    return key;
+  }
+}

@@ -1,0 +1,91 @@
+package io.defradb.db.ingest;
+
+import io.defradb.db.ingest.SourceEntries.Entry;
+import io.defradb.document.DocId;
+import io.defradb.document.DocIds;
+import io.defradb.document.Value;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Pairs the delete and the create by which a source reports a changed key. They can be in different
+ * partitions, and the former key can be used and deleted again in between, so the key alone does
+ * not identify the row's document. There are at most two entries per deleted document.
+ */
+final class KeyChanges {
+  private final SourceEntries entries;
+
+  KeyChanges(SourceEntries entries) {
+    this.entries = entries;
+  }
+
+  /** Records the document that a delete has removed. */
+  void recordDelete(
+      IngestCollection collection,
+      Map<String, Value> key,
+      SourceRow.KeyChange change,
+      DocId deleted) {
+    if (change.position() != 0) {
+      entries.write(deleteEntry(collection, deleted), Long.toString(change.position()));
+    }
+    if (change.nextKey() == null) {
+      return;
+    }
+    Entry entry = entry(collection, key, collection.parseKey(change.nextKey()), change.position());
+    // A delete that the source repeats may remove the document of a later row.
+    if (change.position() == 0 || entries.read(entry).isEmpty()) {
+      entries.write(entry, deleted.text());
+    }
+  }
+
+  /**
+   * Returns the document that a key change has deleted, or empty if that delete has not been
+   * applied. Two changes between the same keys look alike without a position, so such a delete
+   * serves only one successor.
+   *
+   * @param successor the document of the new key
+   */
+  Optional<DocId> claim(
+      IngestCollection collection,
+      Map<String, Value> formerKey,
+      Map<String, Value> key,
+      long position,
+      DocId successor) {
+    Entry entry = entry(collection, formerKey, key, position);
+    String[] docIds = entries.read(entry).split(SourceEntries.SEPARATOR, -1);
+    boolean isTaken = docIds.length > 1 && !docIds[1].equals(successor.text());
+    if (docIds[0].isEmpty() || isTaken) {
+      return Optional.empty();
+    }
+    if (position == 0) {
+      entries.write(entry, docIds[0] + SourceEntries.SEPARATOR + successor.text());
+    }
+    return Optional.of(new DocId(docIds[0]));
+  }
+
+  /**
+   * Returns whether a document is known to be deleted before a position. An update at that position
+   * then belongs to a later row with the same key, whose create was rejected.
+   */
+  boolean isDeletedBefore(IngestCollection collection, DocId deleted, long position) {
+    String deletedAt = entries.read(deleteEntry(collection, deleted));
+    return !deletedAt.isEmpty() && Long.parseLong(deletedAt) < position;
+  }
+
+  private Entry deleteEntry(IngestCollection collection, DocId deleted) {
+    return entries.entry(collection, 'd', List.of(deleted.text()));
+  }
+
+  private Entry entry(
+      IngestCollection collection, Map<String, Value> from, Map<String, Value> to, long position) {
+    return entries.entry(
+        collection,
+        'm',
+        List.of(digest(collection, from), digest(collection, to), Long.toString(position)));
+  }
+
+  private static String digest(IngestCollection collection, Map<String, Value> key) {
+    return DocIds.derive(key, collection.kinds(), collection.version().collectionId()).text();
+  }
+}
