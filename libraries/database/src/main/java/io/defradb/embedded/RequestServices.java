@@ -1,7 +1,7 @@
 package io.defradb.embedded;
 
 import io.defradb.acp.Principal;
-import io.defradb.graphql.collection.CollectionEditor;
+import io.defradb.ddl.CollectionEditor;
 import io.defradb.graphql.execution.GraphqlExecutor;
 
 /**

@@ -7,7 +7,7 @@ import io.defradb.db.ingest.IngestBatch;
 import io.defradb.db.ingest.IngestOperation;
 import io.defradb.db.ingest.IngestResult;
 import io.defradb.db.ingest.SourcePartition;
-import io.defradb.graphql.collection.CollectionEditor;
+import io.defradb.ddl.CollectionEditor;
 import io.defradb.multiformats.Bytes;
 import java.io.IOException;
 import java.time.InstantSource;

@@ -1,6 +1,6 @@
 package io.defradb.http.endpoint.collection;
 
-import io.defradb.graphql.collection.CollectionEditor;
+import io.defradb.ddl.CollectionEditor;
 import io.defradb.http.Endpoint;
 import io.defradb.replication.Replication;
 import java.util.List;

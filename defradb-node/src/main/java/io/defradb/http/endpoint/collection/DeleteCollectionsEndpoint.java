@@ -1,10 +1,10 @@
 package io.defradb.http.endpoint.collection;
 
 import io.defradb.acp.NodeAccess.Permission;
+import io.defradb.ddl.CollectionEditor;
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import io.defradb.graphql.collection.CollectionEditor;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;

@@ -1,8 +1,8 @@
 package io.defradb.http.endpoint.collection;
 
+import io.defradb.ddl.CollectionEditor;
+import io.defradb.ddl.CollectionFilter;
 import io.defradb.document.JsonWriter;
-import io.defradb.graphql.collection.CollectionEditor;
-import io.defradb.graphql.collection.CollectionFilter;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;

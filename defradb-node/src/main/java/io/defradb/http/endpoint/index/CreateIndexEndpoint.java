@@ -1,8 +1,8 @@
 package io.defradb.http.endpoint.index;
 
 import io.defradb.acp.NodeAccess.Permission;
+import io.defradb.ddl.CollectionEditor;
 import io.defradb.document.JsonWriter;
-import io.defradb.graphql.collection.CollectionEditor;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;

@@ -1,6 +1,6 @@
 package io.defradb.http.endpoint.index;
 
-import io.defradb.graphql.collection.CollectionEditor;
+import io.defradb.ddl.CollectionEditor;
 import io.defradb.http.Endpoint;
 import io.defradb.http.SharedSchema;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.defradb.http.endpoint.index;
 
+import io.defradb.ddl.CollectionEditor;
 import io.defradb.document.JsonWriter;
-import io.defradb.graphql.collection.CollectionEditor;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;

@@ -1,7 +1,7 @@
 package io.defradb.http.endpoint.lens;
 
 import io.defradb.acp.NodeAccess.Permission;
-import io.defradb.graphql.collection.CollectionEditor;
+import io.defradb.ddl.CollectionEditor;
 import io.defradb.http.Endpoint;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;

@@ -1,6 +1,6 @@
 package io.defradb.http.endpoint.schema;
 
-import io.defradb.graphql.collection.CollectionEditor;
+import io.defradb.ddl.CollectionEditor;
 import io.defradb.http.Endpoint;
 import io.defradb.lens.Lenses;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.defradb.http.endpoint.view;
 
 import io.defradb.acp.NodeAccess.Permission;
-import io.defradb.graphql.collection.CollectionEditor;
-import io.defradb.graphql.collection.CollectionFilter;
+import io.defradb.ddl.CollectionEditor;
+import io.defradb.ddl.CollectionFilter;
 import io.defradb.graphql.view.ViewSources;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;

@@ -1,6 +1,6 @@
 package io.defradb.http.endpoint.view;
 
-import io.defradb.graphql.collection.CollectionEditor;
+import io.defradb.ddl.CollectionEditor;
 import io.defradb.graphql.view.StoredViewQueries;
 import io.defradb.http.Endpoint;
 import io.defradb.query.RequestRunner;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.keys.ColumnFamilies;
-import io.defradb.graphql.collection.CollectionEditor;
+import io.defradb.ddl.CollectionEditor;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyRange;
 import io.defradb.storage.KeyValueStore;

@@ -30,6 +30,7 @@ class ArchitectureTest {
           "http",
           "replication",
           "embedded",
+          "ddl",
           "graphql",
           "v019",
           "query",

@@ -1,4 +1,4 @@
-package io.defradb.graphql.collection;
+package io.defradb.ddl;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;

@@ -1,4 +1,4 @@
-package io.defradb.graphql.collection;
+package io.defradb.ddl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

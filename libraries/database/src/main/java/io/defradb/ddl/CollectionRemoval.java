@@ -1,4 +1,4 @@
-package io.defradb.graphql.collection;
+package io.defradb.ddl;
 
 import io.defradb.acp.DocumentAccess.Permission;
 import io.defradb.acp.Principal;

@@ -1,4 +1,4 @@
-package io.defradb.graphql.collection;
+package io.defradb.ddl;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,0 @@
-/**
- * Manages collections in a transaction: adds them from SDL, patches, activates, indexes and
- * describes them. {@link io.defradb.graphql.collection.CollectionEditor} is the entry point. It
- * applies the results of {@code graphql.sdl} and {@code schema}, which have no I/O, to the catalog.
- */
-@NullMarked
-package io.defradb.graphql.collection;
-
-import org.jspecify.annotations.NullMarked;
