@@ -132,6 +132,7 @@ record Training(Path command, Path work, int requests) {
       options.add("-XX:Tier3MinInvocationThreshold=" + calls / 2);
       options.add("-XX:Tier3CompileThreshold=" + calls * LOOP_ROUNDS_PER_CALL);
       options.add("-XX:Tier4InvocationThreshold=" + CALLS_IN_A_PROFILE);
+      options.add("-XX:CompileCommand=quiet");
       CLASS_LOADING.forEach(name -> options.add("-XX:CompileCommand=exclude," + name + "*::*"));
     }
     return options.toString();

@@ -3,10 +3,9 @@ package io.defradb.crypto;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
-import java.util.Arrays;
+import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
-import javax.crypto.spec.ChaCha20ParameterSpec;
+import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
@@ -19,19 +18,15 @@ public final class ChaChaPoly {
   public static final int NONCE_BYTES = 12;
   public static final int TAG_BYTES = 16;
 
-  /** Encrypted to get the first block of the key stream, which is the key of the authenticator. */
-  private static final byte[] FIRST_BLOCK = new byte[64];
-
   private final SecretKeySpec key;
   private final Cipher cipher;
-  private final byte[] tagKey = new byte[FIRST_BLOCK.length];
 
   public ChaChaPoly(byte[] key) {
     this.key = new SecretKeySpec(key, "ChaCha20");
     try {
-      this.cipher = Cipher.getInstance("ChaCha20");
+      this.cipher = Cipher.getInstance("ChaCha20-Poly1305");
     } catch (GeneralSecurityException e) {
-      throw new AssertionError("every JDK since 11 has ChaCha20", e);
+      throw new AssertionError("every JDK since 11 has ChaCha20-Poly1305", e);
     }
   }
 
@@ -42,12 +37,11 @@ public final class ChaChaPoly {
   public void seal(
       byte[] nonce, byte[] aad, byte[] plain, int from, int length, byte[] out, int outAt) {
     try {
-      begin(Cipher.ENCRYPT_MODE, nonce);
+      begin(Cipher.ENCRYPT_MODE, nonce, aad);
       cipher.doFinal(plain, from, length, out, outAt);
     } catch (GeneralSecurityException e) {
       throw new DefraException(ErrorCode.INVALID_KEY, "cannot encrypt", e);
     }
-    System.arraycopy(tag(aad, out, outAt, length), 0, out, outAt + length, TAG_BYTES);
   }
 
   /**
@@ -56,33 +50,22 @@ public final class ChaChaPoly {
    */
   public void open(
       byte[] nonce, byte[] aad, byte[] sealed, int from, int length, byte[] out, int outAt) {
-    int plainBytes = length - TAG_BYTES;
-    if (plainBytes < 0) {
+    if (length < TAG_BYTES) {
       throw forged();
     }
     try {
-      begin(Cipher.DECRYPT_MODE, nonce);
-      byte[] given = Arrays.copyOfRange(sealed, from + plainBytes, from + length);
-      if (!MessageDigest.isEqual(tag(aad, sealed, from, plainBytes), given)) {
-        throw forged();
-      }
-      cipher.doFinal(sealed, from, plainBytes, out, outAt);
+      begin(Cipher.DECRYPT_MODE, nonce, aad);
+      cipher.doFinal(sealed, from, length, out, outAt);
+    } catch (AEADBadTagException e) {
+      throw forged();
     } catch (GeneralSecurityException e) {
       throw new DefraException(ErrorCode.DECRYPTION_FAILED, "cannot decrypt", e);
     }
   }
 
-  private void begin(int mode, byte[] nonce) throws GeneralSecurityException {
-    cipher.init(mode, key, new ChaCha20ParameterSpec(nonce, 0));
-    cipher.update(FIRST_BLOCK, 0, FIRST_BLOCK.length, tagKey, 0);
-  }
-
-  private byte[] tag(byte[] aad, byte[] text, int from, int length) {
-    var authenticator = new Poly1305(tagKey);
-    authenticator.update(aad, 0, aad.length);
-    authenticator.update(text, from, length);
-    authenticator.update(aad.length, length);
-    return authenticator.tag();
+  private void begin(int mode, byte[] nonce, byte[] aad) throws GeneralSecurityException {
+    cipher.init(mode, key, new IvParameterSpec(nonce));
+    cipher.updateAAD(aad);
   }
 
   private static DefraException forged() {

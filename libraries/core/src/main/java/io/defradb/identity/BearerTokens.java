@@ -1,9 +1,11 @@
 package io.defradb.identity;
 
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.defradb.crypto.KeyType;
 import io.defradb.crypto.PublicKey;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -80,12 +82,12 @@ public final class BearerTokens {
       @Nullable String node) {
     KeyType type = identity.privateKey().type();
     String header = "{\"alg\":\"" + type.algorithm() + "\",\"typ\":\"JWT\"}";
-    var claims = new StringBuilder("{\"aud\":[").append(FlatJson.quoted(audience)).append(']');
+    var claims = new StringBuilder("{\"aud\":[").append(quote(audience)).append(']');
     if (authorizedAccount != null) {
-      claims.append(",\"authorized_account\":").append(FlatJson.quoted(authorizedAccount));
+      claims.append(",\"authorized_account\":").append(quote(authorizedAccount));
     }
     if (node != null) {
-      claims.append(",\"" + NODE + "\":").append(FlatJson.quoted(node));
+      claims.append(",\"" + NODE + "\":").append(quote(node));
     }
     claims
         .append(",\"exp\":")
@@ -218,24 +220,28 @@ public final class BearerTokens {
     }
   }
 
-  private static Map<String, @Nullable Object> readObject(String part, String fault) {
+  private static Map<String, @Nullable Object> readObject(String part, String message) {
     try {
-      return FlatJson.object(new String(decode(part, fault), StandardCharsets.UTF_8));
-    } catch (FlatJson.InvalidJsonException e) {
-      throw forbidden(fault);
+      return JoseJson.parseObject(decode(part, message));
+    } catch (IOException e) {
+      throw forbidden(message);
     }
   }
 
-  private static byte[] decode(String part, String fault) {
+  private static byte[] decode(String part, String message) {
     try {
       return Base64.getUrlDecoder().decode(part);
     } catch (IllegalArgumentException e) {
-      throw forbidden(fault);
+      throw forbidden(message);
     }
   }
 
   private static String encode(byte[] bytes) {
     return ENCODER.encodeToString(bytes);
+  }
+
+  private static String quote(String value) {
+    return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(value)) + '"';
   }
 
   private static byte[] ascii(String text) {

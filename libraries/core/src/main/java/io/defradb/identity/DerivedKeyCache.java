@@ -1,9 +1,11 @@
 package io.defradb.identity;
 
-import io.defradb.crypto.Pbkdf2;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.random.RandomGenerator;
+import org.bouncycastle.crypto.digests.SHA512Digest;
+import org.bouncycastle.crypto.generators.PKCS5S2ParametersGenerator;
+import org.bouncycastle.crypto.params.KeyParameter;
 
 /**
  * Derives the key that protects a keyring's files from the keyring's password, and caches the last
@@ -34,7 +36,7 @@ final class DerivedKeyCache {
   }
 
   /**
-   * Returns the derived key, 32 bytes. This takes about ten milliseconds if salt or {@code rounds}
+   * Returns the derived key, 32 bytes. This takes tens of milliseconds if salt or {@code rounds}
    * changed.
    */
   synchronized byte[] key(String algorithm, byte[] wantedSalt, int rounds) {
@@ -42,7 +44,9 @@ final class DerivedKeyCache {
       byte[] name = algorithm.getBytes(StandardCharsets.US_ASCII);
       byte[] input = Arrays.copyOf(name, name.length + 1 + wantedSalt.length);
       System.arraycopy(wantedSalt, 0, input, name.length + 1, wantedSalt.length);
-      key = Pbkdf2.derive(secret, input, rounds, KEY_BYTES);
+      var pbkdf2 = new PKCS5S2ParametersGenerator(new SHA512Digest());
+      pbkdf2.init(secret, input, rounds);
+      key = ((KeyParameter) pbkdf2.generateDerivedParameters(KEY_BYTES * Byte.SIZE)).getKey();
       salt = wantedSalt.clone();
       iterations = rounds;
     }

@@ -2,6 +2,7 @@ package io.defradb.identity;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
@@ -91,7 +92,7 @@ final class KeyFile {
         || iterations > ITERATIONS_MAX) {
       throw damaged(MALFORMED);
     }
-    if (parts[3].isEmpty()) { // some nodes write empty keys, but none can read them
+    if (parts[3].isEmpty()) { // the Go node writes empty keys, but cannot read them
       throw failed(NOTHING_SEALED);
     }
     byte[] wrapped = decode(parts[1]);
@@ -134,8 +135,8 @@ final class KeyFile {
 
   private static Map<String, @Nullable Object> header(String part) {
     try {
-      return FlatJson.object(new String(decode(part), StandardCharsets.UTF_8));
-    } catch (FlatJson.InvalidJsonException e) {
+      return JoseJson.parseObject(decode(part));
+    } catch (IOException e) {
       throw damaged(MALFORMED);
     }
   }
