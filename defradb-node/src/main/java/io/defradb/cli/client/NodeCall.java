@@ -10,6 +10,7 @@ import io.defradb.client.NodeAnswer;
 import io.defradb.client.NodeTokens;
 import io.defradb.client.oneshot.NodeUrl;
 import io.defradb.client.oneshot.OneShotClient;
+import io.defradb.json.JsonIndent;
 import io.defradb.json.JsonTrees;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

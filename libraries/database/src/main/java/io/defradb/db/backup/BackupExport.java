@@ -10,11 +10,13 @@ import io.defradb.document.JsonWriter;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.json.JsonIndent;
 import io.defradb.schema.CollectionVersion;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -135,8 +137,8 @@ public final class BackupExport {
     values.forEach((name, value) -> json.name(name).value(value));
     json.endObject();
     if (isPretty) {
-      String compact = new String(json.unsafeArray(), 0, json.length(), StandardCharsets.UTF_8);
-      text(out, "    " + PrettyJson.spread(compact, 2));
+      text(out, "    ");
+      JsonIndent.writeNested(Arrays.copyOf(json.unsafeArray(), json.length()), 2, out);
     } else {
       out.write(json.unsafeArray(), 0, json.length());
     }

@@ -1,4 +1,4 @@
-package io.defradb.cli.client;
+package io.defradb.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

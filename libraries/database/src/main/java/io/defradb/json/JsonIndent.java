@@ -1,4 +1,4 @@
-package io.defradb.cli.client;
+package io.defradb.json;
 
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -6,10 +6,10 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Pretty-prints a node's JSON response for the command line. It indents by two spaces per level and
- * changes nothing else: keys, numbers and escapes stay as the node wrote them.
+ * Pretty-prints JSON with two spaces per level. Names, numbers and escapes stay as they are, and an
+ * empty array or object stays on its line.
  */
-final class JsonIndent {
+public final class JsonIndent {
   private static final int PART_BYTES = 64 * 1024;
 
   private JsonIndent() {}
@@ -18,9 +18,20 @@ final class JsonIndent {
    * Writes one JSON value and a final newline. The output is written in parts, since it can be
    * several times as long as the input.
    */
-  static void write(byte[] json, OutputStream to) throws IOException {
+  public static void write(byte[] json, OutputStream to) throws IOException {
     var out = new BufferedOutputStream(to, PART_BYTES);
-    int depth = 0;
+    writeNested(json, 0, out);
+    out.write('\n');
+    out.flush();
+  }
+
+  /**
+   * Writes a value that is part of a larger one, byte by byte.
+   *
+   * @param level minimum indentation of all lines except the first, in steps of two spaces
+   */
+  public static void writeNested(byte[] json, int level, OutputStream out) throws IOException {
+    int depth = level;
     boolean isText = false;
     for (int i = 0; i < json.length; i++) {
       byte b = json[i];
@@ -64,8 +75,6 @@ final class JsonIndent {
         default -> out.write(b);
       }
     }
-    out.write('\n');
-    out.flush();
   }
 
   private static int skipBlanks(byte[] json, int from) {
