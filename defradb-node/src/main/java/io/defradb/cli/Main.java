@@ -1,7 +1,6 @@
 package io.defradb.cli;
 
 import io.defradb.cli.client.ClientGroup;
-import io.defradb.cli.client.ParserPreloader;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.command.Console;
 import io.defradb.cli.command.Dispatcher;
@@ -25,7 +24,6 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) {
-    ParserPreloader.startFor(arguments);
     int code;
     try {
       String[] given = ProcessText.arguments(arguments);

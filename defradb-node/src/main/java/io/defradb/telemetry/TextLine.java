@@ -3,11 +3,17 @@ package io.defradb.telemetry;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import io.defradb.text.ControlCharacters;
-import io.defradb.text.DateText;
-import java.time.LocalDateTime;
+import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.temporal.ChronoField;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.TimeZone;
 import org.slf4j.event.KeyValuePair;
 
@@ -17,10 +23,18 @@ import org.slf4j.event.KeyValuePair;
  */
 final class TextLine implements LogLine {
 
+  /**
+   * The formatter has its own month names, because locale data takes a tenth of a start to load.
+   */
+  private static final DateTimeFormatter TIME =
+      new DateTimeFormatterBuilder()
+          .appendText(ChronoField.MONTH_OF_YEAR, monthNames())
+          .appendPattern(" ppd HH:mm:ss.")
+          .appendValue(ChronoField.MILLI_OF_SECOND, 3)
+          .toFormatter(Locale.ROOT);
+
   private final boolean isColored;
   private final boolean isSourceShown;
-  private long second = Long.MIN_VALUE;
-  private String secondText = "";
 
   TextLine(boolean isColored, boolean isSourceShown) {
     this.isColored = isColored;
@@ -30,7 +44,7 @@ final class TextLine implements LogLine {
   @Override
   public String print(ILoggingEvent event, String loggerName) {
     var line = new StringBuilder(160);
-    appendTime(line, event.getTimeStamp());
+    TIME.formatTo(localTime(event.getTimeStamp()), line);
     line.append(' ');
     appendLevel(line, event.getLevel());
     if (isSourceShown) {
@@ -49,33 +63,17 @@ final class TextLine implements LogLine {
     return line.toString();
   }
 
-  private void appendTime(StringBuilder line, long millis) {
-    long current = Math.floorDiv(millis, 1000L);
-    if (current != second) {
-      second = current;
-      secondText = text(localTime(millis));
+  private static Map<Long, String> monthNames() {
+    Map<Long, String> names = new HashMap<>();
+    for (String name : "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split(" ", -1)) {
+      names.put(names.size() + 1L, name);
     }
-    int rest = (int) (millis - current * 1000);
-    line.append(secondText);
-    if (rest < 100) {
-      line.append(rest < 10 ? "00" : "0");
-    }
-    line.append(rest);
+    return names;
   }
 
-  /**
-   * Returns the local time without a {@link java.time.ZoneId}, which would first open all jars of
-   * the class path to look for more time zones.
-   */
-  private static LocalDateTime localTime(long millis) {
-    long local = millis + TimeZone.getDefault().getOffset(millis);
-    return LocalDateTime.ofEpochSecond(Math.floorDiv(local, 1000L), 0, ZoneOffset.UTC);
-  }
-
-  private static String text(LocalDateTime time) {
-    String day = DateText.twoPlaces(time.getDayOfMonth(), ' ');
-    String clock = DateText.clock(time.getHour(), time.getMinute(), time.getSecond());
-    return DateText.month(time.getMonthValue()) + " " + day + " " + clock + ".";
+  private static OffsetDateTime localTime(long millis) {
+    int offsetSeconds = TimeZone.getDefault().getOffset(millis) / 1000;
+    return Instant.ofEpochMilli(millis).atOffset(ZoneOffset.ofTotalSeconds(offsetSeconds));
   }
 
   private void appendLevel(StringBuilder line, Level level) {

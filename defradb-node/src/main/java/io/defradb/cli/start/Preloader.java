@@ -3,10 +3,12 @@ package io.defradb.cli.start;
 import io.defradb.crypto.AesGcm;
 import io.defradb.crypto.KeyType;
 import io.defradb.crypto.PrivateKey;
+import io.defradb.v019.json.JsonBody;
 
 /**
- * Shortens a node's start by warming up the cryptographic code on a second core while the settings
- * are read. It uses no real keys, and no class that logs, because logging is not configured yet.
+ * Shortens a node's start by initializing the JSON parser and the ciphers, which the keyring needs,
+ * on a second core while the settings are read. It uses no real keys, and no class that logs,
+ * because logging is not configured yet.
  */
 final class Preloader {
   private static final int KEY_BYTES = 32;
@@ -23,6 +25,7 @@ final class Preloader {
   }
 
   private static void run() {
+    var unusedJson = JsonBody.parse("{}");
     byte[] none = {};
     byte[] key = new byte[KEY_BYTES];
     var unusedKey = PrivateKey.of(KeyType.ED25519, key);

@@ -110,7 +110,6 @@ public final class StartCommand {
   }
 
   private static void run(Call call) {
-    ProviderOrder.preferCiphers();
     Preloader.start();
     Settings settings = Settings.of(call);
     LogSettingsReader.apply(settings);
@@ -122,17 +121,17 @@ public final class StartCommand {
     List<String> warnings = StartWarnings.of(settings, config);
     boolean isFirst = settings.writeConfigFile();
     Logger log = LoggerFactory.getLogger("cli");
-    var signals = StopSignals.handle();
+    var hook = ShutdownHook.install(log);
     log.info("Starting DefraDB");
     warnings.forEach(log::warn);
     endWithoutMemory(call.console().err());
-    try (DefraNode node = DefraNode.start(config)) {
+    try (hook;
+        DefraNode node = DefraNode.start(config)) {
       ReadyFile.create(call.console());
-      awaitEnd(node, signals, log);
-      if (signals.hasArrived()) {
-        node.stop();
-        Runtime.getRuntime().halt(0); // the system ends the idle threads sooner than Java would
-      }
+      hook.started(node);
+      node.awaitStop();
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
     } catch (DefraException failure) {
       if (isFirst && OF_SETTINGS.contains(failure.code())) {
         settings.deleteConfigFile(); // or later starts and clients would read invalid values
@@ -159,16 +158,6 @@ public final class StartCommand {
             Runtime.getRuntime().halt(NO_MEMORY_EXIT_CODE);
           }
         });
-  }
-
-  /** Waits until the node has stopped itself or a signal arrives. */
-  private static void awaitEnd(DefraNode node, StopSignals signals, Logger log) {
-    signals.started();
-    try {
-      node.awaitStop();
-    } catch (InterruptedException signal) {
-      log.info("Received interrupt; shutting down...");
-    }
   }
 
   static @Nullable Path natives() {

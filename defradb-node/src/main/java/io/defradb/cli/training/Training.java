@@ -63,11 +63,9 @@ record Training(Path command, Path work, int requests) {
     try (RunningNode peer = RunningNode.start(command, work, "peer", "")) {
       var peerWorkload = new Workload(peer.url(), "peer");
       peerWorkload.addTypes();
-      // A new node writes such files and only later starts read them: the recorded one does both.
-      Files.createDirectories(work.resolve("node/keys"));
-      for (String file : List.of("config.yaml", "keys/encryption-key")) {
-        Files.copy(work.resolve("peer").resolve(file), work.resolve("node").resolve(file));
-      }
+      // The recorded node opens an existing store and keyring, and creates a key like a new node.
+      RunningNode.start(command, work, "node", "").close();
+      Files.delete(work.resolve("node/keys/peer-key"));
       try (RunningNode node = RunningNode.start(command, work, "node", nodeRecording())) {
         var workload = new Workload(node.url(), "node");
         workload.addTypes();
@@ -132,7 +130,6 @@ record Training(Path command, Path work, int requests) {
       options.add("-XX:Tier3MinInvocationThreshold=" + calls / 2);
       options.add("-XX:Tier3CompileThreshold=" + calls * LOOP_ROUNDS_PER_CALL);
       options.add("-XX:Tier4InvocationThreshold=" + CALLS_IN_A_PROFILE);
-      options.add("-XX:CompileCommand=quiet");
       CLASS_LOADING.forEach(name -> options.add("-XX:CompileCommand=exclude," + name + "*::*"));
     }
     return options.toString();

@@ -22,6 +22,10 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.AsciiString;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -59,7 +63,8 @@ final class ResponseWriter {
   private static final int WHOLE_BYTES_MAX = 2048;
 
   private final ServerContext server;
-  private final HttpDate date = new HttpDate();
+  private long dateSecond;
+  private String date = "";
 
   ResponseWriter(ServerContext server) {
     this.server = server;
@@ -114,7 +119,7 @@ final class ResponseWriter {
             Unpooled.copiedBuffer(refusal.text(), StandardCharsets.US_ASCII));
     HttpHeaders headers = response.headers();
     if (refusal.text().isEmpty()) {
-      headers.set(DATE, date.now()).set(CONTENT_LENGTH, "0");
+      headers.set(DATE, currentDate()).set(CONTENT_LENGTH, "0");
     } else {
       headers.set(CONTENT_TYPE, Operation.TEXT + "; charset=utf-8");
     }
@@ -152,7 +157,7 @@ final class ResponseWriter {
     var response = full(request, 200, Unpooled.EMPTY_BUFFER);
     HttpHeaders headers = response.headers();
     headers.set(CONTENT_LENGTH, "0");
-    headers.set(DATE, date.now());
+    headers.set(DATE, currentDate());
     headers.add(VARY, "Origin");
     headers.add(VARY, "Access-Control-Request-Method");
     headers.add(VARY, "Access-Control-Request-Headers");
@@ -253,7 +258,7 @@ final class ResponseWriter {
   }
 
   private void common(ReceivedRequest request, HttpHeaders headers, boolean isKept) {
-    headers.set(DATE, date.now());
+    headers.set(DATE, currentDate());
     headers.set(VARY, "Origin");
     String origin = request.header("Origin");
     if (origin != null && server.cors().isAllowed(origin)) {
@@ -293,5 +298,22 @@ final class ResponseWriter {
     }
     bytes[buffered.length()] = '\n';
     return Unpooled.wrappedBuffer(bytes, 0, buffered.length() + 1);
+  }
+
+  /** Returns the value of the {@code Date} header, which is formatted once per second. */
+  private String currentDate() {
+    long second = System.currentTimeMillis() / 1000;
+    if (second != dateSecond) {
+      dateSecond = second;
+      date = formatDate(Instant.ofEpochSecond(second));
+    }
+    return date;
+  }
+
+  /** Formats a time for HTTP, which unlike RFC 1123 requires two digits for the day. */
+  static String formatDate(Instant time) {
+    OffsetDateTime utc = time.atOffset(ZoneOffset.UTC);
+    String text = DateTimeFormatter.RFC_1123_DATE_TIME.format(utc);
+    return utc.getDayOfMonth() < 10 ? text.replace(", ", ", 0") : text;
   }
 }

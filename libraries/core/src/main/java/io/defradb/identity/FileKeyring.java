@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  *
  * <p>A stored key survives a power failure, because data that was encrypted with it would otherwise
  * be lost. For the same reason a replaced key remains next to the new one, as {@code .<name>.1},
- * {@code .<name>.2} and so on. Opening the first key deliberately takes about ten milliseconds, and
+ * {@code .<name>.2} and so on. Opening the first key deliberately takes tens of milliseconds, and
  * so does every key whose salt differs from the previous one.
  */
 public final class FileKeyring implements Keyring {

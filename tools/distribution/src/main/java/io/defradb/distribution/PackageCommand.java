@@ -73,7 +73,6 @@ public final class PackageCommand {
     Path work = Files.createDirectories(target.resolve("work"));
     Path classes = work.resolve("classes");
     Libraries.unpack(settings.program().resolve("lib"), classes, target, platform);
-    UnusedAttributes.remove(classes);
     Path module = ProgramModule.create(classes, work);
     JavaRuntime.link(module, settings.jmods(), target.resolve("runtime"), platform);
     Folders.delete(work);

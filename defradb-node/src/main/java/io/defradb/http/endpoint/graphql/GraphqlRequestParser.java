@@ -9,7 +9,6 @@ import io.defradb.json.JsonShape;
 import io.defradb.json.JsonType.Simple;
 import io.defradb.json.PlainJson;
 import io.defradb.v019.json.JsonBody;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,10 +31,6 @@ final class GraphqlRequestParser {
     if (query != null && !query.isEmpty()) {
       String name = call.query("operationName");
       return request(query, name == null ? "" : name, variables(call.query("variables")));
-    }
-    String only = QueryOnlyBody.query(call.body());
-    if (only != null) {
-      return new GraphqlRequest(only, "", Map.of());
     }
     JsonMembers body = call.bodyJson(SHAPE);
     return request(body.text("query"), body.text("operationName"), checked(body.get("variables")));
