@@ -83,11 +83,10 @@
       </exclusions>
     </dependency>
     <dependency>
-      <!-- The same, for the test that collects the libraries of a release. -->
+      <!-- For the tests of the public classes and of the libraries of a release. -->
       <groupId>io.defradb</groupId>
       <artifactId>defradb-junit</artifactId>
       <version>${project.version}</version>
-      <type>pom</type>
       <scope>test</scope>
       <exclusions>
         <exclusion>

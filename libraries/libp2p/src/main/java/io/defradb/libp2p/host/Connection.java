@@ -34,8 +34,13 @@ public interface Connection {
    */
   boolean isLimited();
 
-  /** Returns the time since the last few kilobytes crossed the link, in either direction. */
-  Duration sinceProgress();
+  /**
+   * Returns the time since the last few kilobytes crossed the link, in either direction. A
+   * connection that does not measure this reports no progress, so that timeouts are not extended.
+   */
+  default Duration sinceProgress() {
+    return Duration.ofNanos(Long.MAX_VALUE);
+  }
 
   /** Returns the protocols that the peer reported through identify; empty until then. */
   Set<String> protocols();

@@ -1,90 +1,79 @@
 package io.defradb.system.rules;
 
 import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
-import java.util.ArrayDeque;
 import java.util.Collection;
-import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import javassist.ClassPool;
-import javassist.CtBehavior;
 import javassist.CtClass;
-import javassist.CtField;
 import javassist.NotFoundException;
+import javassist.bytecode.AttributeInfo;
+import javassist.bytecode.BootstrapMethodsAttribute;
+import javassist.bytecode.ClassFile;
+import javassist.bytecode.FieldInfo;
+import javassist.bytecode.MethodInfo;
+import javassist.bytecode.SignatureAttribute;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the project's classes that programs use: the given ones, and all that their public and
- * protected members mention.
+ * protected members mention. Only their declarations are kept.
  */
 final class PublicClasses {
-  private static final String PROJECT = "io.defradb.";
+  private static final Pattern TYPE_IN_SIGNATURE = Pattern.compile("L(io/defradb/[\\w/$]+)");
   private static final long NO_TIME = 0; // equal classes give an equal jar
 
-  private final ClassPool pool = new ClassPool(true);
-  private final TreeMap<String, CtClass> found = new TreeMap<>();
-  private final Deque<String> open = new ArrayDeque<>();
-  private final Set<String> seen = new HashSet<>();
+  private final ClassPool pool = new ClassPool();
+  private final TreeMap<String, ClassFile> found = new TreeMap<>();
 
   private PublicClasses() {}
 
   /**
-   * Returns a jar with these classes and those that they mention. Names without a class are
-   * omitted.
+   * Returns a jar with these classes and those that they mention. Names that are not on the class
+   * path are omitted.
    */
-  static byte[] jar(Collection<String> names) throws Exception {
+  static byte[] jar(String classPath, Collection<String> names)
+      throws IOException, NotFoundException {
     var classes = new PublicClasses();
-    names.forEach(classes::mention);
-    while (!classes.open.isEmpty()) {
-      classes.add(classes.open.remove());
-    }
+    classes.pool.appendPathList(classPath);
+    names.forEach(classes::add);
     return classes.write();
   }
 
-  private void mention(String name) {
-    String element = name.replace("[]", "");
-    if (element.startsWith(PROJECT) && seen.add(element)) {
-      open.add(element);
-    }
-  }
-
-  private void add(String name) throws Exception {
-    CtClass type = pool.getOrNull(name);
-    if (type == null || !isVisible(type.getModifiers())) {
+  private void add(String name) {
+    CtClass type = name.startsWith("io.defradb.") ? pool.getOrNull(name) : null;
+    if (type == null || found.containsKey(name) || !isVisible(type.getModifiers())) {
       return;
     }
-    found.put(name, type);
-    for (String parent : type.getClassFile2().getInterfaces()) {
-      mention(parent);
+    ClassFile file = type.getClassFile();
+    found.put(name, file);
+    add(file.getSuperclass());
+    List.of(file.getInterfaces()).forEach(this::add);
+    type.getRefClasses().stream().filter(it -> it.startsWith(name + "$")).forEach(this::add);
+    file.removeAttribute(BootstrapMethodsAttribute.tag);
+    file.getFields().removeIf(field -> !isVisible(field.getAccessFlags()));
+    file.getMethods().removeIf(method -> !isVisible(method.getAccessFlags()));
+    for (FieldInfo field : file.getFields()) {
+      addTypes(field.getDescriptor(), field.getAttribute(SignatureAttribute.tag));
     }
-    mention(type.getClassFile2().getSuperclass());
-    for (CtClass nested : type.getNestedClasses()) {
-      mention(nested.getName());
-    }
-    for (CtField field : type.getDeclaredFields()) {
-      if (isVisible(field.getModifiers())) {
-        mention(field.getType().getName());
-      }
-    }
-    for (CtBehavior method : type.getDeclaredBehaviors()) {
-      if (isVisible(method.getModifiers())) {
-        mentionTypes(method.getMethodInfo2().getDescriptor());
-      }
+    for (MethodInfo method : file.getMethods()) {
+      addTypes(method.getDescriptor(), method.getAttribute(SignatureAttribute.tag));
+      method.removeCodeAttribute();
     }
   }
 
-  private void mentionTypes(String descriptor) throws NotFoundException {
-    for (String part : List.of(descriptor.split("[(;)\\[]"))) {
-      int type = part.indexOf('L'); // after the letters of primitive types
-      if (type >= 0) {
-        mention(part.substring(type + 1).replace('/', '.'));
-      }
-    }
+  private void addTypes(String descriptor, @Nullable AttributeInfo generic) {
+    String signature = generic instanceof SignatureAttribute it ? it.getSignature() : descriptor;
+    TYPE_IN_SIGNATURE
+        .matcher(signature)
+        .results()
+        .forEach(it -> add(it.group(1).replace('/', '.')));
   }
 
   private static boolean isVisible(int modifiers) {
@@ -98,10 +87,8 @@ final class PublicClasses {
         var entry = new ZipEntry(type.getKey().replace('.', '/') + ".class");
         entry.setTime(NO_TIME);
         jar.putNextEntry(entry);
-        jar.write(type.getValue().toBytecode());
+        type.getValue().write(new DataOutputStream(jar));
       }
-    } catch (javassist.CannotCompileException e) {
-      throw new IOException(e);
     }
     return bytes.toByteArray();
   }

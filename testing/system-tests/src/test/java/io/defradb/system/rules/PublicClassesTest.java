@@ -3,9 +3,9 @@ package io.defradb.system.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import io.defradb.connect.sink.DefraSinkConnector;
 import io.defradb.connect.source.DefraSourceConnector;
 import io.defradb.connect.source.topic.TopicNamingStrategy;
@@ -17,35 +17,67 @@ import japicmp.model.AccessModifier;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import java.io.ByteArrayInputStream;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Programs compiled against a released build can be linked and compiled with this one. The stored
- * jar contains the public classes of the released build. {@code -Dpublic.names=record} replaces it
- * by those of this build; do that before a release and after this test has passed.
+ * Programs compiled against a released build can be linked and compiled with this one. Each stored
+ * jar declares the public classes of one release. {@code -Dpublic.release=NAME} adds the jar of
+ * this build, or of the build in {@code -Dpublic.classpath}. Stored jars are never replaced.
  */
 class PublicClassesTest {
-  private static final Path STORED = Path.of("src/test/resources/public/classes.jar");
+  private static final Path RELEASES = Path.of("src/test/resources/public/classes");
+  private static final String CLASS_PATH = System.getProperty("java.class.path");
 
-  @Test
-  void givenTheClassesOfReleasedBuilds_thenWhatUsesThemStillLinksAndCompiles() throws Exception {
-    if ("record".equals(System.getProperty("public.names"))) {
-      Files.createDirectories(STORED.getParent());
-      Files.write(STORED, PublicClasses.jar(offered()));
+  /** The libraries, the embeddable node, and the classes that the settings of a worker name. */
+  private static final List<String> OFFERED_PREFIXES =
+      List.of(
+          "io.defradb.client.",
+          "io.defradb.embedded.",
+          "io.defradb.junit.",
+          "io.defradb.libp2p.",
+          "io.defradb.objects.",
+          "io.defradb.connect.source.transform.",
+          DefraNode.class.getName(),
+          DefraSourceConnector.class.getName(),
+          DefraSinkConnector.class.getName(),
+          TopicNamingStrategy.class.getName());
+
+  @BeforeAll
+  static void recordOnRequest() throws Exception {
+    String release = System.getProperty("public.release");
+    if (release != null) {
+      String classPath = System.getProperty("public.classpath", CLASS_PATH);
+      byte[] jar = PublicClasses.jar(classPath, offered(classPath));
+      Files.write(RELEASES.resolve(release + ".jar"), jar, StandardOpenOption.CREATE_NEW);
     }
-    byte[] released = Files.readAllBytes(STORED);
+  }
+
+  @SuppressWarnings("StreamResourceLeak") // JUnit closes the stream
+  static Stream<Path> releases() throws IOException {
+    return Files.list(RELEASES).sorted();
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void givenTheClassesOfARelease_thenWhatUsesThemStillLinksAndCompiles(Path release)
+      throws Exception {
+    byte[] released = Files.readAllBytes(release);
     Set<String> names = names(released);
     assertThat(names).contains(DefraNode.class.getName(), "io.defradb.client.DefraClient");
-    byte[] current = PublicClasses.jar(names);
+    byte[] current = PublicClasses.jar(CLASS_PATH, names);
     var options = new JarArchiveComparatorOptions();
     options.setAccessModifier(AccessModifier.PROTECTED);
     options.getIgnoreMissingClasses().setIgnoreAllMissingClasses(true);
@@ -57,6 +89,8 @@ class PublicClassesTest {
     var breaks = new TreeSet<String>();
     for (JApiClass type : compared) {
       addBreaks(type.getFullyQualifiedName(), type, breaks);
+      addBreaks(type.getFullyQualifiedName(), type.getSuperclass(), breaks);
+      type.getInterfaces().forEach(it -> addBreaks(type.getFullyQualifiedName(), it, breaks));
       type.getFields()
           .forEach(it -> addBreaks(type.getFullyQualifiedName() + "." + it.getName(), it, breaks));
       type.getConstructors()
@@ -73,22 +107,20 @@ class PublicClassesTest {
         .forEach(change -> breaks.add(name + ": " + change.getType()));
   }
 
-  /** Returns the client, the embeddable node, and the classes that settings of a worker name. */
-  private static List<String> offered() {
-    List<String> names = new ArrayList<>();
-    for (JavaClass type :
-        new ClassFileImporter()
+  private static List<String> offered(String classPath) {
+    List<Location> locations =
+        Stream.of(classPath.split(File.pathSeparator))
+            .map(entry -> Location.of(Path.of(entry).toUri()))
+            .toList();
+    return new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages("io.defradb.client", "io.defradb.connect.source.transform")) {
-      if (type.getModifiers().contains(JavaModifier.PUBLIC)) {
-        names.add(type.getName());
-      }
-    }
-    names.add(DefraNode.class.getName());
-    names.add(DefraSourceConnector.class.getName());
-    names.add(DefraSinkConnector.class.getName());
-    names.add(TopicNamingStrategy.class.getName());
-    return names;
+            .withImportOption(it -> it.contains("/io/defradb/") && !it.contains("-tests.jar"))
+            .importLocations(locations)
+            .stream()
+            .filter(JavaClass::isTopLevelClass)
+            .map(JavaClass::getName)
+            .filter(name -> OFFERED_PREFIXES.stream().anyMatch(name::startsWith))
+            .toList();
   }
 
   private static Set<String> names(byte[] jar) throws IOException {
