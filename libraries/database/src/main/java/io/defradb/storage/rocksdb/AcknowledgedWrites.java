@@ -67,7 +67,13 @@ final class AcknowledgedWrites implements AutoCloseable {
    * @param sequence up to which writes are in table files
    */
   static AcknowledgedWrites begin(Path directory, long sequence, String bootId) throws IOException {
-    boolean isChanged = !new Mark(sequence, sequence, bootId).equals(read(directory));
+    Mark stored = read(directory);
+    // The first call of a record's equals would generate classes while the start waits.
+    boolean isChanged =
+        stored == null
+            || stored.written != sequence
+            || stored.synced != sequence
+            || !stored.bootId.equals(bootId);
     var file = new RandomAccessFile(directory.resolve(NAME).toFile(), "rw");
     try {
       if (isChanged) {
