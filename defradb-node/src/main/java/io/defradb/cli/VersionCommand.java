@@ -45,7 +45,7 @@ final class VersionCommand {
                 : first + " on Java " + java);
   }
 
-  /** The member {@code go} is for programs that were written for the reference. */
+  /** The member {@code go} is for programs that were written for the Go node. */
   private static String json(BuildInfo build, String java) {
     return String.format(
         "{%n  \"release\": \"%s\",%n  \"commit\": \"%s\",%n  \"commitDate\": \"%s\",%n"

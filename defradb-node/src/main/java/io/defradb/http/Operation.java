@@ -59,7 +59,7 @@ public record Operation(
 
   /** The format of an error response. */
   public enum ErrorForm {
-    /** {@code {"error":text}} with status 400, as on the reference's routes. */
+    /** {@code {"error":text}} with status 400, as on the Go node's routes. */
     PLAIN,
     /** {@code {"error":text,"code":name}} with the status of the code's category. */
     CODED

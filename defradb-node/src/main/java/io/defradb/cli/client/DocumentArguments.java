@@ -112,7 +112,7 @@ final class DocumentArguments implements AutoCloseable {
 
   private static byte @Nullable [] request(byte[] body) throws IOException {
     if (body.length < 100 && EMPTY_LIST.matcher(new String(body, UTF_8)).matches()) {
-      return JsonBody.utf8("null"); // as the reference's command; a node accepts [], too
+      return JsonBody.utf8("null"); // as the Go node's command; a node accepts [], too
     }
     var values = new JsonValueReader(new ByteArrayInputStream(body));
     var array = new DocumentBatch(1);

@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Validates the boolean, integer and duration values of command-line flags, with the error messages
- * of the Go implementation of DefraDB.
+ * of the Go implementation of DefraDB. Error messages that name Go packages are the Go node's,
+ * because its clients compare them.
  */
 public final class FlagValues {
   private static final Pattern NUMBER = Pattern.compile("[+-]?[0-9]+");

@@ -30,7 +30,8 @@ import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
  * Reads and writes the node's YAML configuration file, {@code config.yaml}. The file is read into
- * lower-case keys with dots, and written nested.
+ * lower-case keys with dots, and written nested. Error messages that name Go packages are the Go
+ * node's, because its clients compare them.
  */
 final class ConfigFile {
   /** Matches texts that YAML 1.1 reads as a boolean, null, number, time or date. */

@@ -36,10 +36,10 @@ public final class Settings {
   /** The variable with the caller's private key; not a setting of the configuration file. */
   static final String IDENTITY = "DEFRA_IDENTITY";
 
-  /** The reference and curl use this variable, too. */
+  /** The Go node and curl use this variable, too. */
   private static final String TRUSTED = "SSL_CERT_FILE";
 
-  /** Settings that the reference does not know; written to the file only if they are set. */
+  /** Settings that the Go node does not know; written to the file only if they are set. */
   private static final List<Setting> EXTENSIONS =
       List.of(
           Setting.ALLOWED_HOSTS,

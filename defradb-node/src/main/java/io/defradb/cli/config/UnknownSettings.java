@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 final class UnknownSettings {
   private static final String PREFIX = "DEFRA_";
 
-  /** Settings of the reference that this node does not need. */
+  /** Settings of the Go node that this node does not need. */
   private static final Set<String> OF_REFERENCE =
       Set.of(
           "acp.document.sourcehub.chainid",

@@ -221,7 +221,7 @@ final class NodeConfigs {
     return service.equals("pubsub");
   }
 
-  /** Returns the pauses of replicators. An empty list means the default, as in the reference. */
+  /** Returns the pauses of replicators. An empty list means the default, as in the Go node. */
   private static List<Duration> retryIntervals(Settings settings) {
     List<String> given = settings.list(Setting.RETRY_INTERVALS);
     List<Duration> intervals = new ArrayList<>();

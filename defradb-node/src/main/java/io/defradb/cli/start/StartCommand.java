@@ -75,7 +75,7 @@ public final class StartCommand {
           Setting.TLS,
           Setting.VALUE_LOG_FILE_SIZE);
 
-  /** Advice for errors whose text, taken from the reference, names only the problem. */
+  /** Advice for errors whose text, taken from the Go node, names only the problem. */
   private static final Map<ErrorCode, String> ADVICE =
       Map.of(
           ErrorCode.ADDRESS_IN_USE,

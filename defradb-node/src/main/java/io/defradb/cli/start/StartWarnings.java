@@ -41,10 +41,7 @@ final class StartWarnings {
     return warnings;
   }
 
-  /**
-   * Adds a warning for a setting from the file. A flag or variable causes none, since its user
-   * knows it.
-   */
+  /** Warns about an enabled setting only if its value comes from {@code config.yaml}. */
   private static void addIfOn(
       Setting setting, String meaning, Settings settings, List<String> warnings) {
     if (settings.isOn(setting) && settings.isFromFile(setting)) {

@@ -19,7 +19,7 @@ final class RunningNode implements AutoCloseable {
       Pattern.compile("Providing GraphQL endpoint at (http://\\S+)/api/v0/graphql");
   private static final long START_SECONDS_MAX = 120;
 
-  /** A JVM that ends may write gigabytes of recorded classes and profiles before. */
+  /** The JVM writes its recorded classes and profiles before it exits, which can take minutes. */
   private static final long STOP_SECONDS_MAX = 600;
 
   private final Process process;

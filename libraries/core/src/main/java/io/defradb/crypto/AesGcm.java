@@ -11,7 +11,7 @@ import javax.crypto.spec.SecretKeySpec;
 /**
  * Encrypts and decrypts with AES in Galois/Counter Mode, with keys of 16, 24 or 32 bytes. The
  * cipher text ends with a tag of 16 bytes. A nonce (12 bytes) must never be reused with the same
- * key.
+ * key. A failed decryption has the Go node's error message.
  */
 public final class AesGcm {
   public static final int NONCE_BYTES = 12;

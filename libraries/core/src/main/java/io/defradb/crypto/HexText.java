@@ -5,7 +5,7 @@ import io.defradb.error.ErrorCode;
 import java.util.HexFormat;
 
 /**
- * Decodes cryptographic keys that users enter in hexadecimal. Clients depend on the error texts.
+ * Decodes cryptographic keys that users enter in hexadecimal. The error messages are the Go node's.
  */
 public final class HexText {
   private HexText() {}

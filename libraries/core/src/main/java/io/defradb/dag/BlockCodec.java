@@ -252,7 +252,7 @@ public final class BlockCodec {
   }
 
   /**
-   * Rejects more than eight bits. Other nodes store only eight, so they would encode another block.
+   * Rejects more than eight bits. The Go node stores only eight, so it would encode another block.
    */
   private static long statusOf(long status) {
     if (status < 0 || status > 0xff) {

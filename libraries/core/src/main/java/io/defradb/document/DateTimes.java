@@ -14,9 +14,10 @@ import java.time.temporal.TemporalAccessor;
 import java.util.HexFormat;
 
 /**
- * Parses, normalizes and compares the values of DateTime fields, which are RFC 3339 timestamps. A
- * comma before the fraction is accepted, too. The offset is preserved, and an offset of zero is
- * {@code Z}. Fractions have no trailing zeros, and are not finer than nanoseconds.
+ * Parses, normalizes and compares the values of DateTime fields, which are RFC 3339 timestamps.
+ * Accepted forms and error messages are the Go node's. A comma before the fraction is accepted,
+ * too. The offset is preserved, and an offset of zero is {@code Z}. Fractions have no trailing
+ * zeros, and are not finer than nanoseconds.
  */
 public final class DateTimes {
   /** The expected form, as an example for error messages. */
@@ -150,7 +151,7 @@ public final class DateTimes {
     return value;
   }
 
-  /** Parses the hour, which can have a single digit. */
+  /** Parses the hour, which can have a single digit, as in the Go node. */
   private int hour() {
     boolean isOneDigit =
         at + 1 < text.length() && isDigit(text.charAt(at)) && text.charAt(at + 1) == ':';
@@ -236,7 +237,10 @@ public final class DateTimes {
             + quoted(element));
   }
 
-  /** Quotes a text; each byte of a non-ASCII character is shown as a character of its own. */
+  /**
+   * Quotes a text; each byte of a non-ASCII character is shown as a character of its own, as in the
+   * Go node.
+   */
   private static String quoted(String text) {
     var out = new StringBuilder(text.length() + 2).append('"');
     for (byte b : text.getBytes(StandardCharsets.UTF_8)) {

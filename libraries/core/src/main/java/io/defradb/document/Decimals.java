@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Formats a floating-point number as the shortest decimal text that parses back to the same number,
- * for JSON output and messages. Among equally short texts it chooses the closest. ({@code
- * Double.toString} of this Java version sometimes returns a digit too many, JDK-4511638.) An object
- * holds the digits of its last number and is not thread-safe.
+ * for JSON output and messages. The notation is the Go node's. Among equally short texts it chooses
+ * the closest. ({@code Double.toString} of this Java version sometimes returns a digit too many,
+ * JDK-4511638.) An object holds the digits of its last number and is not thread-safe.
  *
  * <p>The algorithm is Schubfach (R. Giulietti, "The Schubfach way to render doubles", 2021). The
  * largest decimal exponent that is fine enough leaves at most four candidates. A multiplication

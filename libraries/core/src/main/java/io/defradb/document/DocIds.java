@@ -64,7 +64,7 @@ public final class DocIds {
         out.arrayHeader(items.values().size()); // DocIDs depend on their number only
         items.values().forEach(item -> out.mapHeader(0));
       } else if (kind == FieldKind.DATE_TIME && isZeroTime(field.getValue())) {
-        out.nullValue(); // as on all nodes, although this one stores the value
+        out.nullValue(); // the Go node hashes null here; this node still stores the value
       } else {
         ValueCbor.write(out, field.getValue());
       }
@@ -93,7 +93,10 @@ public final class DocIds {
     return new DocId(text);
   }
 
-  /** Validates a UUID: with or without dashes, in braces or as a URN. */
+  /**
+   * Validates a UUID in the forms that the Go node accepts: with or without dashes, in braces or as
+   * a URN.
+   */
   private static void checkUuid(String text) {
     String plain =
         switch (text.length()) {
@@ -142,7 +145,7 @@ public final class DocIds {
 
   /**
    * Parses a varint, which need not have its shortest form. Only the lowest sixteen bits count, as
-   * on all nodes.
+   * in the Go node.
    */
   private static long readVarint(byte[] bytes) {
     long value = 0;

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * details.
  *
  * <p>{@link #getMessage()} returns {@code <text>. Key: value, Key2: value2}, and with another such
- * exception as its cause {@code <text>: <cause's message>. Key: value}. Clients receive texts in
- * this format.
+ * exception as its cause {@code <text>: <cause's message>. Key: value}. This is the Go node's
+ * format, which clients parse.
  */
 public class DefraException extends RuntimeException {
   private static final long serialVersionUID = 1L;

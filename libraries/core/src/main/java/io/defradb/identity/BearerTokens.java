@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates and verifies bearer tokens: JWTs whose subject is the signer's public key. All errors are
- * {@code FORBIDDEN}.
+ * {@code FORBIDDEN}, with the Go node's messages.
  */
 public final class BearerTokens {
   /** The lifetime of tokens that clients create. */

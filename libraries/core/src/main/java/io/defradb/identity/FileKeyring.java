@@ -22,8 +22,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * Stores a node's secret keys in a folder, with one password-encrypted file per key. Other DefraDB
- * nodes can read the files, and this class reads theirs. Only the owner has access to them.
+ * Stores a node's secret keys in a folder, with one password-encrypted file per key. The files have
+ * the Go node's format. Only the owner has access to them.
  *
  * <p>A stored key survives a power failure, because data that was encrypted with it would otherwise
  * be lost. For the same reason a replaced key remains next to the new one, as {@code .<name>.1},

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encrypts and decrypts the content of a keyring file: one secret key, protected by a password, as
- * a compact JWE. Its form is {@code header.wrappedKey.iv.cipherText.tag} in base64url.
+ * a compact JWE. Its form is {@code header.wrappedKey.iv.cipherText.tag} in base64url. Format and
+ * error messages are the Go node's.
  */
 final class KeyFile {
   private static final String ALGORITHM = "PBES2-HS512+A256KW";

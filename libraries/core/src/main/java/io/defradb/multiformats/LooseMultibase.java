@@ -9,9 +9,9 @@ import java.util.Locale;
 
 /**
  * A lenient multibase decoder for the CIDs and document IDs that clients send, which accepts many
- * encodings, such as hex, base32, base36, base58 and base64. It is less strict than {@link
- * Multibase}: encodings with one case accept both, and unused bits in the last digit are ignored.
- * Throws {@code INVALID_ARGUMENT}.
+ * encodings, such as hex, base32, base36, base58 and base64. Encodings and error messages are the
+ * Go node's. It is less strict than {@link Multibase}: encodings with one case accept both, and
+ * unused bits in the last digit are ignored. Throws {@code INVALID_ARGUMENT}.
  */
 public final class LooseMultibase {
   private static final String BASE32 = "abcdefghijklmnopqrstuvwxyz234567";

@@ -41,7 +41,7 @@ public final class NodeAccess {
 
   /** The operations that need a relation to the node. The names are values of a setting. */
   public enum Scope {
-    /** Access control itself and purge. */
+    /** Access control itself and purge, as in the Go node. */
     ACCESS,
     /** All operations that change the node or show its configuration. */
     NODE,

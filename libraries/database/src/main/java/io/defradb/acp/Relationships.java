@@ -166,7 +166,7 @@ final class Relationships {
   }
 
   /**
-   * Revokes a relation from {@code actor}. An empty actor means {@code *}.
+   * Revokes a relation from {@code actor}. An empty actor means {@code *}, as in the Go node.
    *
    * @return whether the actor had it
    * @throws DefraException FORBIDDEN, INVALID_ARGUMENT

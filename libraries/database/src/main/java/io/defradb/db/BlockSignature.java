@@ -9,7 +9,10 @@ import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 
-/** Verifies that a stored commit block was signed with a given public key. */
+/**
+ * Verifies that a stored commit block was signed with a given public key. The error for a missing
+ * block has the Go node's message.
+ */
 public final class BlockSignature {
   private BlockSignature() {}
 

@@ -224,7 +224,7 @@ public final class HttpEmbedder implements Embedder {
   }
 
   /**
-   * Normalizes a vector in single precision, as other nodes do, so that stored vectors are equal.
+   * Normalizes a vector in single precision, as the Go node does, so that stored vectors are equal.
    */
   private static List<Float> ofLengthOne(List<Float> vector) {
     double exact = 0;

@@ -5,7 +5,7 @@ import java.math.BigDecimal;
 
 /**
  * Builds the input text for an embedding model from a document's field values. It has one value per
- * line, formatted as on other nodes, so that the same model returns the same vector.
+ * line, formatted as in the Go node, so that the same model returns the same vector.
  */
 public final class SourceText {
   private static final double PLAIN_FROM = 1e-4;

@@ -164,7 +164,7 @@ public final class GraphqlParser {
   }
 
   /**
-   * Parses a filter of documents to read. Use it where clients do not expect the reference's texts:
+   * Parses a filter of documents to read. Use it where clients do not expect the Go node's texts:
    * errors name the unknown member.
    *
    * @throws DefraException INVALID_REQUEST

@@ -13,7 +13,7 @@ final class OperationChoice {
   private OperationChoice() {}
 
   /**
-   * Returns the operation, or throws INVALID_REQUEST.
+   * Returns the operation, or throws INVALID_REQUEST with the Go node's message.
    *
    * @param name name of the operation; empty to select the only one
    */

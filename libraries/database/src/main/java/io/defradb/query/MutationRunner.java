@@ -72,7 +72,7 @@ public final class MutationRunner {
   }
 
   private DocIdList update(RootPlan.Change change, Mutation.Update update) {
-    // Without input a commit is written as well, by every node, so that their heads agree.
+    // Without input a commit is written as well, as in the Go node, so that the heads agree.
     Map<String, Value> input = Objects.requireNonNullElse(update.input(), Map.of());
     DocIdList docIds = newContext().docIds(change.matching());
     transaction.checkCapacity(docIds.size());

@@ -41,7 +41,7 @@ public record IndexRequest(
           collection.name());
     }
     if (!name.isEmpty() && !isName(name)) {
-      // Clients expect "!" in place of every invalid name.
+      // The Go node prints "!" in place of every invalid name.
       throw new DefraException(ErrorCode.INVALID_INDEX, "index with invalid name", "Name", "!");
     }
     if (fields.isEmpty()) {

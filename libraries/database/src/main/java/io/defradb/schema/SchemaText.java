@@ -76,8 +76,8 @@ public final class SchemaText {
   }
 
   /**
-   * Escapes a string as in JSON that is embedded in HTML. Valid names need no escapes, but proposed
-   * ones may.
+   * Escapes a string as in JSON that is embedded in HTML, like the Go node. Valid names need no
+   * escapes, but proposed ones may.
    */
   private static void quote(StringBuilder text, String value) {
     text.append('"');

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class Lake implements AutoCloseable {
   static final String PARTITION_COLUMN = "__partition";
 
-  /** Prefix of a partition's folder, from which engines create a column. */
+  /** Prefix of a partition's folder, from which query engines derive the partition column. */
   static final String PARTITION = PARTITION_COLUMN + "=";
 
   /** The column with the files' paths. The space in it prevents a conflict with a field. */
@@ -55,7 +55,7 @@ final class Lake implements AutoCloseable {
     return lake;
   }
 
-  /** Opens an in-memory database, of which nothing is stored. It returns rows while it reads. */
+  /** Opens an in-memory DuckDB database that streams its results. */
   static Connection memory() throws SQLException {
     var settings = new Properties();
     settings.setProperty("jdbc_stream_results", "true");

@@ -30,7 +30,10 @@ import picocli.CommandLine.Parameters;
 public final class Quickstart implements Callable<Integer> {
   private static final int LAKE_EDGES = 2;
 
-  /** Makes the lake's column types follow the schemas in the events. */
+  /**
+   * Source settings that include schemas in the events, from which the lake derives its column
+   * types.
+   */
   private static final Map<String, String> LAKE_SOURCE =
       Map.of(
           "value.converter",

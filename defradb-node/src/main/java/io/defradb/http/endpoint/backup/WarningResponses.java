@@ -13,7 +13,7 @@ final class WarningResponses {
 
   private WarningResponses() {}
 
-  /** Returns a response whose body stays empty, like the reference's, unless the request asks. */
+  /** Returns a response whose body stays empty, like the Go node's, unless the request asks. */
   static Response of(JsonMembers request, List<String> warnings) {
     return request.flag("warnings") && !warnings.isEmpty()
         ? Response.json(add(new JsonWriter().beginObject(), warnings).endObject())

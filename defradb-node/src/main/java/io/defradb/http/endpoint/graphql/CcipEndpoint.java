@@ -17,7 +17,8 @@ import java.util.Map;
 
 /**
  * The HTTP endpoint {@code /api/v0/ccip}, which runs a hex-encoded GraphQL request from an Ethereum
- * CCIP Read gateway (EIP-3668) and returns the hex-encoded result.
+ * CCIP Read gateway (EIP-3668) and returns the hex-encoded result. Error messages that name Go
+ * packages are the Go node's, because its clients compare them.
  */
 record CcipEndpoint(GraphqlService service, Method method) implements Endpoint {
   private static final JsonShape SHAPE =

@@ -102,7 +102,7 @@ final class ReplicatorRoutes {
   }
 
   /**
-   * Writes a replicator. Documents, trust and filters are additions to the reference's format,
+   * Writes a replicator. Documents, trust and filters are additions to the Go node's format,
    * omitted if not set.
    */
   private static void write(JsonWriter json, Replicator replicator) {

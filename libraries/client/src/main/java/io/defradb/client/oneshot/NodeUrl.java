@@ -8,9 +8,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The address of a node's HTTP API, parsed leniently from user input: {@code host:port}, {@code
- * :port} on this machine, or a URL, optionally with a path prefix. Host names that {@code
- * java.net.URI} rejects, as containers have them, are allowed.
+ * The address of a node's HTTP API, parsed as leniently as by the Go node's commands: {@code
+ * host:port}, {@code :port} on this machine, or a URL, optionally with a path prefix. Host names
+ * that {@code java.net.URI} rejects, as containers have them, are allowed.
  *
  * @param scheme {@code http} or {@code https}
  * @param user user information before the host, with its {@code @}; may be empty

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A fast-starting HTTP client for short-lived CLI commands, which sends each request to a DefraDB
- * node on a new connection. Connection failures are {@code UNAVAILABLE}. Every response is
- * returned, errors too.
+ * node on a new connection. Connection failures are {@code UNAVAILABLE}, with the messages of the
+ * Go node's commands. Every response is returned, errors too.
  */
 public final class OneShotClient {
   private static final String API = "/api/v0";

@@ -21,7 +21,10 @@ sealed interface Expression {
   /** Returns the operands, from left to right. */
   Stream<Expression> leaves();
 
-  /** Returns the expression as error messages show it. */
+  /**
+   * Returns the expression as the Go node's error messages show it, in the text format of protocol
+   * buffers.
+   */
   String text();
 
   /** A relation or another permission of the same resource. */

@@ -29,7 +29,7 @@ final class ExpressionParser {
     this.tokens = tokens;
   }
 
-  /** Parses an expression. Throws INVALID_ARGUMENT. */
+  /** Parses an expression. Throws INVALID_ARGUMENT with the Go node's message. */
   static Expression parse(String text) {
     if (text.length() > CHARACTERS_MAX) {
       throw fault("error parsing expression: it is too long");

@@ -5,7 +5,8 @@ import io.defradb.error.ErrorCode;
 
 /**
  * The categories of access control errors, such as unauthorized or bad input, with a factory for
- * their exceptions. A message has a text, a number, a type and context.
+ * their exceptions. Messages have the Go node's format, because its clients compare them: a
+ * description, a number, a type and context.
  */
 public enum PolicyFault {
   UNAUTHORIZED(3, ErrorCode.FORBIDDEN),

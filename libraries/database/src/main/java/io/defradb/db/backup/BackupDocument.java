@@ -52,7 +52,8 @@ record BackupDocument(
 
   /**
    * Adds the DocID by which the file identifies this document, and its line in a file with several.
-   * A failure that already contains a DocID stays unchanged, because clients compare its text.
+   * A failure that already contains a DocID stays unchanged, because clients of the Go node compare
+   * its text.
    */
   DefraException named(DefraException failure) {
     boolean isNamed = failure.getCause() instanceof DefraException cause && isTellingDocId(cause);

@@ -23,7 +23,8 @@ import java.util.Map;
 
 /**
  * Writes a JSON backup of the documents that the caller may read, without deleted documents and
- * commit history. Values have the same form as in the HTTP API.
+ * commit history. Values have the same form as in the HTTP API. The white space of the pretty form
+ * is the Go node's.
  */
 public final class BackupExport {
   private static final String DOC_ID = "_docID";

@@ -43,7 +43,7 @@ public final class StoreCommits implements CommitReader {
   /**
    * Creates the reader of one transaction.
    *
-   * @param lastSeq the newest log entry that {@code overlay} certainly shows
+   * @param lastSeq the newest log entry that is guaranteed to be visible in {@code overlay}
    */
   public StoreCommits(
       Overlay overlay,
@@ -97,7 +97,7 @@ public final class StoreCommits implements CommitReader {
         : Optional.of(heads(docId, stored.collectionId, stored.record.array()));
   }
 
-  /** Reads no more of the document than these heads. */
+  /** Decodes only the heads of the document, not its values. */
   @Override
   public Optional<List<Cid>> compositeHeads(DocId docId) {
     Stored stored = find(docId);

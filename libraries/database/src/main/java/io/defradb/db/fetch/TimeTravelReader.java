@@ -36,7 +36,7 @@ import java.util.function.LongConsumer;
 
 /**
  * Rebuilds documents as they were at a given commit, by replaying that commit and its ancestors in
- * memory. Writes nothing. Not thread-safe.
+ * memory. Writes nothing. Not thread-safe. The error for a missing block has the Go node's message.
  */
 final class TimeTravelReader {
   /** Approximate heap size of a commit without its value. */

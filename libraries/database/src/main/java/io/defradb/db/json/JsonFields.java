@@ -34,7 +34,10 @@ public record JsonFields(CollectionVersion collection) implements FieldKinds {
     return FieldKind.ID;
   }
 
-  /** Rejects a document that sets its own ID. Clients compare the beginning of the error. */
+  /**
+   * Rejects a document that sets its own ID. Clients of the Go node compare the beginning of the
+   * error.
+   */
   public static void requireNoDocId(Map<String, Value> document) {
     if (document.containsKey(DOC_ID)) {
       throw new DefraException(

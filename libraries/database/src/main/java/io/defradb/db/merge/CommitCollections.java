@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Determines the collection that each commit received from a peer belongs to, while the commits are
- * merged. Below a commit of a collection's own chain there can be commits of other collections:
- * other nodes find a chain's heads by key prefix, and so take the heads of their collections 20 to
- * 29 for heads of their collection 2. Not thread-safe.
+ * merged. Below a commit of a collection's own chain there can be commits of other collections: the
+ * Go node finds a chain's heads by key prefix, and so takes the heads of its collections 20 to 29
+ * for heads of their collection 2. Not thread-safe.
  */
 final class CommitCollections {
   private final Catalog catalog;

@@ -184,8 +184,8 @@ final class MergePlan {
   }
 
   /**
-   * Rejects CIDs with another codec: the log stores block CIDs in one form only, and other nodes
-   * find no block by another form.
+   * Rejects CIDs with another codec: the log stores block CIDs in one form only, and the Go node
+   * finds no block by another form.
    */
   private static void requireBlock(Cid cid) {
     if (cid.codec() != Cid.DAG_CBOR) {

@@ -435,7 +435,7 @@ public final class MergeQueue {
   /**
    * Returns the collection's active version.
    *
-   * @param id the collection's ID, or that of one of its versions, which some peers send
+   * @param id the collection's ID, or that of one of its versions, which the Go node may send
    */
   public static CollectionVersion collection(Catalog catalog, String id) {
     CollectionVersion known = catalog.byVersionId(id).orElse(null);

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives the code that merges a peer's commits one place to look up blocks by CID, whether they were
  * just fetched or are already stored. Stored blocks may be applied or still pending. Not
- * thread-safe.
+ * thread-safe. The error for a missing block has the Go node's message.
  */
 final class MergeSource {
   private final Overlay overlay;

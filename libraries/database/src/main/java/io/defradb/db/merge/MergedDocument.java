@@ -107,7 +107,7 @@ final class MergedDocument {
 
   /**
    * Applies a field's block after the blocks below it. In a collection with twenty or more fields,
-   * other nodes also list heads of other fields as parents, even some of the same commit.
+   * the Go node also lists heads of other fields as parents, even some of the same commit.
    */
   private void applyChain(DagLink link, Cid composite, List<Commit.Encoded> blocks) {
     if (context.source().isApplied(link.cid())) {

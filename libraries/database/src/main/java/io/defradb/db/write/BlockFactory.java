@@ -41,7 +41,9 @@ public final class BlockFactory {
     this.type = signer == null ? "" : signer.publicKey().type().algorithm();
   }
 
-  /** Returns the helpers, which must know when a core is busy. */
+  /**
+   * Returns the executor that works on idle cores. Writers must tell it when they occupy a core.
+   */
   public IdleCoreExecutor helpers() {
     return idleCoreExecutor;
   }

@@ -97,10 +97,10 @@ public final class StoreWriter implements DocumentWriter {
   }
 
   /**
-   * Returns whether the first block of each field is signed in addition to the commit. Other nodes
-   * do so, and the same mutation must result in the same CIDs on every node. Only this node ingests
-   * records, so these get the commit's signature alone, which covers the field blocks by their CIDs
-   * ({@code docs/decisions}, 0019).
+   * Returns whether the first block of each field is signed in addition to the commit. The Go node
+   * does so, and the same mutation must result in the same CIDs on every node. Only this node
+   * ingests records, so these get the commit's signature alone, which covers the field blocks by
+   * their CIDs ({@code docs/decisions}, 0019).
    */
   private static boolean signsFields(Origin origin) {
     return !(origin instanceof Origin.Ingest);
@@ -333,7 +333,7 @@ public final class StoreWriter implements DocumentWriter {
 
   /**
    * Throws if the transaction is read-only. The error text depends on whether the collection has
-   * indexes.
+   * indexes, as in the Go node.
    */
   private void requireChangeable(CollectionVersion collection) {
     collection.requireNoView();

@@ -137,8 +137,8 @@ final class FilterParser {
 
   /**
    * Parses conditions on aliases. An empty object matches everything, and a value that is not an
-   * object matches nothing. Inside {@code _not} the latter would match everything, so it is
-   * rejected.
+   * object matches nothing, as in the Go node. Inside {@code _not} the latter would match
+   * everything, so it is rejected.
    */
   private Filter aliases(String collection, InputValue inputValue, List<Selection> beside) {
     if (!inputValue.isObject()) {

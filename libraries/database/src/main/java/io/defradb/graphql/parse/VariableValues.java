@@ -56,7 +56,8 @@ public final class VariableValues {
 
   /**
    * Coerces a filter that is given outside of a request. Every field can be compared as a whole,
-   * arrays too, and a plain value means equality. Throws INVALID_REQUEST if the filter is invalid.
+   * arrays too, and a plain value means equality, as in the Go node. Throws INVALID_REQUEST if the
+   * filter is invalid.
    */
   public static InputValue filter(TypeSystem types, TypeRef type, Object input) {
     var variable = new Document.Variable("filter", type, null);

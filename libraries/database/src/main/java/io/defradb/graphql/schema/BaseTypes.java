@@ -69,7 +69,7 @@ final class BaseTypes {
     return types;
   }
 
-  /** Returns the directives in the order of introspection responses. */
+  /** Returns the directives in the order of the Go node's introspection responses. */
   static List<TypeDef.Directive> directives() {
     return List.of(
         new TypeDef.Directive(

@@ -12,8 +12,8 @@ import java.util.Map;
 
 /**
  * Defines the GraphQL introspection types, such as {@code __Schema} and {@code __Type}. They follow
- * the specification of September 2025, with the fields of 2016 that some clients still query.
- * Clients read them to find out what they can query.
+ * the specification of September 2025, with the fields of 2016 that the Go node still has. Clients
+ * read them to find out what they can query.
  */
 final class MetaTypes {
   static final TypeDef.Field SCHEMA = field("__schema", "", named("__Schema").required());

@@ -97,7 +97,7 @@ public final class ReservedNames {
   private static void check(CollectionVersion version, CollectionField field) {
     String name = field.name();
     boolean isOwn = name.equals(CollectionTypes.DOC_ID) && field.equals(version.fields().get(0));
-    // A view may return an aggregate under its own name.
+    // A view may return an aggregate under its own name, as in the Go node.
     boolean isShown = version.isView() && CollectionTypes.FUNCTIONS.contains(name);
     String reason = isOfGraphql(name) ? KEPT : FIELDS.get(name);
     if (reason != null && !isOwn && !isShown) {

@@ -109,7 +109,7 @@ public final class TypeSystem {
     return Collections.unmodifiableCollection(types.values());
   }
 
-  /** Returns the directives in the order of introspection responses. */
+  /** Returns the directives in the order of the Go node's introspection responses. */
   public Collection<TypeDef.Directive> directives() {
     return Collections.unmodifiableCollection(directives.values());
   }

@@ -115,7 +115,7 @@ final class FieldReader {
   private static SchemaFieldKind list(String typeName, SdlDocument.Field field, TypeRef element) {
     TypeRef inner = element instanceof TypeRef.NonNull nonNull ? nonNull.inner() : element;
     if (inner instanceof TypeRef.ListOf) {
-      // Nested lists are rejected, because other nodes crash on them.
+      // Nested lists are rejected, because the Go node crashes on them.
       throw new DefraException(
               ErrorCode.INVALID_SCHEMA,
               "no type found for given name",

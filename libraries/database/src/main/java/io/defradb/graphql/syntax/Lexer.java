@@ -233,7 +233,10 @@ final class Lexer {
     return c >= '0' && c <= '9';
   }
 
-  /** Formats a character for an error message. Its escape sequence is escaped again. */
+  /**
+   * Formats a character for an error message like the Go node, which escapes its escape sequences.
+   * Its escape sequence is escaped again.
+   */
   private static String print(int c) {
     if (c == END) {
       return "<EOF>";

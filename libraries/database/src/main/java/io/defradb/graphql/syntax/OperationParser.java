@@ -13,8 +13,8 @@ public final class OperationParser extends SyntaxParser {
   }
 
   /**
-   * Parses a request. Throws {@link SyntaxException} for a syntax error, and TOO_LARGE if the
-   * request exceeds {@code limits}.
+   * Parses a request. Throws {@link SyntaxException} with the Go node's message for a syntax error,
+   * and TOO_LARGE if the request exceeds {@code limits}.
    */
   public static Document parse(String source, SyntaxLimits limits) {
     return new OperationParser(source, SourceKind.REQUEST, limits).document();

@@ -45,7 +45,7 @@ public final class SdlParser extends SyntaxParser {
     return fault("Nested too deep, at most " + max);
   }
 
-  /** Returns an empty name if the type is missing, which is accepted. */
+  /** Returns an empty name if the type is missing, which the Go node accepts. */
   @Override
   String typeName() {
     return is(Token.Kind.NAME) ? name() : "";
@@ -180,7 +180,8 @@ public final class SdlParser extends SyntaxParser {
   }
 
   /**
-   * Creates the error for an operation in SDL. It reports the first field as unknown in queries.
+   * Creates the error for an operation in SDL. Like the Go node, it reports the first field as
+   * unknown in queries.
    */
   private DefraException operation() {
     while (!is(Token.Kind.BRACE_L)) {

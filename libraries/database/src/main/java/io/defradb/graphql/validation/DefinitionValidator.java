@@ -237,7 +237,8 @@ final class DefinitionValidator {
   }
 
   /**
-   * Validates an inline fragment. One without a type condition cannot be used on a list of objects.
+   * Validates an inline fragment. As in the Go node, a fragment without a type condition cannot be
+   * used on a list of objects.
    */
   private void inline(Node.Inline inline, TypeDef.@Nullable ObjectType parent, TypeRef shownAs) {
     directives(inline.directives(), "INLINE_FRAGMENT");

@@ -70,7 +70,7 @@ public final class Scalars {
     return switch (literal.kind()) {
       case NULL -> null;
       case BOOL -> ((Literal.Bool) literal).value();
-      // Inside JSON, the integer -0 is 0 on all nodes. DocIDs depend on it.
+      // Inside JSON, the integer -0 is 0, as in the Go node. DocIDs depend on it.
       case INT -> new NumberLiteral(literal.toString().equals("-0") ? "0" : literal.toString());
       case FLOAT -> new NumberLiteral(((Literal.Float) literal).digits());
       case TEXT -> ((Literal.Text) literal).value();

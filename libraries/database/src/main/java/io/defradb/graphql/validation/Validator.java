@@ -42,7 +42,7 @@ public final class Validator {
   }
 
   /**
-   * Returns the error messages; empty if the document is valid.
+   * Returns the error messages, in the Go node's words; empty if the document is valid.
    *
    * @throws io.defradb.error.DefraException TOO_LARGE when validation meets more than {@code
    *     fieldsMax} fields
@@ -211,7 +211,7 @@ public final class Validator {
     }
   }
 
-  /** Returns how errors show an unknown type: without its name, and often empty. */
+  /** Returns how the Go node's errors show an unknown type: without its name, and often empty. */
   private static String withoutName(TypeRef type) {
     if (type instanceof TypeRef.ListOf list) {
       return list.element() instanceof TypeRef.Named ? "" : "[" + withoutName(list.element()) + "]";

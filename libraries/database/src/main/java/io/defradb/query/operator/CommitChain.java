@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Iterates over a commit history (a Merkle DAG) from its head commits back through their ancestors,
  * returning each commit once as a query row. Heads are sorted by the text of their CIDs and walked
- * one after the other. At a merge, each branch is walked to its end, starting with the last one
- * that the merge names. A missing block ends its branch.
+ * one after the other, as in the Go node. At a merge, each branch is walked to its end, starting
+ * with the last one that the merge names. A missing block ends its branch.
  *
  * <p>Visited commits are recorded only while other branches remain to be walked: without these no
  * commit can be reached twice.

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the commits that a {@code commits}, {@code latestCommits} or {@code _version} query
- * selects, as rows in response order.
+ * selects, as rows in response order. The error for a missing block has the Go node's message.
  */
 final class CommitSource {
   private final CommitReader commits;

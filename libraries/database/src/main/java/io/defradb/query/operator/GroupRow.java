@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A query result row that represents one {@code groupBy} group: the input rows with equal keys. Its
- * fields are those of its last member.
+ * fields are those of its last member, as in the Go node.
  */
 final class GroupRow extends Row {
   private static final long OVERHEAD_BYTES = 256;

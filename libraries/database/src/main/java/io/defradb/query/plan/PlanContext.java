@@ -14,7 +14,7 @@ import java.util.function.UnaryOperator;
 /**
  * The state that the parts of the query planner share while they plan one query, such as the
  * catalog of collections and the optimizer's rewrite function. It also numbers the slots in which
- * rows hold computed values.
+ * rows hold computed values. The error for an unknown collection has the Go node's message.
  */
 final class PlanContext {
   /**

@@ -139,7 +139,7 @@ final class DraftCompletion {
 
   /**
    * Makes the field primary unless an extension has that side. The key of a field with {@code
-   * @primary} is not hashed, as on other nodes; {@link io.defradb.schema.RelationCompletion} adds it.
+   * @primary} is not hashed, as in the Go node; {@link io.defradb.schema.RelationCompletion} adds it.
    */
   private void completeRelationToEarlierType(
       CollectionDraft draft, CollectionDraft.Field field, List<SchemaField> fields) {

@@ -71,7 +71,7 @@ final class CollectionRules {
     }
   }
 
-  /** Only views can be embedded. This is checked after all other rules. */
+  /** Only views can be embedded. This is checked after all other rules, as in the Go node. */
   static void onlyViewsAreEmbedded(
       Definitions after, Definitions before, ValidationErrors validationErrors) {
     for (Definition definition : after.collections()) {

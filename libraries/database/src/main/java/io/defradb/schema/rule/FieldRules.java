@@ -76,7 +76,10 @@ public final class FieldRules {
     }
   }
 
-  /** Every field can become a field of a GraphQL type. This is checked after all other rules. */
+  /**
+   * Every field can become a field of a GraphQL type. This is checked after all other rules, as in
+   * the Go node.
+   */
   static void canBecomeType(
       Definitions after, Definitions before, ValidationErrors validationErrors) {
     for (Schema schema : after.schemas()) {

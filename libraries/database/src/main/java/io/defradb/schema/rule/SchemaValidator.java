@@ -6,10 +6,10 @@ import java.util.Set;
 
 /**
  * Validates collection definitions when a schema is added, patched or activated, by running the
- * validation rules for that operation. All rules run in a fixed order, and all errors are reported
- * together, one per line. Errors that the definitions had before the change are ignored, so that a
- * stored fault cannot block other changes. Safe for use by many threads if its {@link PolicyCheck}
- * is.
+ * validation rules for that operation. All rules run in the order in which the Go node reports
+ * errors, and all errors are reported together, one per line. Errors that the definitions had
+ * before the change are ignored, so that a stored fault cannot block other changes. Safe for use by
+ * many threads if its {@link PolicyCheck} is.
  */
 public final class SchemaValidator {
   private static final List<Rule> CHANGES =
@@ -33,7 +33,7 @@ public final class SchemaValidator {
           ChangeRules::branchableStays,
           ChangeRules::protectedEmbeddingsStay);
 
-  /** Rules that are applied only if there are no other errors. */
+  /** Rules that are applied only if there are no other errors, as in the Go node. */
   private static final List<Rule> TYPES =
       List.of(
           FieldRules::canBecomeType,

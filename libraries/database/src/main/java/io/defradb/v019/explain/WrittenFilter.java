@@ -25,8 +25,10 @@ final class WrittenFilter implements Filter.Fold<WrittenFilter.Written> {
   /**
    * A converted filter.
    *
-   * @param part the filter as members of the object that it is a part of
-   * @param object the filter as an object of its own
+   * @param part the fields that the filter adds to an enclosing object; a conjunction is written as
+   *     {@code _and}
+   * @param object the fields of the filter when it stands alone; the operands of a conjunction are
+   *     merged
    */
   record Written(TreeMap<String, Value> part, TreeMap<String, Value> object) {}
 

@@ -35,8 +35,8 @@ final class QuicMuxer implements Muxer {
   private static final int UNREAD_BYTES_MAX = 16 << 20;
 
   /**
-   * Streams that may end by a reset. Netty's codec keeps about a kilobyte for each of them until
-   * the connection ends.
+   * Maximum number of stream resets before the connection is closed. Netty's codec keeps about a
+   * kilobyte for each of them until the connection ends.
    */
   private static final int RESETS_MAX = 10_000;
 

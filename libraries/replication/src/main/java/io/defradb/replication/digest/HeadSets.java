@@ -21,10 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Provides snapshots of each collection's document heads (newest commits) with incrementally
- * updated range hashes, which nodes compare to find differing documents. The first use of a
- * collection reads all its documents, later ones only those around changed ones. Long reads are
- * divided, so that a small collection does not wait for a large one. Thread-safe and non-blocking.
+ * Computes the sums of hashes by which two nodes find the documents in which they differ. Each sum
+ * covers the heads (newest commits) of a range of documents. The first use of a collection reads
+ * all its documents; later uses read only the ranges that changed. Long reads are divided, so that
+ * a small collection does not wait for a large one. Thread-safe and non-blocking.
  */
 public final class HeadSets implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("net");
@@ -32,8 +32,7 @@ public final class HeadSets implements AutoCloseable {
   private static final int CHAINS_PER_TURN = 10_000;
 
   /**
-   * Part (1/32) by which each turn is longer than the previous one, so that a task also ends while
-   * documents change faster than it reads them.
+   * Each time slice is 1/32 longer than the last, so that a scan finishes under continuous writes.
    */
   private static final int TURN_GROWTH = 32;
 

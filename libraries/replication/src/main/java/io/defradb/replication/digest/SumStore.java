@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Persists the range hashes by which large collections are compared with peers, so that a restarted
- * node need not read all documents again.
+ * Persists the {@link SumIndex} of a large collection, so that a restarted node need not read all
+ * documents again.
  *
  * <pre>
  * collection ID text -> 01 | seq varint | chains per range varint

@@ -152,6 +152,7 @@ final class IncomingCommit {
   private void onMerged(MergeOutcome outcome, Set<Cid> stored) {
     services.exchange.stored(stored);
     if (outcome instanceof MergeOutcome.MissingBlocks missing) {
+      // Senders recognize the cause by this message, which is the Go node's.
       throw new DefraException(
           ErrorCode.BLOCK_NOT_FOUND, "ipld: could not find " + missing.blocks().iterator().next());
     }

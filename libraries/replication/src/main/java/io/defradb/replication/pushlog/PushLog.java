@@ -20,11 +20,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replication message that carries one commit to a peer, by gRPC call or by gossip. It is
  * encoded as a CBOR map with {@code DocID, CID, CollectionID, Creator, Block}, in this order, and
- * {@code Blocks} between nodes of this project.
+ * {@code Blocks} between Java nodes.
  *
  * @param docId {@code null} for a commit of a collection's own chain
  * @param cid CID of {@code block}; the hash is verified
- * @param collectionId ID of the collection's first version; some peers send that of a later one
+ * @param collectionId ID of the collection's first version; the Go node may send that of a later
+ *     one
  * @param creator the node that sent the commit last
  * @param block the encoded commit
  * @param below some of the blocks below the commit, in any order and unverified, to save the

@@ -81,8 +81,8 @@ public final class PushLogSender {
   }
 
   /**
-   * Encodes the result of a push. A forbidden change is not reported as a failed call, because
-   * other nodes would push it again indefinitely, and nothing that follows it.
+   * Encodes the result of a push. A forbidden change is not reported as a failed call, because the
+   * Go node would push it again indefinitely, and nothing that follows it.
    */
   private static Bytes answer(List<Problem> problems, @Nullable Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;

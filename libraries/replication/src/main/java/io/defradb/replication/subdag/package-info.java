@@ -1,7 +1,7 @@
 /**
- * Transfers a whole missing sub-DAG in one round trip, between nodes of this project: a node
- * requests the blocks that it lacks, names the commits that it has, and receives everything in
- * between. The entry points are {@link io.defradb.replication.subdag.SubDags} and {@link
+ * Transfers a whole missing sub-DAG in one round trip, between Java nodes: a node requests the
+ * blocks that it lacks, names the commits that it has, and receives everything in between. The
+ * entry points are {@link io.defradb.replication.subdag.SubDags} and {@link
  * io.defradb.replication.subdag.SubDagRequest}. Must depend neither on the purpose of the blocks
  * nor on the store. The wire format is described in {@code docs/formats/sub-dag.md}.
  */

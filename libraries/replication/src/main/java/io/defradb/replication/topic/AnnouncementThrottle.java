@@ -9,11 +9,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Throttles the gossip announcements of frequently changed documents, because peers of other
- * implementations traverse a document's whole commit history at each announcement. If several
- * commits are announced at once, they traverse them in parallel and give up most. Therefore further
- * commits are held back while a peer may still be busy, and only the newest one is announced then.
- * Not thread-safe.
+ * Throttles the gossip announcements of frequently changed documents, because the Go node traverses
+ * a document's whole commit history at each announcement. If several commits are announced at once,
+ * they traverse them in parallel and give up most. Therefore further commits are held back while a
+ * peer may still be busy, and only the newest one is announced then. Not thread-safe.
  */
 final class AnnouncementThrottle {
   private static final int DOCUMENTS_MAX = 4096;

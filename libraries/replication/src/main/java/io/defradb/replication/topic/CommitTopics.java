@@ -14,7 +14,7 @@ import java.util.function.Predicate;
  * Names, joins and publishes to the pub/sub topics on which nodes announce commits: one for each
  * collection, and one for each individually subscribed document. Nodes in a subnet use separate
  * topics. They announce commits on the common ones, too, but only to peers that do not know
- * subnets: those of other implementations and of version 0.1.0. Thread-safe and non-blocking.
+ * subnets: Go nodes, and Java nodes of version 0.1.0. Thread-safe and non-blocking.
  */
 public final class CommitTopics {
   private final RequestReplyTopics topics;

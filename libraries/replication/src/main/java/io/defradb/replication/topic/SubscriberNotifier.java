@@ -12,10 +12,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * Pushes a commit directly by gRPC to connected subscribing peers that did not receive it by
  * gossip. This applies to commits held back by the throttle, long histories, which slow peers would
- * traverse for minutes, and dropped messages. Peers of other implementations queue 32 messages and
- * drop further ones. They request the parts of each commit that they receive, so they are called
- * about commits whose parts they do not request, and at once about commits that cannot be watched.
- * Thread-safe.
+ * traverse for minutes, and dropped messages. The Go node queues 32 messages and drops further
+ * ones. They request the parts of each commit that they receive, so they are called about commits
+ * whose parts they do not request, and at once about commits that cannot be watched. Thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // calls are best effort
 final class SubscriberNotifier {

@@ -105,6 +105,46 @@ class ArchitectureTest {
         .check(classes);
   }
 
+  /** The engine, the GraphQL parser and the peer protocols get a dialect through interfaces. */
+  @Test
+  void onlyEntryPointsAndWiringKnowTheDialectOfTheGoNode() {
+    onlyIn(
+        "io.defradb.v019..",
+        "io.defradb.v019..",
+        "io.defradb.cli..",
+        "io.defradb.node",
+        "io.defradb.http",
+        "io.defradb.http.endpoint..",
+        "io.defradb.embedded",
+        "io.defradb.ddl..",
+        "io.defradb.graphql.execution",
+        "io.defradb.graphql.view",
+        "io.defradb.replication.service");
+  }
+
+  @Test
+  void onlyTheCompositionRootsChooseTheDialectThatRunsRequests() {
+    onlyIn("io.defradb.v019", "io.defradb.v019", "io.defradb.node", "io.defradb.embedded");
+    onlyIn("io.defradb.v019.explain..", "io.defradb.v019..");
+  }
+
+  @Test
+  void theHttpServerAndItsEndpointsDoNotKnowEachOther() {
+    onlyIn("io.defradb.http.endpoint..", "io.defradb.http.endpoint..", "io.defradb.node");
+    noClasses()
+        .that()
+        .resideInAnyPackage("io.defradb.http", "io.defradb.http.endpoint..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage(
+            "io.netty..",
+            "io.defradb.http.connection",
+            "io.defradb.http.dispatch",
+            "io.defradb.http.request",
+            "io.defradb.http.scheduling")
+        .check(classes);
+  }
+
   @Test
   void packagesHaveNoCycles() {
     SlicesRuleDefinition.slices()

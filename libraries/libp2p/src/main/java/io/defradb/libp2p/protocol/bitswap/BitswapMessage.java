@@ -26,7 +26,8 @@ record BitswapMessage(
     List<Presence> presences,
     int pendingBytes) {
   /**
-   * Maximum size of a message in bytes, without its length prefix. go-libp2p refuses larger ones.
+   * Maximum size of a message in bytes, without its length prefix. The Go node has the same limit.
+   * go-libp2p refuses larger ones.
    */
   static final int BYTES_MAX = 4 << 20;
 

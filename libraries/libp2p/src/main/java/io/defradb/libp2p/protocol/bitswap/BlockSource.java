@@ -14,11 +14,11 @@ import java.util.concurrent.CompletionStage;
 @FunctionalInterface
 public interface BlockSource {
   /**
-   * Reads blocks, in the order of {@code cids}. A block is empty if it is missing or {@code
-   * principal} may not read it. The result may cover only the first CIDs, but at least one, and
-   * should end when it contains {@code bytesMax} bytes; the rest is requested by another call.
-   * Called on the host's event loop and must not block; the stage may complete on any thread. There
-   * is at most one call at a time per peer.
+   * Reads blocks, in the order of {@code cids}. A block is empty if it is missing or {@code peer}
+   * may not read it. The result may cover only the first CIDs, but at least one, and should end
+   * when it contains {@code bytesMax} bytes; the rest is requested by another call. Called on the
+   * host's event loop and must not block; the stage may complete on any thread. There is at most
+   * one call at a time per peer.
    */
-  CompletionStage<List<Optional<Bytes>>> read(PeerId principal, List<Cid> cids, int bytesMax);
+  CompletionStage<List<Optional<Bytes>>> read(PeerId peer, List<Cid> cids, int bytesMax);
 }

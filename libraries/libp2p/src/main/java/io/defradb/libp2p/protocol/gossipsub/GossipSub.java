@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class GossipSub implements PubSub, AutoCloseable {
   private static final int REOPENS_MAX = 6;
 
-  /** Receive window for bursts of changes: some implementations drop what exceeds the window. */
+  /** Receive window for bursts of changes: the Go node drops what exceeds the window. */
   private static final int BURST_BYTES = 2 << 20;
 
   private static final Duration REOPEN_DELAY = Duration.ofMillis(500);

@@ -24,8 +24,8 @@ final class Outbox {
   static final int FRAME_BYTES = 64 << 10;
 
   /**
-   * Maximum number of messages in a frame. Some implementations queue at most 32 messages per
-   * subscriber and drop the rest.
+   * Maximum number of messages in a frame. The Go node's pubsub queues at most 32 messages per
+   * subscriber and drops the rest.
    */
   static final int FRAME_MESSAGES_MAX = 4;
 

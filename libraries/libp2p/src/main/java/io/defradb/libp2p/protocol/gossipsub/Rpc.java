@@ -15,7 +15,8 @@ import java.util.List;
  */
 record Rpc(List<SubscriptionChange> subscriptions, List<SignedMessage> messages, Control control) {
   /**
-   * Maximum size of a frame in bytes, without its length prefix. go-libp2p refuses larger frames.
+   * Maximum size of a frame in bytes, without its length prefix. The Go node has the same limit.
+   * go-libp2p refuses larger frames.
    */
   static final int BYTES_MAX = 1 << 20;
 

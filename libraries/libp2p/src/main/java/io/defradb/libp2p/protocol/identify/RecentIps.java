@@ -16,21 +16,22 @@ import java.util.Set;
  * one peer that can report it, but only a few such reports per peer and hour are accepted.
  */
 final class RecentIps {
-  /** IPs that are remembered. A host that has more at a time remembers all of those. */
+  /** Number of IPs to remember, unless the host currently has more. */
   private static final int IPS_MAX = 16;
 
   private static final Duration PERIOD = Duration.ofHours(1);
 
-  /** New IPs that are believed within the period, of one observer and of all. */
+  /** Maximum number of new IPs accepted per hour from one peer. */
   private static final int NEW_OF_OBSERVER_MAX = 8;
 
+  /** Maximum number of new IPs accepted per hour from all peers together. */
   private static final int NEW_MAX = 512;
 
   private final Set<Multiaddr.Part> ips = new LinkedHashSet<>();
-  private final RateLimiter<Bytes> believed;
+  private final RateLimiter<Bytes> newIpLimiter;
 
   RecentIps(long nowNanos) {
-    believed = new RateLimiter<>(PERIOD, NEW_OF_OBSERVER_MAX, NEW_MAX, nowNanos);
+    newIpLimiter = new RateLimiter<>(PERIOD, NEW_OF_OBSERVER_MAX, NEW_MAX, nowNanos);
   }
 
   /**
@@ -46,7 +47,7 @@ final class RecentIps {
         (ip, observers) -> {
           if (ips.contains(ip)
               || present.contains(ip)
-              || observers.stream().anyMatch(it -> believed.tryAcquire(it, nowNanos))) {
+              || observers.stream().anyMatch(it -> newIpLimiter.tryAcquire(it, nowNanos))) {
             present.add(ip);
           }
         });
