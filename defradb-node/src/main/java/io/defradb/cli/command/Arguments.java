@@ -34,7 +34,7 @@ public record Arguments(String text, int min, int max) {
   }
 
   /** Returns the error for a number of arguments; {@code null} = accepted. */
-  @Nullable String fault(int given) {
+  @Nullable String validate(int given) {
     if (given >= min && given <= max) {
       return null;
     }

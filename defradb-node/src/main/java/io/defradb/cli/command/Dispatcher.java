@@ -101,14 +101,14 @@ public final class Dispatcher {
       help(console, route);
       return;
     }
-    String fault = command.arguments().fault(parsed.arguments().size());
-    if (fault != null && command.arguments().equals(Arguments.none())) {
-      fault =
+    String error = command.arguments().validate(parsed.arguments().size());
+    if (error != null && command.arguments().equals(Arguments.none())) {
+      error =
           "unknown command \"%s\" for \"%s\""
               .formatted(parsed.arguments().get(0), String.join(" ", route.words()));
     }
-    if (fault != null) {
-      throw new CommandException(fault);
+    if (error != null) {
+      throw new CommandException(error);
     }
     List<String> missing = new ArrayList<>();
     for (String flag : command.required()) {

@@ -131,9 +131,9 @@ final class FlagParser {
   }
 
   private void put(Flag flag, String value) {
-    String fault = FlagValues.fault(flag.kind(), value);
-    if (fault != null) {
-      throw invalid(flag, value, fault);
+    String error = FlagValues.validate(flag.kind(), value);
+    if (error != null) {
+      throw invalid(flag, value, error);
     }
     switch (flag.kind()) {
       case SWITCH -> values.put(flag.name(), List.of(FlagValues.isOn(value) ? "true" : "false"));
@@ -145,9 +145,9 @@ final class FlagParser {
     }
   }
 
-  private static CommandException invalid(Flag flag, String value, String fault) {
+  private static CommandException invalid(Flag flag, String value, String error) {
     String name = (flag.letter() == null ? "" : "-" + flag.letter() + ", ") + "--" + flag.name();
     return new CommandException(
-        "invalid argument \"" + value + "\" for \"" + name + "\" flag: " + fault);
+        "invalid argument \"" + value + "\" for \"" + name + "\" flag: " + error);
   }
 }

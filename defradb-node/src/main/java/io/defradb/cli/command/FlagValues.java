@@ -31,16 +31,16 @@ public final class FlagValues {
   }
 
   /** Returns the error of a value; {@code null} = valid. */
-  static @Nullable String fault(Flag.Kind kind, String value) {
+  static @Nullable String validate(Flag.Kind kind, String value) {
     return switch (kind) {
       case TEXT, LIST -> null;
       case SWITCH -> isOn(value) || isOff(value) ? null : notA("ParseBool", value);
       case NUMBER -> number("ParseInt", value);
       case NUMBERS -> {
         for (String one : value.split(",", -1)) {
-          String fault = number("Atoi", one);
-          if (fault != null) {
-            yield fault;
+          String error = number("Atoi", one);
+          if (error != null) {
+            yield error;
           }
         }
         yield null;

@@ -133,7 +133,7 @@ public final class RequestExecution {
   private void answer(Response response) {
     request.memory().keepAnswer(response.bytesOnWire());
     if (!query.wasLong()) {
-      server.turns().noteShortRequest();
+      server.longQueries().noteShortRequest();
     }
     server
         .log()
@@ -259,7 +259,11 @@ public final class RequestExecution {
     long admittedNanos = System.nanoTime();
     Admission admission =
         Admission.of(
-            request, server.pages(), apiDeployment.httpApi(), match.operation(), isProbe(match));
+            request,
+            server.browserPolicy(),
+            apiDeployment.httpApi(),
+            match.operation(),
+            isProbe(match));
     if (admission.refusal() != null) {
       return admission.refusal();
     }

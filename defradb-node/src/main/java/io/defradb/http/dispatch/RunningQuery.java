@@ -141,7 +141,7 @@ public final class RunningQuery implements QuerySupervisor, Runnable {
   private void leaveTurn() {
     if (hasTurn) {
       hasTurn = false;
-      server.turns().leave();
+      server.longQueries().leave();
     }
   }
 
@@ -177,9 +177,9 @@ public final class RunningQuery implements QuerySupervisor, Runnable {
     hasTurn = false; // in case this fails
     wasLong = true;
     if (hadTurn) {
-      server.turns().pass(this::checkEnd);
+      server.longQueries().pass(this::checkEnd);
     } else {
-      server.turns().enter(Objects.requireNonNull(quota), this::checkEnd);
+      server.longQueries().enter(Objects.requireNonNull(quota), this::checkEnd);
     }
     hasTurn = true;
     turnEndNanos = System.nanoTime() + TURN_NANOS;

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * @param memory budget of running requests and long headers
  * @param workers bounded; rejects with {@link java.util.concurrent.RejectedExecutionException}
  * @param probeWorkers bounded, too; for probes, which must not wait behind requests
- * @param turns scheduler of long queries
+ * @param longQueries scheduler of long queries
  */
 public record ServerContext(
     HttpSettings settings,
@@ -25,9 +25,9 @@ public record ServerContext(
     EventLoops loops,
     ExecutorService workers,
     ExecutorService probeWorkers,
-    LongQueryScheduler turns,
+    LongQueryScheduler longQueries,
     CorsPolicy cors,
-    BrowserRequestPolicy pages,
+    BrowserRequestPolicy browserPolicy,
     HttpStats stats,
     RequestLog log,
     HeapBudget memory,

@@ -49,7 +49,7 @@ public final class SnapshotStream<I> implements AutoCloseable {
     try {
       return new SnapshotStream<>(body, json.getFactory().createParser(body), images);
     } catch (IOException e) {
-      DefraException failure = cutOff(e);
+      DefraException failure = truncated(e);
       try {
         body.close();
       } catch (IOException unclosed) {
@@ -81,17 +81,17 @@ public final class SnapshotStream<I> implements AutoCloseable {
     }
     try {
       if (lines.nextToken() != JsonToken.START_OBJECT) {
-        throw cutOff(null);
+        throw truncated(null);
       }
       Change<I> line = parser.entry(lines);
       isEnded = line.docId().isEmpty(); // only the last line has none
       return isEnded ? null : line;
     } catch (IOException e) {
-      throw cutOff(e);
+      throw truncated(e);
     }
   }
 
-  private static DefraException cutOff(@Nullable IOException e) {
+  private static DefraException truncated(@Nullable IOException e) {
     return new DefraException(ErrorCode.UNAVAILABLE, "the snapshot was truncated", e);
   }
 
@@ -100,7 +100,7 @@ public final class SnapshotStream<I> implements AutoCloseable {
     try {
       body.close();
     } catch (IOException e) {
-      throw cutOff(e);
+      throw truncated(e);
     }
   }
 }

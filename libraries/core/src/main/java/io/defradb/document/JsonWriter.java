@@ -108,11 +108,11 @@ public final class JsonWriter {
   public JsonWriter string(String text) {
     comma();
     int chars = text.length();
-    room(chars + 2);
+    ensureCapacity(chars + 2);
     buffer[length++] = '"';
     for (int i = plain(text, chars); i < chars; i++) {
       char c = text.charAt(i);
-      room(12); // an escaped character and the next one
+      ensureCapacity(12); // an escaped character and the next one
       if (c < 0x80) {
         if (ESCAPES[c] == 0) {
           buffer[length++] = (byte) c;
@@ -166,7 +166,7 @@ public final class JsonWriter {
 
   public JsonWriter number(long number) {
     comma();
-    room(20);
+    ensureCapacity(20);
     if (number == Long.MIN_VALUE) {
       return ascii(Long.toString(number));
     }
@@ -186,7 +186,7 @@ public final class JsonWriter {
       return nullValue();
     }
     comma();
-    room(Decimals.BYTES_MAX);
+    ensureCapacity(Decimals.BYTES_MAX);
     length = decimals.write(number, buffer, length);
     return valueEnds();
   }
@@ -196,7 +196,7 @@ public final class JsonWriter {
       return nullValue();
     }
     comma();
-    room(Decimals.BYTES_MAX);
+    ensureCapacity(Decimals.BYTES_MAX);
     length = decimals.write(number, buffer, length);
     return valueEnds();
   }
@@ -415,7 +415,7 @@ public final class JsonWriter {
         continue;
       }
       append(text, start, i - start);
-      room(6);
+      ensureCapacity(6);
       if (b >= 0) {
         escape((char) b);
       } else {
@@ -461,7 +461,7 @@ public final class JsonWriter {
 
   private JsonWriter ascii(String text) {
     int chars = text.length();
-    room(chars);
+    ensureCapacity(chars);
     for (int i = 0; i < chars; i++) {
       buffer[length++] = (byte) text.charAt(i);
     }
@@ -480,32 +480,32 @@ public final class JsonWriter {
   }
 
   private void put(char c) {
-    room(1);
+    ensureCapacity(1);
     buffer[length++] = (byte) c;
   }
 
   private void append(byte[] bytes, int from, int count) {
     int first = Math.min(count, buffer.length - length);
     if (first < count && length < PART_BYTES / 2) {
-      room(count);
+      ensureCapacity(count);
       first = count;
     }
     System.arraycopy(bytes, from, buffer, length, first);
     length += first;
     if (first < count) { // the rest of a long value goes into the next part
-      room(count - first);
+      ensureCapacity(count - first);
       System.arraycopy(bytes, from + first, buffer, length, count - first);
       length += count - first;
     }
   }
 
-  private void room(int more) {
+  private void ensureCapacity(int more) {
     if (buffer.length - length < more) {
-      makeRoom(more);
+      grow(more);
     }
   }
 
-  private void makeRoom(int more) {
+  private void grow(int more) {
     if (length < PART_BYTES / 2) {
       buffer = Arrays.copyOf(buffer, Math.max(buffer.length * 2, length + more));
       return;

@@ -60,7 +60,7 @@ public final class CborWriter {
     int chars = text.length();
     int start = length;
     head(TEXT, chars);
-    room(chars);
+    ensureCapacity(chars);
     for (int i = 0; i < chars; i++) {
       char c = text.charAt(i);
       if (c >= 0x80) {
@@ -92,7 +92,7 @@ public final class CborWriter {
     byte[] bytes = cid.toBytes();
     head(TAG, LINK_TAG);
     head(BYTES, bytes.length + 1);
-    room(1);
+    ensureCapacity(1);
     buffer[length++] = 0;
     return raw(bytes);
   }
@@ -103,7 +103,7 @@ public final class CborWriter {
         || Double.doubleToRawLongBits(single) == Double.doubleToRawLongBits(value)) {
       return float32(single);
     }
-    room(9);
+    ensureCapacity(9);
     buffer[length++] = (byte) 0xfb;
     return fixed(Double.doubleToRawLongBits(value), 8);
   }
@@ -111,11 +111,11 @@ public final class CborWriter {
   public CborWriter float32(float value) {
     int half = Half.bitsOf(value);
     if (half >= 0) {
-      room(3);
+      ensureCapacity(3);
       buffer[length++] = (byte) 0xf9;
       return fixed(half, 2);
     }
-    room(5);
+    ensureCapacity(5);
     buffer[length++] = (byte) 0xfa;
     return fixed(Float.floatToRawIntBits(value), 4);
   }
@@ -127,7 +127,7 @@ public final class CborWriter {
 
   /** Writes a part of an array that holds encoded CBOR. */
   public CborWriter raw(byte[] bytes, int from, int count) {
-    room(count);
+    ensureCapacity(count);
     System.arraycopy(bytes, from, buffer, length, count);
     length += count;
     return this;
@@ -142,13 +142,13 @@ public final class CborWriter {
   }
 
   private CborWriter simple(int code) {
-    room(1);
+    ensureCapacity(1);
     buffer[length++] = (byte) code;
     return this;
   }
 
   private CborWriter head(int major, long value) {
-    room(9);
+    ensureCapacity(9);
     int type = major << 5;
     if (value >= 0 && value < 24) {
       buffer[length++] = (byte) (type | (int) value);
@@ -166,7 +166,7 @@ public final class CborWriter {
     return this;
   }
 
-  private void room(int more) {
+  private void ensureCapacity(int more) {
     if (buffer.length - length < more) {
       buffer = Arrays.copyOf(buffer, Math.max(buffer.length * 2, length + more));
     }

@@ -106,12 +106,12 @@ public record CollectionVersion(
   }
 
   /** Returns the number in stored records of the field at a position. */
-  public int fieldNumber(int place) {
-    return fieldNumbers.isEmpty() ? place : fieldNumbers.get(place);
+  public int fieldNumber(int position) {
+    return fieldNumbers.isEmpty() ? position : fieldNumbers.get(position);
   }
 
   /** Returns the position of the field with this number; -1 if this version does not have it. */
-  public int fieldPlace(int number) {
+  public int indexOfNumber(int number) {
     if (!fieldNumbers.isEmpty()) {
       return fieldNumbers.indexOf(number);
     }
@@ -119,18 +119,18 @@ public record CollectionVersion(
   }
 
   /** Returns the position of a field by name; -1 if this version does not have it. */
-  public int place(String fieldName) {
-    for (int place = 0; place < fields.size(); place++) {
-      if (fields.get(place).name().equals(fieldName)) {
-        return place;
+  public int indexOf(String fieldName) {
+    for (int position = 0; position < fields.size(); position++) {
+      if (fields.get(position).name().equals(fieldName)) {
+        return position;
       }
     }
     return -1;
   }
 
   public Optional<CollectionField> field(String fieldName) {
-    int place = place(fieldName);
-    return place < 0 ? Optional.empty() : Optional.of(fields.get(place));
+    int position = indexOf(fieldName);
+    return position < 0 ? Optional.empty() : Optional.of(fields.get(position));
   }
 
   /** Returns whether this is a view, or a type that is only embedded in views. */

@@ -77,7 +77,7 @@ public record IndexRequest(
             "creating an index on a non-existing property",
             "Field",
             fieldName);
-    return collection.place(fieldName) < 0
+    return collection.indexOf(fieldName) < 0
         ? missing
         : missing
             .with("Place", collection.name() + "." + fieldName)

@@ -240,7 +240,7 @@ class FilterOracleTest {
                 .documents(Principal.ANONYMOUS)
                 .get(collection, docIds.get(id), false)
                 .orElseThrow();
-        if (test.predicate().test(name -> document.value(collection.place(name)))) {
+        if (test.predicate().test(name -> document.value(collection.indexOf(name)))) {
           ids.add(id);
         }
       }

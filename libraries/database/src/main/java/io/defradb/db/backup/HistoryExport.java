@@ -70,7 +70,7 @@ public final class HistoryExport {
       String name = wanted.get(document.collectionId());
       if (name != null && access.isVisible(document.docId())) {
         String docId = document.docId().text();
-        if (unit(car, document.collectionId(), docId, document.composite())) {
+        if (writeHistory(car, document.collectionId(), docId, document.composite())) {
           omissions.warnings().add(Kind.KEYS, name);
         }
         units++;
@@ -80,7 +80,7 @@ public final class HistoryExport {
       // A chain links to every document, so it is useless to a principal that may not read all.
       boolean isShown = collection.policy() == null || principal.isTrusted();
       if (collection.isBranchable() && isShown) {
-        unit(car, collection.collectionId(), null, commits.collectionHeads(collection));
+        writeHistory(car, collection.collectionId(), null, commits.collectionHeads(collection));
         units++;
       }
     }
@@ -102,7 +102,8 @@ public final class HistoryExport {
   }
 
   /** Writes a unit, and returns whether it has encrypted commits. */
-  private boolean unit(CarWriter car, String collectionId, @Nullable String docId, List<Cid> heads)
+  private boolean writeHistory(
+      CarWriter car, String collectionId, @Nullable String docId, List<Cid> heads)
       throws IOException {
     Set<Cid> seen = new HashSet<>();
     Deque<Cid> open = new ArrayDeque<>();
@@ -118,7 +119,7 @@ public final class HistoryExport {
       Block block = BlockCodec.read(raw.unsafeArray());
       Cid encryption = block.encryption();
       if (encryption != null && seen.add(encryption)) {
-        key(car, encryption);
+        writeKey(car, encryption);
         isEncrypted = true;
       }
       Cid signature = block.signature();
@@ -148,7 +149,7 @@ public final class HistoryExport {
   /**
    * Writes a key after the first block that needs it. Omits a key that this node never received.
    */
-  private void key(CarWriter car, Cid encryption) throws IOException {
+  private void writeKey(CarWriter car, Cid encryption) throws IOException {
     Bytes key = transaction.merger().key(encryption);
     if (key != null) {
       car.block(encryption, key.unsafeArray());

@@ -127,7 +127,7 @@ public final class SnapshotReader implements AutoCloseable {
   private boolean isSelected(StoredDocument document) {
     CollectionVersion collection = segments.get(current).collection();
     DocumentFilter.Test test = tests.get(collection.name());
-    return test == null || test.predicate().test(name -> document.value(collection.place(name)));
+    return test == null || test.predicate().test(name -> document.value(collection.indexOf(name)));
   }
 
   private @Nullable StoredDocument next() {
@@ -213,7 +213,7 @@ public final class SnapshotReader implements AutoCloseable {
     for (int i = 0; i < active.fields().size(); i++) {
       CollectionField field = active.fields().get(i);
       if (field.isStored()
-          && own.place(field.name()) < 0
+          && own.indexOf(field.name()) < 0
           && !document.cbor(i).equals(ValueCbor.NULL)) {
         return active.versionId();
       }

@@ -28,7 +28,7 @@ final class EqualityFilterCursor implements DocumentCursor {
     this.places =
         index.fields().stream()
             .limit(values.size())
-            .mapToInt(field -> collection.place(field.name()))
+            .mapToInt(field -> collection.indexOf(field.name()))
             .toArray();
   }
 

@@ -154,7 +154,7 @@ public final class StoreCommits implements CommitReader {
   /** Returns the field's name from any version that has the field; empty if none has it. */
   private static String name(List<CollectionVersion> versions, int number) {
     for (CollectionVersion version : versions) {
-      int index = version.fieldPlace(number);
+      int index = version.indexOfNumber(number);
       if (index >= 0) {
         return version.fields().get(index).name();
       }

@@ -29,7 +29,7 @@ public final class StoredFields {
 
   /** Returns the number of a field, or -1 if the version stores no such field. */
   public static int number(CollectionVersion version, String name) {
-    int place = version.place(name);
+    int place = version.indexOf(name);
     return place < 0 ? place : version.fieldNumber(place);
   }
 
@@ -38,7 +38,7 @@ public final class StoredFields {
     SortedMap<String, Bytes> values = new TreeMap<>();
     for (Map.Entry<Integer, DocumentRecord.Field> field : record.fields().entrySet()) {
       Bytes value = field.getValue().value();
-      int place = version.fieldPlace(field.getKey());
+      int place = version.indexOfNumber(field.getKey());
       if (place >= 0 && !value.equals(ValueCbor.NULL)) {
         values.put(version.fields().get(place).name(), value);
       }

@@ -80,7 +80,7 @@ public final class BlockLocationIndex implements AutoCloseable {
   }
 
   private void add(long seq, CommitPack pack) {
-    makeRoom(pack.size());
+    ensureCapacity(pack.size());
     for (int i = 0; i < pack.size(); i++) {
       add(pack.cid(i), new BlockLocation(seq, i));
     }
@@ -102,7 +102,7 @@ public final class BlockLocationIndex implements AutoCloseable {
    *
    * @param count of locations to be added
    */
-  public void makeRoom(int count) {
+  public void ensureCapacity(int count) {
     int size = recent.size();
     if (size == 0 || size + count <= tableSizeMax) {
       return;

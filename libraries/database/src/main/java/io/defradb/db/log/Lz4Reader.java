@@ -102,7 +102,7 @@ final class Lz4Reader {
 
   private void literals(int count) {
     require(count <= in.length - at);
-    makeRoom(count);
+    ensureCapacity(count);
     System.arraycopy(in, at, out, filled, count);
     at += count;
     filled += count;
@@ -111,7 +111,7 @@ final class Lz4Reader {
   /** Copies a match. It may overlap with its own output, which then repeats. */
   private void match(int distance, int count) {
     require(distance > 0 && distance <= filled);
-    makeRoom(count);
+    ensureCapacity(count);
     if (distance >= count) {
       System.arraycopy(out, filled - distance, out, filled, count);
       filled += count;
@@ -122,7 +122,7 @@ final class Lz4Reader {
     }
   }
 
-  private void makeRoom(int count) {
+  private void ensureCapacity(int count) {
     require(count <= length - filled);
     if (count > out.length - filled) {
       out = Arrays.copyOf(out, Math.min(length, Math.max(filled + count, 2 * out.length)));

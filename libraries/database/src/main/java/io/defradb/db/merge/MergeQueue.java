@@ -417,7 +417,7 @@ public final class MergeQueue {
     }
   }
 
-  /** Returns all pending commits at once; {@link #countWants} returns their number. */
+  /** Returns all pending commits at once; {@link #countPendingCommits} returns their number. */
   public List<PendingCommit> pendingCommits() {
     List<PendingCommit> pending = new ArrayList<>();
     for (PendingCommit.Reason reason : PendingCommit.Reason.values()) {
@@ -426,7 +426,7 @@ public final class MergeQueue {
     return pending;
   }
 
-  public int countWants() {
+  public int countPendingCommits() {
     try (Transaction transaction = database.begin(true)) {
       return transaction.local().count(LocalState.Space.MERGE_WANT, new byte[0]);
     }

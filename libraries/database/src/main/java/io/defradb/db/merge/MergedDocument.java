@@ -193,7 +193,7 @@ final class MergedDocument {
 
   /** Returns false if the collection has the field, and it cannot hold the value exactly. */
   private boolean fits(String name, Bytes value) {
-    int place = collection.place(name);
+    int place = collection.indexOf(name);
     return place < 0
         || UnshownFields.fits(StoredFields.kind(collection.fields().get(place)), value);
   }
@@ -212,7 +212,7 @@ final class MergedDocument {
         || !context.source().canBeOf(collection, delta)) {
       throw MergeSource.fault("a composite links to a block of another field");
     }
-    int fieldIndex = collection.place(name);
+    int fieldIndex = collection.indexOf(name);
     boolean isCounter = delta instanceof Delta.Counter;
     if (fieldIndex >= 0 && collection.fields().get(fieldIndex).crdt().isCounter() != isCounter) {
       throw MergeSource.fault("the delta's type does not match its field").with("Field", name);
@@ -285,7 +285,7 @@ final class MergedDocument {
    */
   private void replay() {
     for (int number : replayed) {
-      String name = collection.fields().get(collection.fieldPlace(number)).name();
+      String name = collection.fields().get(collection.indexOfNumber(number)).name();
       replay(number, chain(name, applier.state().heads(number).cids()));
     }
     replayed.clear();

@@ -320,7 +320,7 @@ public final class StoreMerger implements BlockMerger {
     Map<String, Value> content = new HashMap<>();
     for (Map.Entry<Integer, DocumentRecord.Field> entry :
         document.state().record().fields().entrySet()) {
-      int place = collection.fieldPlace(entry.getKey());
+      int place = collection.indexOfNumber(entry.getKey());
       if (place >= 0) {
         CollectionField field = collection.fields().get(place);
         content.put(field.name(), ValueCbor.decode(kind(field), entry.getValue().value()));

@@ -170,7 +170,7 @@ final class GroupCommitter {
       for (Waiting each : accepted.members) {
         blocks += each.encoded.blocks();
       }
-      locations.makeRoom(blocks);
+      locations.ensureCapacity(blocks);
       accepted.members.forEach(each -> each.encoded.addTo(locations, each.firstSeq));
       store.write(accepted.batch, durability);
     } finally {

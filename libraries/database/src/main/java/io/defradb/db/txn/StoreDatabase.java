@@ -190,7 +190,7 @@ public final class StoreDatabase implements Database {
 
   /** Returns after the transaction is stored; throws if it could not be stored. */
   void commit(StoreTransaction transaction) {
-    settings().blocks().helpers().busy(() -> write(transaction));
+    settings().blocks().idleCores().busy(() -> write(transaction));
   }
 
   private void write(StoreTransaction transaction) {

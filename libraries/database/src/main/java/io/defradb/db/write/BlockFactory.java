@@ -44,7 +44,7 @@ public final class BlockFactory {
   /**
    * Returns the executor that works on idle cores. Writers must tell it when they occupy a core.
    */
-  public IdleCoreExecutor helpers() {
+  public IdleCoreExecutor idleCores() {
     return idleCoreExecutor;
   }
 

@@ -238,7 +238,7 @@ public final class StoreWriter implements DocumentWriter {
   }
 
   private static Value value(CollectionVersion collection, RecordView record, String name) {
-    int place = collection.place(name);
+    int place = collection.indexOf(name);
     return place < 0
         ? Value.NULL
         : ValueCbor.decode(
@@ -324,7 +324,7 @@ public final class StoreWriter implements DocumentWriter {
     overlay.spillIfFull();
     int before = commits.size();
     try {
-      tools.blocks().helpers().busy(() -> overlay.atomically(change));
+      tools.blocks().idleCores().busy(() -> overlay.atomically(change));
     } catch (RuntimeException | Error e) {
       commits.removeFrom(before);
       throw e;

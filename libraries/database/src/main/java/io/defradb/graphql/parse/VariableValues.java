@@ -113,7 +113,7 @@ public final class VariableValues {
     if (input instanceof String name && choice.values().containsKey(name)) {
       return new InputValue.ScalarValue(new Value.Text(name));
     }
-    faults.add(Scalars.fault(type, InputText.excerpt(input), null));
+    faults.add(Scalars.error(type, InputText.excerpt(input), null));
     return InputValue.ScalarValue.NULL;
   }
 
@@ -122,7 +122,7 @@ public final class VariableValues {
     try {
       return new InputValue.ScalarValue(Scalars.ofVariable(type.baseName(), input, converter));
     } catch (DefraException rejected) {
-      faults.add(Scalars.fault(type, InputText.excerpt(input), rejected));
+      faults.add(Scalars.error(type, InputText.excerpt(input), rejected));
       return InputValue.ScalarValue.NULL;
     }
   }

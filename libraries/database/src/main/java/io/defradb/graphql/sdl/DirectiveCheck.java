@@ -26,7 +26,7 @@ final class DirectiveCheck {
 
   private final TypeSystem own;
 
-  private final List<String> faults = new ArrayList<>();
+  private final List<String> errors = new ArrayList<>();
 
   private DirectiveCheck(TypeSystem own) {
     this.own = own;
@@ -41,8 +41,8 @@ final class DirectiveCheck {
     var check = new DirectiveCheck(own);
     document.types().forEach(check::type);
     document.extensions().forEach(check::type);
-    if (!check.faults.isEmpty()) {
-      throw new DefraException(ErrorCode.INVALID_SCHEMA, String.join("\n", check.faults));
+    if (!check.errors.isEmpty()) {
+      throw new DefraException(ErrorCode.INVALID_SCHEMA, String.join("\n", check.errors));
     }
   }
 
@@ -86,7 +86,7 @@ final class DirectiveCheck {
     for (Node.Argument argument : directive.arguments()) {
       TypeDef.Input input = known.arguments().get(argument.name());
       List<String> invalid =
-          input == null ? List.of() : literals.faults(input.type(), argument.value());
+          input == null ? List.of() : literals.errors(input.type(), argument.value());
       if (input == null) {
         report(
             "Unknown argument \""
@@ -112,9 +112,9 @@ final class DirectiveCheck {
     }
   }
 
-  private void report(String fault) {
-    if (faults.size() < REPORTED_MAX) {
-      faults.add(fault);
+  private void report(String error) {
+    if (errors.size() < REPORTED_MAX) {
+      errors.add(error);
     }
   }
 }

@@ -167,15 +167,15 @@ final class DefinitionValidator {
     for (Node.Argument argument : arguments) {
       TypeDef.Input input = known == null ? null : known.get(argument.name());
       if (input != null) {
-        List<String> faults = literals.faults(input.type(), argument.value());
-        if (!faults.isEmpty()) {
+        List<String> errors = literals.errors(input.type(), argument.value());
+        if (!errors.isEmpty()) {
           messages.add(
               "Argument \""
                   + argument.name()
                   + "\" has invalid value "
                   + argument.value()
                   + ".\n"
-                  + String.join("\n", faults));
+                  + String.join("\n", errors));
         }
       } else if (known != null) {
         messages.add(

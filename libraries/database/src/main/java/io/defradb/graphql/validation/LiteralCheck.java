@@ -21,7 +21,7 @@ public final class LiteralCheck {
    * Limits the messages for one literal, because a large list could have as many errors as
    * elements.
    */
-  private static final int FAULTS_MAX = 100;
+  private static final int ERRORS_MAX = 100;
 
   private final TypeSystem types;
   private final long integerMax;
@@ -45,29 +45,29 @@ public final class LiteralCheck {
    *
    * @param literal the literal; null if absent
    */
-  public List<String> faults(TypeRef type, @Nullable Literal literal) {
-    return faults(type, literal, ValueConverter.ARGUMENT);
+  public List<String> errors(TypeRef type, @Nullable Literal literal) {
+    return errors(type, literal, ValueConverter.ARGUMENT);
   }
 
-  private List<String> faults(TypeRef type, @Nullable Literal literal, ValueConverter converter) {
+  private List<String> errors(TypeRef type, @Nullable Literal literal, ValueConverter converter) {
     if (type instanceof TypeRef.NonNull nonNull) {
       if (literal == null || literal instanceof Literal.Null) {
         return List.of("Expected \"" + type + "\", found null.");
       }
-      return faults(nonNull.inner(), literal, converter);
+      return errors(nonNull.inner(), literal, converter);
     }
     if (literal == null || literal instanceof Literal.Null || literal instanceof Literal.Variable) {
       return List.of();
     }
     if (type instanceof TypeRef.ListOf list) {
       return literal instanceof Literal.ListValue listValue
-          ? elementFaults(list.element(), listValue, converter)
-          : faults(list.element(), literal, converter);
+          ? elementErrors(list.element(), listValue, converter)
+          : errors(list.element(), literal, converter);
     }
     TypeDef named = types.base(type);
     if (named instanceof TypeDef.InputType input) {
       return literal instanceof Literal.ObjectValue object
-          ? memberFaults(input, object)
+          ? memberErrors(input, object)
           : List.of("Expected \"" + input.name() + "\", found not an object.");
     }
     try {
@@ -77,9 +77,9 @@ public final class LiteralCheck {
                   && choice.values().containsKey(enumValue.name())
               : isInRange(
                   Scalars.ofLiteral(type.baseName(), literal, name -> Value.NULL, converter));
-      return isValid ? List.of() : List.of(Scalars.fault(type, literal, null));
+      return isValid ? List.of() : List.of(Scalars.error(type, literal, null));
     } catch (DefraException rejected) {
-      return List.of(Scalars.fault(type, literal, rejected));
+      return List.of(Scalars.error(type, literal, rejected));
     }
   }
 
@@ -88,42 +88,42 @@ public final class LiteralCheck {
         || (number.value() <= integerMax && number.value() >= -integerMax - 1);
   }
 
-  private List<String> elementFaults(
+  private List<String> elementErrors(
       TypeRef element, Literal.ListValue listValue, ValueConverter converter) {
-    var faults = new ArrayList<String>();
+    var errors = new ArrayList<String>();
     int position = 0;
     for (Literal item : listValue.values()) {
       position++;
       // The Go node calls every element #1. Its text is kept where it shows the element itself.
       int number = item instanceof Literal.ObjectValue ? position : 1;
-      for (String fault : faults(element, item, converter)) {
-        faults.add("In element #" + number + ": " + fault);
+      for (String error : errors(element, item, converter)) {
+        errors.add("In element #" + number + ": " + error);
       }
-      if (faults.size() >= FAULTS_MAX) {
+      if (errors.size() >= ERRORS_MAX) {
         break;
       }
     }
-    return faults;
+    return errors;
   }
 
-  private List<String> memberFaults(TypeDef.InputType input, Literal.ObjectValue object) {
-    var faults = new ArrayList<String>();
+  private List<String> memberErrors(TypeDef.InputType input, Literal.ObjectValue object) {
+    var errors = new ArrayList<String>();
     ValueConverter converter = Scalars.converter(input);
     var given = new HashMap<String, Literal>();
     for (Literal.Member member : object.members()) {
       given.put(member.name(), member.value());
       if (!input.fields().containsKey(member.name())) {
-        faults.add("In field \"" + member.name() + "\": Unknown field.");
+        errors.add("In field \"" + member.name() + "\": Unknown field.");
       }
     }
     for (TypeDef.Input field : input.fields().values()) {
-      if (faults.size() >= FAULTS_MAX) {
+      if (errors.size() >= ERRORS_MAX) {
         break;
       }
-      for (String fault : faults(field.type(), given.get(field.name()), converter)) {
-        faults.add("In field \"" + field.name() + "\": " + fault);
+      for (String error : errors(field.type(), given.get(field.name()), converter)) {
+        errors.add("In field \"" + field.name() + "\": " + error);
       }
     }
-    return faults;
+    return errors;
   }
 }

@@ -98,7 +98,7 @@ public final class Scalars {
    * @param found the value as it is shown
    * @param cause the error of the coercion; null if there was none
    */
-  public static String fault(TypeRef type, Object found, @Nullable DefraException cause) {
+  public static String error(TypeRef type, Object found, @Nullable DefraException cause) {
     String line = "Expected type \"" + type + "\", found " + found;
     return cause instanceof InexactValueException ? line + ": " + cause.text() + "." : line + ".";
   }

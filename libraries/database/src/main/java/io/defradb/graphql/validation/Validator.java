@@ -55,7 +55,7 @@ public final class Validator {
 
   /** Returns the error messages for a single literal. */
   public static List<String> validate(TypeSystem types, TypeRef type, Literal literal) {
-    return new LiteralCheck(types).faults(type, literal);
+    return new LiteralCheck(types).errors(type, literal);
   }
 
   @SuppressWarnings("ReferenceEquality") // fragments with equal texts are distinct
@@ -71,17 +71,17 @@ public final class Validator {
       var walk = new DefinitionValidator(types, fragments, overlappingFields, messages);
       walks.put(definition, walk);
       if (definition instanceof Document.Operation operation) {
-        names(operation, operationNames, operationCount);
-        operation(operation, walk);
+        checkNames(operation, operationNames, operationCount);
+        checkOperation(operation, walk);
       } else {
-        fragment((Document.Fragment) definition, walk);
+        checkFragment((Document.Fragment) definition, walk);
       }
     }
-    document.operations().forEach(this::variables);
-    unused();
+    document.operations().forEach(this::checkVariables);
+    checkUnusedFragments();
   }
 
-  private void names(Document.Operation operation, Set<String> names, int operationCount) {
+  private void checkNames(Document.Operation operation, Set<String> names, int operationCount) {
     if (operation.name() == null && operationCount > 1) {
       messages.add("This anonymous operation must be the only defined operation.");
     }
@@ -91,10 +91,10 @@ public final class Validator {
     }
   }
 
-  private void operation(Document.Operation operation, DefinitionValidator walk) {
+  private void checkOperation(Document.Operation operation, DefinitionValidator walk) {
     var names = new HashSet<String>();
     for (Document.Variable variable : operation.variables()) {
-      definition(variable, walk);
+      checkVariableDefinition(variable, walk);
       if (!names.add(variable.name())) {
         messages.add("There can only be one variable named \"" + variable.name() + "\".");
       }
@@ -104,7 +104,7 @@ public final class Validator {
     walk.selections(operation.children(), root, TypeRef.named(root.name()));
   }
 
-  private void definition(Document.Variable variable, DefinitionValidator walk) {
+  private void checkVariableDefinition(Document.Variable variable, DefinitionValidator walk) {
     TypeDef type = types.base(variable.type());
     boolean isBareUnknown = type == null && variable.type() instanceof TypeRef.Named;
     if (type instanceof TypeDef.ObjectType || (type == null && !isBareUnknown)) {
@@ -135,19 +135,19 @@ public final class Validator {
               + nonNull.inner()
               + "\".");
     }
-    List<String> faults = new LiteralCheck(types).faults(variable.type(), variable.defaultValue());
-    if (!faults.isEmpty()) {
+    List<String> errors = new LiteralCheck(types).errors(variable.type(), variable.defaultValue());
+    if (!errors.isEmpty()) {
       messages.add(
           "Variable \"$"
               + variable.name()
               + "\" has invalid default value: "
               + variable.defaultValue()
               + ".\n"
-              + String.join("\n", faults));
+              + String.join("\n", errors));
     }
   }
 
-  private void fragment(Document.Fragment fragment, DefinitionValidator walk) {
+  private void checkFragment(Document.Fragment fragment, DefinitionValidator walk) {
     walk.directives(fragment.directives(), "FRAGMENT_DEFINITION");
     TypeDef.ObjectType type = walk.condition(fragment.onType(), fragment.name());
     walk.selections(fragment.children(), type, TypeRef.named(fragment.onType()));
@@ -161,7 +161,7 @@ public final class Validator {
     return walk;
   }
 
-  private void variables(Document.Operation operation) {
+  private void checkVariables(Document.Operation operation) {
     List<VariableUse> uses = new ArrayList<>(walk(operation).uses());
     for (Document.Fragment fragment : graph.reachable(operation.children())) {
       uses.addAll(walk(fragment).uses());
@@ -182,14 +182,14 @@ public final class Validator {
         messages.add("Variable \"$" + variable.name() + "\" is never used" + in);
       }
     }
-    uses.forEach(use -> position(use, defined.get(use.name())));
+    uses.forEach(use -> checkVariablePosition(use, defined.get(use.name())));
   }
 
   private static String by(Document.Operation operation) {
     return operation.name() == null ? "." : " by operation \"" + operation.name() + "\".";
   }
 
-  private void position(VariableUse use, Document.@Nullable Variable variable) {
+  private void checkVariablePosition(VariableUse use, Document.@Nullable Variable variable) {
     if (variable == null || use.expected() == null) {
       return;
     }
@@ -221,7 +221,7 @@ public final class Validator {
         : "";
   }
 
-  private void unused() {
+  private void checkUnusedFragments() {
     var used = new HashSet<String>();
     for (Document.Operation operation : document.operations()) {
       graph.reachable(operation.children()).forEach(it -> used.add(it.name()));

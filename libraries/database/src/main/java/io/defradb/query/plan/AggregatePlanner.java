@@ -221,7 +221,7 @@ final class AggregatePlanner {
     }
     RowRange range = range(target);
     return new AggregateTarget.Elements(
-        collection.place(target.host()),
+        collection.indexOf(target.host()),
         test,
         sorting,
         aggregate.function().equals(AVERAGE),

@@ -41,7 +41,7 @@ public final class FieldResolver {
     if (keyed.isPresent() && !keyed.get().isPrimary() && !keyed.get().isEmbedded()) {
       return Optional.of(new Expression.RelatedId(keyed.get()));
     }
-    int index = collection.place(name);
+    int index = collection.indexOf(name);
     if (index >= 0
         && collection.fields().get(index).kind() instanceof SchemaFieldKind.Scalar scalar) {
       return Optional.of(new Expression.Field(index, scalar.kind()));

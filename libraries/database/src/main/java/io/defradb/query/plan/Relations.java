@@ -65,14 +65,14 @@ public final class Relations {
       return Optional.of(new Relation(field.name(), target, false, isMany, -1, null, true));
     }
     if (field.isPrimary()) {
-      int key = from.place(field.name() + KEY_SUFFIX);
+      int key = from.indexOf(field.name() + KEY_SUFFIX);
       return key < 0
           ? Optional.empty()
           : Optional.of(new Relation(field.name(), target, true, false, key, null, false));
     }
     return RelationSides.otherSide(from, field, target)
         .map(other -> other.name() + KEY_SUFFIX)
-        .filter(keyName -> target.place(keyName) >= 0)
+        .filter(keyName -> target.indexOf(keyName) >= 0)
         .map(
             keyName ->
                 new Relation(
@@ -80,7 +80,7 @@ public final class Relations {
                     target,
                     false,
                     field.kind().isArray(),
-                    target.place(keyName),
+                    target.indexOf(keyName),
                     indexOn(target, keyName),
                     false));
   }

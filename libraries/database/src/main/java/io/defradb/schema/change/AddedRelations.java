@@ -126,7 +126,7 @@ public final class AddedRelations {
     versions.requireSameKinds(host, added);
     for (CollectionVersion version : versions.versionsOf(host)) {
       var fields = new ArrayList<>(version.fields());
-      added.stream().filter(it -> version.place(it.name()) < 0).forEach(fields::add);
+      added.stream().filter(it -> version.indexOf(it.name()) < 0).forEach(fields::add);
       versions.put(version.withFields(fields, version.schema()));
     }
   }
@@ -221,10 +221,10 @@ public final class AddedRelations {
   /** Names the relation of a primary field and of its key. */
   private void setRelation(String type, String fieldName, String relation) {
     for (CollectionVersion version : versions.versionsOf(active(type))) {
-      int place = version.place(fieldName);
+      int place = version.indexOf(fieldName);
       if (place >= 0) {
         var fields = new ArrayList<>(version.fields());
-        int key = version.place(RelationSides.keyName(fieldName));
+        int key = version.indexOf(RelationSides.keyName(fieldName));
         fields.set(
             place, fields.get(place).inRelation(relation).pairable(fields.get(place).kind()));
         fields.set(key, fields.get(key).inRelation(relation));

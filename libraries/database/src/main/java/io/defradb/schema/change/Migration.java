@@ -43,12 +43,12 @@ public final class Migration {
             .orElseGet(() -> awaited(source.name(), destinationId, source.collectionId()));
     versions.put(destination.withSources(sources(destination, sourceId, lensJson)));
     if (versions.all().size() > all.size()) {
-      requireRoom(versions);
+      requireCapacity(versions);
     }
     return versions.changes();
   }
 
-  private static void requireRoom(VersionSet versions) {
+  private static void requireCapacity(VersionSet versions) {
     if (versions.all().stream().filter(CollectionVersion::isAwaited).count() > AWAITED_MAX) {
       throw new DefraException(
           ErrorCode.TOO_LARGE, "too many migrations refer to unknown versions", "Max", AWAITED_MAX);

@@ -141,7 +141,7 @@ public final class SchemaChange {
 
   /** Rejects the name of an existing field, which can be a secondary side outside of the schema. */
   public static void requireNewName(CollectionVersion collection, String fieldName) {
-    if (collection.place(fieldName) >= 0) {
+    if (collection.indexOf(fieldName) >= 0) {
       throw new DefraException(
               ErrorCode.INVALID_SCHEMA,
               "duplicate field",

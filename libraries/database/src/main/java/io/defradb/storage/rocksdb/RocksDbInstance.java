@@ -228,7 +228,7 @@ final class RocksDbInstance implements AutoCloseable {
 
   void write(byte[] encoded, Durability durability) throws RocksDBException {
     try (var batch = new org.rocksdb.WriteBatch(encoded)) {
-      writeWhenThereIsRoom(durability == Durability.SYNC ? synced : unsynced, batch);
+      writeAfterStall(durability == Durability.SYNC ? synced : unsynced, batch);
     }
   }
 
@@ -237,7 +237,7 @@ final class RocksDbInstance implements AutoCloseable {
     lease.acquire();
     try (var unlogged = new WriteOptions().setNoSlowdown(true).setDisableWAL(true);
         var batch = new org.rocksdb.WriteBatch(encoded)) {
-      writeWhenThereIsRoom(unlogged, batch);
+      writeAfterStall(unlogged, batch);
     } finally {
       lease.release();
     }
@@ -250,7 +250,7 @@ final class RocksDbInstance implements AutoCloseable {
     long before = sequence();
     try (var batch = new org.rocksdb.WriteBatch()) {
       batch.delete(new byte[0]);
-      writeWhenThereIsRoom(unsynced, batch);
+      writeAfterStall(unsynced, batch);
     }
     return before + 1;
   }
@@ -260,7 +260,7 @@ final class RocksDbInstance implements AutoCloseable {
    * if a flush finds the disk full, a waiting writer keeps RocksDB from recovering, and both wait
    * indefinitely.
    */
-  private void writeWhenThereIsRoom(WriteOptions options, org.rocksdb.WriteBatch batch)
+  private void writeAfterStall(WriteOptions options, org.rocksdb.WriteBatch batch)
       throws RocksDBException {
     for (long millis = 0; ; millis++) {
       try {

@@ -178,7 +178,7 @@ final class IndexReader {
       for (StoredDocument it = documents.next(); it != null; it = documents.next()) {
         Map<String, Bytes> values = new HashMap<>();
         for (IndexDescription.IndexedField field : index.fields()) {
-          values.put(field.name(), it.cbor(collection.place(field.name())));
+          values.put(field.name(), it.cbor(collection.indexOf(field.name())));
         }
         for (List<Bytes> keys : DocumentIndexes.entries(collection, index, values)) {
           context.reserve(2);

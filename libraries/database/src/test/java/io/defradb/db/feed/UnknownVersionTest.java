@@ -126,7 +126,7 @@ class UnknownVersionTest {
     try (Transaction transaction = behind.database().begin(true)) {
       CollectionVersion user = transaction.catalog().activeByName("User").orElseThrow();
       assertThat(transaction.documents(Principal.NODE).get(user, docId, false).orElseThrow())
-          .extracting(document -> document.value(user.place("name")))
+          .extracting(document -> document.value(user.indexOf("name")))
           .isEqualTo(new Value.Text("new"));
     }
   }

@@ -87,7 +87,7 @@ class BlockLocationIndexTest {
       cids.add(Cid.of(Cid.DAG_CBOR, block));
       blocks.add(block);
     }
-    locations.makeRoom(blocks.size());
+    locations.ensureCapacity(blocks.size());
     for (int i = 0; i < cids.size(); i++) {
       locations.add(cids.get(i), new BlockLocation(seq, i));
       if (isStored) {

@@ -415,7 +415,7 @@ class MergeRulesTest {
       queue.submit(new MergeRequest(collectionId(), docId, tip, "peer", blocks)).join();
       reported.get(reason).add(tip);
     }
-    assertThat(queue.countWants()).isEqualTo(10);
+    assertThat(queue.countPendingCommits()).isEqualTo(10);
     reported.forEach(
         (reason, cids) -> {
           List<PendingCommit> read = new ArrayList<>();

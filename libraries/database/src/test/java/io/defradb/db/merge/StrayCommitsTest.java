@@ -102,7 +102,7 @@ class StrayCommitsTest {
     queue.submit(new MergeRequest(own, docId, newest(), "peer", Map.of())).join();
 
     assertThat(reader.state()).isEqualTo(writer.state());
-    assertThat(queue.countWants()).isZero();
+    assertThat(queue.countPendingCommits()).isZero();
   }
 
   private Cid put(Delta delta, List<Cid> heads, List<DagLink> links) {

@@ -107,7 +107,7 @@ class MigrationsTest {
       try (DocumentCursor documents =
           transaction.documents(Principal.ANONYMOUS).scan(users, null, false)) {
         for (var user = documents.next(); user != null; user = documents.next()) {
-          read.add(user.value(users.place("n")));
+          read.add(user.value(users.indexOf("n")));
         }
       }
     }
@@ -136,7 +136,7 @@ class MigrationsTest {
       CollectionVersion stars = transaction.catalog().requireByName("Star");
       try (DocumentCursor documents =
           transaction.documents(Principal.ANONYMOUS).scan(stars, null, false)) {
-        assertThat(documents.next().value(stars.place("sizes"))).isEqualTo(sizes);
+        assertThat(documents.next().value(stars.indexOf("sizes"))).isEqualTo(sizes);
       }
     }
     assertThat(lenses.opened).containsExactly("same");

@@ -169,7 +169,7 @@ class LargeTransactionTest {
   private static List<String> names(Transaction transaction) {
     List<String> names = new ArrayList<>();
     CollectionVersion users = collection(transaction, "User");
-    int place = users.place("name");
+    int place = users.indexOf("name");
     try (DocumentCursor cursor =
         transaction.documents(Principal.ANONYMOUS).scan(users, null, false)) {
       for (StoredDocument next = cursor.next(); next != null; next = cursor.next()) {

@@ -75,11 +75,11 @@ public final class DocumentSync {
 
   /** Starts responding to requests. Required before {@link #sync}, too. */
   public void join() {
-    topics.join(TOPIC, this::answer);
+    topics.join(TOPIC, this::respond);
   }
 
   /** Creates the response for the sender of a message, who may not be its author. */
-  private CompletionStage<Bytes> answer(TopicMessage message) {
+  private CompletionStage<Bytes> respond(TopicMessage message) {
     return CompletableFuture.supplyAsync(() -> SyncRequest.decode(message.data()), workers)
         .thenCompose(request -> heads.read(message.sender(), request.docIds()))
         .thenApply(found -> new SyncReply(found, self.toString()).encode());

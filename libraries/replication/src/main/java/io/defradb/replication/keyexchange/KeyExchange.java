@@ -93,10 +93,10 @@ public final class KeyExchange implements KeySource, AutoCloseable {
 
   /** Starts responding to requests. Required before {@link #fetch}, too. */
   public void join() {
-    topics.join(TOPIC, this::answer);
+    topics.join(TOPIC, this::respond);
   }
 
-  private CompletionStage<Bytes> answer(TopicMessage message) {
+  private CompletionStage<Bytes> respond(TopicMessage message) {
     if (!answers.tryAcquire()) {
       throw new DefraException(ErrorCode.BUSY, "too many requests for encryption keys");
     }

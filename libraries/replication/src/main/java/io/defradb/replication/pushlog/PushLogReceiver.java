@@ -178,7 +178,7 @@ public final class PushLogReceiver {
 
   /** Returns the number of received commits that cannot be applied yet. Reads the store. */
   public int countPendingCommits() {
-    return merges.countWants();
+    return merges.countPendingCommits();
   }
 
   /** Returns the number of received commits that had a problem with this cause. */

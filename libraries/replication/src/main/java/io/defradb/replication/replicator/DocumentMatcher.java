@@ -66,7 +66,7 @@ public final class DocumentMatcher {
     if (usable.test == null) {
       throw Objects.requireNonNull(usable.misfit);
     }
-    return usable.test.predicate().test(name -> document.value(collection.place(name)));
+    return usable.test.predicate().test(name -> document.value(collection.indexOf(name)));
   }
 
   /** Returns whether a document exists and matches. A deleted document has its last values. */
@@ -78,7 +78,8 @@ public final class DocumentMatcher {
     return transaction
         .documents(Principal.NODE)
         .get(collection, docId, true)
-        .filter(document -> filter.predicate().test(name -> document.value(collection.place(name))))
+        .filter(
+            document -> filter.predicate().test(name -> document.value(collection.indexOf(name))))
         .isPresent();
   }
 

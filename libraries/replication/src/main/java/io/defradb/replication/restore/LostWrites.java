@@ -79,7 +79,7 @@ record LostWrites(Database database, String self) {
       }
       Map<String, Value> lost = new TreeMap<>();
       for (CommitReader.FieldHeads field : heads.fields()) {
-        int place = collection.place(field.fieldName());
+        int place = collection.indexOf(field.fieldName());
         Cid written = localHead(field.heads(), tip, commits).orElse(null);
         if (written != null && place >= 0 && !collection.fields().get(place).crdt().isCounter()) {
           Value value =

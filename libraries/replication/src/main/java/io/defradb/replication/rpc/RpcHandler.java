@@ -11,5 +11,5 @@ public interface RpcHandler {
    * Handles a request. Called on the connection's event loop; must not block. A failure is sent to
    * the caller as status 2 with its message.
    */
-  CompletionStage<Bytes> answer(PeerId caller, Bytes request);
+  CompletionStage<Bytes> respond(PeerId caller, Bytes request);
 }

@@ -135,7 +135,7 @@ public final class RpcServer {
         return;
       }
       handler
-          .answer(stream.remotePeer(), received.request.whole())
+          .respond(stream.remotePeer(), received.request.whole())
           .whenComplete((reply, failure) -> stream.execute(() -> finish(call, reply, failure)));
     }
 

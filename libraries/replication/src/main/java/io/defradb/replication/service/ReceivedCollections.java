@@ -14,8 +14,8 @@ import java.util.concurrent.CompletionStage;
 /** Rejects the commits of collections that this node does not receive, and passes the others on. */
 record ReceivedCollections(PeerContext context, RpcHandler next) implements RpcHandler {
   @Override
-  public CompletionStage<Bytes> answer(PeerId caller, Bytes request) {
-    return check(context, request).thenCompose(accepted -> next.answer(caller, request));
+  public CompletionStage<Bytes> respond(PeerId caller, Bytes request) {
+    return check(context, request).thenCompose(accepted -> next.respond(caller, request));
   }
 
   /**

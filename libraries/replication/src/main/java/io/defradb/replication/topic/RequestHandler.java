@@ -14,5 +14,5 @@ public interface RequestHandler {
    * Handles a request. Called on the host's event loop; must not block. The result is sent to the
    * peer that delivered the message; a failure is sent as its text.
    */
-  CompletionStage<Bytes> answer(TopicMessage message);
+  CompletionStage<Bytes> respond(TopicMessage message);
 }

@@ -212,7 +212,7 @@ public final class RequestReplyTopics implements AutoCloseable {
    */
   private static CompletionStage<Bytes> data(TopicMessage message, RequestHandler handler) {
     try {
-      return handler.answer(message);
+      return handler.respond(message);
     } catch (RuntimeException failure) {
       return CompletableFuture.failedFuture(failure);
     }

@@ -35,7 +35,7 @@ final class KadServer {
    * Returns the response, or empty if the request type has none. Throws {@code PEER_FAULT} for an
    * invalid request; the stream must then be reset.
    */
-  Optional<KadMessage> answer(PeerId principal, KadMessage request) {
+  Optional<KadMessage> answer(PeerId requester, KadMessage request) {
     Bytes key = request.key();
     boolean needsKey = request.type() != KadMessage.Type.PING;
     if (needsKey && (key.isEmpty() || key.length() > KEY_BYTES_MAX)) {
@@ -43,22 +43,22 @@ final class KadServer {
     }
     return switch (request.type()) {
       case PING -> Optional.of(request);
-      case FIND_NODE -> Optional.of(nearestPeers(principal, key));
+      case FIND_NODE -> Optional.of(nearestPeers(requester, key));
       case GET_PROVIDERS ->
           Optional.of(
               new KadMessage(
                   request.type(),
                   key,
                   null,
-                  nearer(principal, key),
+                  nearer(requester, key),
                   describe(records.providers(key, host.loop().nanoTime()))));
       case GET_VALUE ->
           Optional.of(
               new KadMessage(
-                  request.type(), key, records.value(key), nearer(principal, key), List.of()));
+                  request.type(), key, records.value(key), nearer(requester, key), List.of()));
       case PUT_VALUE -> Optional.of(stored(request));
       case ADD_PROVIDER -> {
-        provide(principal, request);
+        provide(requester, request);
         yield Optional.empty();
       }
     };
@@ -68,24 +68,24 @@ final class KadServer {
    * Returns the nearest peers, and the target itself if its addresses are known, which may be this
    * host. The requesting peer is never included.
    */
-  private KadMessage nearestPeers(PeerId principal, Bytes key) {
+  private KadMessage nearestPeers(PeerId requester, Bytes key) {
     List<PeerAddresses> closest = new ArrayList<>();
     if (key.equals(host.id().bytes())) {
       closest.add(new PeerAddresses(host.id(), host.addresses()));
     }
     table
-        .closest(KadKey.of(key), settings.bucketMax(), peer -> isThirdPeer(peer, principal))
+        .closest(KadKey.of(key), settings.bucketMax(), peer -> isThirdPeer(peer, requester))
         .forEach(peer -> closest.add(withAddresses(peer)));
     target(key)
-        .filter(peer -> isThirdPeer(peer, principal) && !table.has(peer))
+        .filter(peer -> isThirdPeer(peer, requester) && !table.has(peer))
         .ifPresent(peer -> closest.add(withAddresses(peer)));
     closest.removeIf(peer -> peer.addresses().isEmpty());
     return new KadMessage(
         KadMessage.Type.FIND_NODE, Bytes.EMPTY, null, describe(closest), List.of());
   }
 
-  private boolean isThirdPeer(PeerId peer, PeerId principal) {
-    return !peer.equals(principal) && !peer.equals(host.id());
+  private boolean isThirdPeer(PeerId peer, PeerId requester) {
+    return !peer.equals(requester) && !peer.equals(host.id());
   }
 
   private static Optional<PeerId> target(Bytes key) {
@@ -96,10 +96,10 @@ final class KadServer {
     }
   }
 
-  private List<KadPeer> nearer(PeerId principal, Bytes key) {
+  private List<KadPeer> nearer(PeerId requester, Bytes key) {
     return describe(
         table
-            .closest(KadKey.of(key), settings.bucketMax(), peer -> isThirdPeer(peer, principal))
+            .closest(KadKey.of(key), settings.bucketMax(), peer -> isThirdPeer(peer, requester))
             .stream()
             .map(this::withAddresses)
             .filter(peer -> !peer.addresses().isEmpty())

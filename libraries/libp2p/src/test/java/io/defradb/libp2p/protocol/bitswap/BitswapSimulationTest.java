@@ -48,7 +48,7 @@ class BitswapSimulationTest {
     }
 
     private CompletionStage<List<Optional<Bytes>>> read(
-        PeerId principal, List<Cid> cids, int bytesMax) {
+        PeerId requester, List<Cid> cids, int bytesMax) {
       if (refusals-- > 0) {
         throw new RejectedExecutionException("full");
       }
@@ -57,7 +57,7 @@ class BitswapSimulationTest {
       for (Cid cid : cids) {
         reads++;
         Optional<Bytes> block =
-            denied.contains(principal) ? Optional.empty() : Optional.ofNullable(blocks.get(cid));
+            denied.contains(requester) ? Optional.empty() : Optional.ofNullable(blocks.get(cid));
         found.add(block);
         bytes += block.map(Bytes::length).orElse(0);
         if (bytes >= bytesMax) {
