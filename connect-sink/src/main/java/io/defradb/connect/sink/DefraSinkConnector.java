@@ -121,7 +121,7 @@ public final class DefraSinkConnector extends SinkConnector {
             throw new ConnectException(
                 "The offset of "
                     + partition
-                    + " is refused: this connector does not read its topic");
+                    + " is rejected: this connector does not read its topic");
           }
         });
     SinkSettings checked = SinkSettings.of(settings);

@@ -67,7 +67,7 @@ final class PositionRequest {
       throw new ConnectException(
           "The reset of "
               + partition
-              + " is refused: the node has applied everything up to "
+              + " is rejected: the node has applied everything up to "
               + stored
               + ", and would ignore those records when delivered again. Set"
               + " defradb.position.adopt=true to have them applied again, which counts increments"
@@ -79,7 +79,7 @@ final class PositionRequest {
               + wanted
               + " of "
               + partition
-              + " is refused: the node has applied everything up to "
+              + " is rejected: the node has applied everything up to "
               + stored
               + ", and would count increments twice. Set defradb.position.adopt=true if that is"
               + " what you want.");

@@ -290,7 +290,7 @@ class DefraSinkConnectorTest {
     for (Map<String, String> read :
         List.of(Map.of("topics", "orders, people"), Map.of("topics.regex", "order.+"))) {
       assertThatThrownBy(() -> new DefraSinkConnector().alterOffsets(read, offsets))
-          .hasMessage("The offset of order-0 is refused: this connector does not read its topic");
+          .hasMessage("The offset of order-0 is rejected: this connector does not read its topic");
     }
   }
 

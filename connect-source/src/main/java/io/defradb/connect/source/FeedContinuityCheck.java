@@ -42,7 +42,7 @@ final class FeedContinuityCheck {
     if (latest != null && !isSame(latest, client, feed.id())) {
       throw new DefraException(
           ErrorCode.FEED_GONE,
-          "the node was restored from an older backup, and reuses numbers of its feed",
+          "the node was restored from an older backup, and reuses sequence numbers of its feed",
           "Seq",
           latest.seq());
     }

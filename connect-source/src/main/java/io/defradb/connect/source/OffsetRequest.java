@@ -55,7 +55,7 @@ final class OffsetRequest {
       throw new ConnectException(
           "The partition "
               + partition
-              + " is refused: Connect compares partitions as text, so write its members in the"
+              + " is rejected: Connect compares partitions as text, so write its fields in the"
               + " order "
               + String.join(", ", ORDER));
     }
@@ -70,36 +70,36 @@ final class OffsetRequest {
       offset = Objects.requireNonNull(SourceOffset.parse(requested));
     } catch (IllegalArgumentException e) {
       throw new ConnectException(
-          "The offset " + requested + " of " + partition + " is refused: " + e.getMessage(), e);
+          "The offset " + requested + " of " + partition + " is rejected: " + e.getMessage(), e);
     }
     if (!sourcePartition.source().equals(settings.topicPrefix())
         || sourcePartition.shards() != settings.shards()) {
       throw new ConnectException(
           "The partition "
               + partition
-              + " is refused: this connector is source "
+              + " is rejected: this connector is source "
               + settings.topicPrefix()
               + " with defradb.shards="
               + settings.shards());
     }
     if (!settings.choice().has(sourcePartition.collection())) {
       throw new ConnectException(
-          "The partition " + partition + " is refused: this connector reads no such collection");
+          "The partition " + partition + " is rejected: this connector reads no such collection");
     }
     String feedId = feed.path("feedId").asText();
     if (!offset.feedId().equals(feedId)) {
       throw new ConnectException(
-          "The offset " + requested + " is refused: the node's feed is " + feedId);
+          "The offset " + requested + " is rejected: the node's feed is " + feedId);
     }
     long newest = feed.path("newestSeq").asLong();
     if (offset instanceof SourceOffset.Streaming streaming && streaming.seq() > newest) {
       throw new ConnectException(
-          "The offset " + requested + " is refused: the feed ends at seq " + newest);
+          "The offset " + requested + " is rejected: the feed ends at seq " + newest);
     }
     long oldest = feed.path("oldestSeq").asLong();
     if (offset instanceof SourceOffset.Streaming streaming && streaming.seq() + 1 < oldest) {
       throw new ConnectException(
-          "The offset " + requested + " is refused: the feed begins at seq " + oldest);
+          "The offset " + requested + " is rejected: the feed begins at seq " + oldest);
     }
   }
 }

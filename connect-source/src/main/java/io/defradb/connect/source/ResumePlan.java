@@ -140,7 +140,7 @@ final class ResumePlan {
               + feed.newest()
               + ", but has been read up to "
               + lastRead()
-              + ": the node was restored from an older backup, and reuses numbers. Stop it"
+              + ": the node was restored from an older backup, and reuses sequence numbers. Stop it"
               + " and run defradb renew-feed; set snapshot.mode=when_needed for a new snapshot.");
     }
     if (isForeign || isPutBack) {

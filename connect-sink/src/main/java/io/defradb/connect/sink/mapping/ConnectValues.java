@@ -111,7 +111,7 @@ final class ConnectValues {
   private static String digits(BigDecimal decimal) {
     if (Math.abs((long) decimal.scale()) > PLACES_MAX) {
       throw new UnmappableRecordException(
-          "a number has too many places for a text", Map.of("Value", decimal, "Max", PLACES_MAX));
+          "a number has too many digits for a string", Map.of("Value", decimal, "Max", PLACES_MAX));
     }
     return decimal.toPlainString();
   }

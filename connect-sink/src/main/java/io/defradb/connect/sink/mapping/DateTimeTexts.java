@@ -38,7 +38,7 @@ final class DateTimeTexts {
       return DateTimes.canonical(parts.group("minutes") == null ? midnight(parts) : moment(parts));
     } catch (DefraException e) {
       throw new UnmappableRecordException(
-          "a text is not a DateTime", Map.of("Reason", String.valueOf(e.getMessage())));
+          "a string is not a DateTime", Map.of("Reason", String.valueOf(e.getMessage())));
     }
   }
 

@@ -54,7 +54,7 @@ final class FieldValues {
       return JsonNodeFactory.instance.textNode(settings.binaryText().toHex(text));
     } catch (IllegalArgumentException e) {
       throw new UnmappableRecordException(
-          "a text is not bytes in the form that binary.handling.mode says",
+          "a string does not have the encoding of binary.handling.mode",
           Map.of("Reason", String.valueOf(e.getMessage())));
     }
   }

@@ -48,7 +48,7 @@ final class JsonTexts {
       return node.isMissingNode() ? null : node;
     } catch (StreamConstraintsException e) { // it may be JSON, which must not become a text
       throw new UnmappableRecordException(
-          "a JSON text is beyond what is read", Map.of("Reason", e.getOriginalMessage()), e);
+          "a JSON string exceeds the parser's limits", Map.of("Reason", e.getOriginalMessage()), e);
     } catch (JsonProcessingException e) {
       return null;
     }

@@ -87,7 +87,7 @@ final class NumberValues {
     Number number = number(value);
     double max = kind == FieldKind.FLOAT32 ? Float.MAX_VALUE : Double.MAX_VALUE;
     if (!(Math.abs(number.doubleValue()) <= max)) { // also rejects NaN
-      throw new UnmappableRecordException("a number is beyond what its field can hold");
+      throw new UnmappableRecordException("a number is out of range for its field");
     }
     JsonNode json = ConnectValues.plain(null, number);
     if (!isStoredExactly(json, kind)) {

@@ -109,7 +109,7 @@ final class SchemaEvolver {
   private void requireKey(String name, FieldKind kind) {
     if (name.equals(CollectionSchema.GENERATION) || settings.incrementFields().contains(name)) {
       throw new UnmappableRecordException(
-          "a field cannot be part of a key: primary.key.mode and primary.key.fields say which are",
+          "a field cannot be part of a key: choose others with primary.key.fields",
           Map.of("Field", name, "Kind", kind.sdl()));
     }
   }

@@ -82,7 +82,7 @@ final class TemporalValues {
     try {
       return dateTime(OffsetDateTime.parse(text).toInstant());
     } catch (DateTimeParseException e) {
-      throw new UnmappableRecordException("a text is not a DateTime", Map.of("Value", text));
+      throw new UnmappableRecordException("a string is not a DateTime", Map.of("Value", text));
     }
   }
 

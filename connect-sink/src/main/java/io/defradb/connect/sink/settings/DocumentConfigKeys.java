@@ -39,8 +39,8 @@ public final class DocumentConfigKeys {
         new ConfigDef.NonEmptyString(),
         Importance.HIGH,
         "Collection of a record. ${topic} stands for its topic, ${source.table} and the"
-            + " like for members of a change event's source. Characters that no collection name can"
-            + " have become underscores: server.db.table is server_db_table.",
+            + " like for fields of an event's source. Invalid characters become underscores:"
+            + " server.db.table is server_db_table.",
         GROUP,
         1,
         Width.MEDIUM,
@@ -185,7 +185,7 @@ public final class DocumentConfigKeys {
         "hex",
         AllowedValues.of("hex", "base64", "base64-url-safe"),
         Importance.MEDIUM,
-        "Encoding of bytes in texts for Blob fields. A JSON converter without schemas"
+        "Encoding of bytes in strings for Blob fields. A JSON converter without schemas"
             + " returns bytes as base64, which is Debezium's default; values of type bytes need no"
             + " setting.",
         GROUP,

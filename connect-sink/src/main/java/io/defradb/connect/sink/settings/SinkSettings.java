@@ -21,7 +21,7 @@ import org.apache.kafka.common.config.AbstractConfig;
  * @param collectionFormat name of a record's collection; {@code ${topic}} stands for its topic
  * @param includedFields value fields to write; empty = all
  * @param renamedFields new names by old name
- * @param binaryText encoding of bytes in texts for Blob fields
+ * @param binaryText encoding of bytes in strings for Blob fields
  * @param placeholder Debezium's placeholder for omitted values: a text, or {@code hex:} and bytes
  * @param isShared whether several tables, and keys with different fields, may share a collection
  * @param isJsonNullAccepted whether a JSON column's {@code null} may be stored like SQL NULL

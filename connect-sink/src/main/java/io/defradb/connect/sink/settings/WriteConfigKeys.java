@@ -69,8 +69,8 @@ final class WriteConfigKeys {
         false,
         Importance.LOW,
         "Accept positions that another Kafka cluster or an earlier topic of the same name has"
-            + " stored, and count records again that another sink has counted. Set it once, knowing"
-            + " that offsets start anew.",
+            + " stored, and count records again that another sink has counted. Set it for one"
+            + " start only.",
         GROUP,
         4,
         Width.SHORT,
@@ -111,8 +111,7 @@ final class WriteConfigKeys {
         Importance.MEDIUM,
         "When a batch is done, so that its offsets are committed and the next is sent: stored, the"
             + " node has it; replicated(n), n of the node's replicators have acknowledged it, too."
-            + " A batch that they do not acknowledge in time is retried, like one that the node"
-            + " does not store.",
+            + " A batch that times out is retried.",
         GROUP,
         7,
         Width.SHORT,

@@ -65,7 +65,7 @@ class FieldValuesTest {
         "Int       | \"-0\"                        | field.rename",
         "Int       | true                          | not a number",
         "Int       | {\"a\":1}                     | not a number",
-        "Float32   | 1e39                          | beyond what its field can hold",
+        "Float32   | 1e39                          | out of range for its field",
         "Float64   | \"NaN\"                       | not a number",
         "JSON      | {\"a\":[9007199254740993]}    | has more digits",
         "JSON      | 18446744073709551615          | has more digits",

@@ -40,8 +40,8 @@ class UnmappableRecordExceptionTest {
 
   @Test
   void givenANumberWithAMilliardPlaces_whenMapped_thenItIsRefusedBeforeItFillsTheMemory() {
-    assertRefused("{\"note\":1e999999999}", "too many places");
-    assertRefused("{\"note\":1e-999999999}", "too many places");
+    assertRefused("{\"note\":1e999999999}", "too many digits");
+    assertRefused("{\"note\":1e-999999999}", "too many digits");
     assertRefused("{\"amount\":1e999999999}", "does not fit an Int field");
     var shape = new CollectionSchema("Order", Map.of("active", FieldKind.BOOLEAN), Set.of());
     assertThatThrownBy(
@@ -61,7 +61,7 @@ class UnmappableRecordExceptionTest {
     assertRefused(deeper, "nested too deeply");
     assertThatThrownBy(() -> DocumentJson.parse(deeper, name -> FieldKind.JSON))
         .isInstanceOf(DefraException.class);
-    assertRefused(Map.of("meta", nested(2000)), "beyond what is read");
+    assertRefused(Map.of("meta", nested(2000)), "exceeds the parser");
   }
 
   private static String nested(int levels) {

@@ -49,7 +49,7 @@ public record SourcePartition(String source, String collection, int shard, int s
   public static SourcePartition parse(Map<String, ?> partition) {
     if (partition == null || !partition.keySet().equals(Set.of(SOURCE, COLLECTION, SHARD))) {
       throw new IllegalArgumentException(
-          "a source partition has the members source, collection and shard");
+          "a source partition has the fields source, collection and shard");
     }
     String[] shard = String.valueOf(partition.get(SHARD)).split("/", -1);
     try {

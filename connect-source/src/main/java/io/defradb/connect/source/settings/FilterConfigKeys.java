@@ -167,8 +167,8 @@ final class FilterConfigKeys {
         "",
         Importance.MEDIUM,
         "Documents to read, by their values: a JSON object with a filter as in GraphQL for each"
-            + " collection that is not read whole, such as {\"User\": {\"age\": {\"_gt\": 21}}}."
-            + " The node sends no others, except the change by which a document ceases to match.",
+            + " collection that needs one, such as {\"User\": {\"age\": {\"_gt\": 21}}}."
+            + " The node sends no others, except the update that makes a document stop matching.",
         GROUP,
         13,
         Width.LONG,

@@ -61,7 +61,7 @@ final class SignalConfigKeys {
         Type.STRING,
         "",
         Importance.MEDIUM,
-        "Brokers of that topic; more settings of its consumer begin with signal.consumer.",
+        "Brokers of the signal topic; more settings of its consumer begin with signal.consumer.",
         GROUP,
         3,
         Width.LONG,

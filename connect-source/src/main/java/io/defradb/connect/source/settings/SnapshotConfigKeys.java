@@ -53,8 +53,8 @@ final class SnapshotConfigKeys {
         UNSET,
         Range.atLeast(UNSET),
         Importance.LOW,
-        "With snapshot.mode=since, the last number of the node's log that is not read, for source"
-            + " partitions without an offset; 0: the whole log. The node shows its numbers at"
+        "With snapshot.mode=since, the last sequence number that is not read, for source"
+            + " partitions without an offset; 0: the whole log. See"
             + " /changes/info.",
         SNAPSHOTS,
         2,

@@ -150,7 +150,7 @@ public final class SourceConfigDef {
         Range.between(-1, 100_000),
         Importance.LOW,
         "Retries while the node is unavailable, busy or failing, before the task fails; -1:"
-            + " for ever.",
+            + " unlimited.",
         READING,
         7,
         Width.SHORT,
@@ -161,7 +161,7 @@ public final class SourceConfigDef {
         10_000L,
         Range.between(10, 600_000),
         Importance.LOW,
-        "Maximum pause between such retries in milliseconds.",
+        "Maximum backoff between retries in milliseconds.",
         READING,
         8,
         Width.SHORT,

@@ -104,7 +104,7 @@ public final class UnsafeSettings {
       if (other != null && !settings.topic(other).equals(topic)) {
         errors.accept(
             TopicConfigKeys.STRATEGY,
-            "gives the collections %s and %s topics that differ in . and _ only, which Kafka refuses"
+            "gives the collections %s and %s topics that differ in . and _ only, which Kafka rejects"
                 .formatted(other, collection));
       }
     }

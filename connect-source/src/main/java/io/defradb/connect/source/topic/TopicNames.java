@@ -22,11 +22,11 @@ public final class TopicNames {
       return "is empty";
     }
     if (name.equals(".") || name.equals("..")) {
-      return "is " + name + ", which Kafka refuses";
+      return "is " + name + ", which Kafka rejects";
     }
     for (int at = 0; at < name.length(); at++) {
       if (!isAllowed(name.charAt(at))) {
-        return "has the character " + described(name.codePointAt(at)) + ", which Kafka refuses";
+        return "has the character " + described(name.codePointAt(at)) + ", which Kafka rejects";
       }
     }
     return name.length() > LENGTH_MAX

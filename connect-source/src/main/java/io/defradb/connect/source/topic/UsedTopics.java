@@ -30,7 +30,7 @@ public final class UsedTopics {
     }
     return used.equals(name)
         ? null
-        : "differs from the topic " + shown(used) + " in . and _ only, which Kafka refuses";
+        : "differs from the topic " + shown(used) + " in . and _ only, which Kafka rejects";
   }
 
   private static String shown(String name) {

@@ -31,7 +31,7 @@ record AddedMember(List<String> path, String name) {
       }
       String[] parts = text.strip().split(":", -1);
       if (parts.length > 2 || parts[0].isEmpty() || parts[parts.length - 1].isEmpty()) {
-        throw new ConfigException(key, text, "must be member, or member:name");
+        throw new ConfigException(key, text, "must be field, or field:name");
       }
       String name = parts.length == 2 ? parts[1] : parts[0].replace('.', '_');
       members.add(new AddedMember(List.of(parts[0].split("\\.")), prefix + name));

@@ -40,7 +40,7 @@ final class CommitClaims {
     if (commit.get("height") instanceof Number height) {
       return height.longValue();
     }
-    throw new DataException("the member height is not a number");
+    throw new DataException("the field height is not a number");
   }
 
   private static Bytes block(RecordValueAccessor of) {

@@ -19,8 +19,8 @@ final class DocumentTopics {
   static final String CHECK = "route.topic.check";
 
   static final String CHECK_MEANING =
-      "Whether a document fails if Kafka rejects its topic. false: a later transform renames"
-          + " another name.";
+      "Whether a document fails if Kafka rejects its topic. Set false if a later transform"
+          + " renames it.";
 
   private final boolean isChecking;
   private final UsedTopics used = new UsedTopics();
@@ -42,7 +42,7 @@ final class DocumentTopics {
       return value.toString();
     }
     throw new DataException(
-        "the field " + field + " of document " + docId + " names its topic, but is not a text");
+        "the field " + field + " of document " + docId + " names its topic, but is not a string");
   }
 
   /**

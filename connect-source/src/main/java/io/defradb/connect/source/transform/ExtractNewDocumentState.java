@@ -57,7 +57,7 @@ public final class ExtractNewDocumentState<R extends ConnectRecord<R>>
               Type.LIST,
               "",
               Importance.LOW,
-              "Members of the envelope or of its source to add to the document, such as op or"
+              "Fields of the envelope or of its source to add to the document, such as op or"
                   + " source.seq; op:NAME gives another name.")
           .define(FIELDS_PREFIX, Type.STRING, "__", Importance.LOW, "Prefix of their names.")
           .define(
@@ -65,7 +65,7 @@ public final class ExtractNewDocumentState<R extends ConnectRecord<R>>
               Type.LIST,
               "",
               Importance.LOW,
-              "Members of the envelope or of its source to add as headers, in the same way.")
+              "Fields of the envelope or of its source to add as headers, in the same way.")
           .define(HEADERS_PREFIX, Type.STRING, "__", Importance.LOW, "Prefix of their names.")
           .define(
               ROUTE,
@@ -217,7 +217,7 @@ public final class ExtractNewDocumentState<R extends ConnectRecord<R>>
           FIELDS
               + " would overwrite the field "
               + member.name()
-              + ": give another name as member:name, or set "
+              + ": give another name as field:name, or set "
               + FIELDS_PREFIX);
     }
   }

@@ -60,8 +60,9 @@ record OutboxSettings(
               "",
               Importance.MEDIUM,
               "Field with the message's ID, which becomes the header id; empty: the DocID.")
-          .define(KEY, Type.STRING, "aggregateid", Importance.MEDIUM, "Field with its key.")
-          .define(PAYLOAD, Type.STRING, "payload", Importance.MEDIUM, "Field with its value.")
+          .define(KEY, Type.STRING, "aggregateid", Importance.MEDIUM, "Field with the message key.")
+          .define(
+              PAYLOAD, Type.STRING, "payload", Importance.MEDIUM, "Field with the message value.")
           .define(
               TIMESTAMP,
               Type.STRING,
@@ -115,7 +116,7 @@ record OutboxSettings(
               Type.BOOLEAN,
               false,
               Importance.LOW,
-              "Whether an empty payload is sent as a tombstone, not as an empty text.");
+              "Whether an empty payload is sent as a tombstone, not as an empty string.");
 
   enum Invalid {
     WARN,

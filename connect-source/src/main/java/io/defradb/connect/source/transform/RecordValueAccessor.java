@@ -63,7 +63,7 @@ interface RecordValueAccessor {
     if (get(name) instanceof List<?> list) {
       return list;
     }
-    throw new DataException("the member " + name + " is not a list");
+    throw new DataException("the field " + name + " is not a list");
   }
 
   /** Returns a member's bytes, which JSON contains in base64. */
@@ -81,9 +81,9 @@ interface RecordValueAccessor {
       try {
         return Base64.getDecoder().decode(text);
       } catch (IllegalArgumentException e) {
-        throw new DataException("the member " + name + " is not base64", e);
+        throw new DataException("the field " + name + " is not base64", e);
       }
     }
-    throw new DataException("the member " + name + " contains no bytes");
+    throw new DataException("the field " + name + " contains no bytes");
   }
 }

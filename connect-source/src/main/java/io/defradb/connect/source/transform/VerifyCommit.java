@@ -89,7 +89,7 @@ public final class VerifyCommit<R extends ConnectRecord<R>>
     if (fault == null) {
       return marked(record, true);
     }
-    String message = "The commit of record key " + record.key() + " is refused: " + fault;
+    String message = "The commit of record key " + record.key() + " is rejected: " + fault;
     switch (mode) {
       case "skip" -> {
         if (Long.bitCount(++skipped) == 1) { // increasingly rarely

@@ -22,7 +22,7 @@ public enum NodeSetting {
       "http://127.0.0.1:9181",
       "http(s) address",
       "Node URL",
-      "Address of the node's HTTP API, with the path where a gateway has the node behind one.") {
+      "Address of the node's HTTP API, including a gateway's path prefix.") {
     @Override
     void check(String value) {
       URI uri = URI.create(value);
@@ -71,9 +71,8 @@ public enum NodeSetting {
       "",
       "private key in hexadecimal",
       "Identity key",
-      "Private key of the connector's identity; empty: anonymous requests. Each request"
-          + " carries a short-lived token, signed with it; the key itself never leaves the"
-          + " worker.") {
+      "Private key of the connector's identity; empty: anonymous requests. It signs a token per"
+          + " request and never leaves the worker.") {
     @Override
     void check(String value) {
       if (!value.isEmpty() && !isKey(KeyType.SECP256K1, value) && !isKey(KeyType.ED25519, value)) {
@@ -103,8 +102,8 @@ public enum NodeSetting {
       String.valueOf(BearerTokens.LIFETIME.toMillis()),
       "[5000,...,86400000]",
       "Token lifetime",
-      "Validity of a token in milliseconds. Each request has its own token, which must outlive"
-          + " the transmission and the difference between the clocks of worker and node.") {
+      "Validity of a token in milliseconds. It must cover a request's transmission and the"
+          + " clock skew.") {
     @Override
     void check(String value) {
       long millis = Long.parseLong(value);

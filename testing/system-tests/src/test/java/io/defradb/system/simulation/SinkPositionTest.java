@@ -76,7 +76,7 @@ class SinkPositionTest {
     Map<String, String> settings = settings("first", "Visits", Map.of());
     assertThatThrownBy(() -> alter(settings, null))
         .isInstanceOf(ConnectException.class)
-        .hasMessageContaining("The reset of visits-0 is refused")
+        .hasMessageContaining("The reset of visits-0 is rejected")
         .hasMessageContaining("defradb.position.adopt=true");
     alter(settings("new", "Visits", Map.of()), null);
     alter(settings("first", "Visits", Map.of("defradb.position.adopt", "true")), null);
