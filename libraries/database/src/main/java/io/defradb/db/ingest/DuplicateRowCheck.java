@@ -27,6 +27,7 @@ final class DuplicateRowCheck {
   /** The documents that one search reads. Larger collections need an index on the key. */
   private static final int DOCUMENTS_MAX = 1000;
 
+  private static final long BYTES_MAX = 1 << 20;
   private static final int SCALE_MAX = 20;
   private static final Pattern DECIMAL = Pattern.compile("-?[0-9]{1,100}(\\.[0-9]{1,100})?");
 
@@ -106,6 +107,9 @@ final class DuplicateRowCheck {
         return byKey(collection, key.keySet(), snapshot.byIndex(version, index, values));
       }
     }
+    if (version.policy() != null) {
+      return Map.of(); // A scan would skip any number of documents that the caller may not read.
+    }
     return scans.computeIfAbsent(
         new Scan(version.name(), key.keySet()),
         scan -> byKey(collection, scan.keyFields(), snapshot.scan(version, null, false)));
@@ -115,11 +119,13 @@ final class DuplicateRowCheck {
       IngestCollection collection, Set<String> keyFields, DocumentCursor cursor) {
     Map<Map<String, Value>, DocId> docIds = new HashMap<>();
     try (cursor) {
-      for (int read = 0; read < DOCUMENTS_MAX; read++) {
+      long bytes = 0;
+      for (int read = 0; read < DOCUMENTS_MAX && bytes < BYTES_MAX; read++) {
         StoredDocument document = cursor.next();
         if (document == null) {
           break;
         }
+        bytes += document.sizeBytes();
         docIds.put(keyOf(collection, document, keyFields), document.docId());
       }
     }
