@@ -49,7 +49,8 @@
     <tests.included></tests.included>
     <tests.excluded>slow</tests.excluded>
     <!-- The JVMs of the fast tests are short-lived and share two cores: optimized code would not pay off. -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</argLine>
+    <tests.jvm.brief>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</tests.jvm.brief>
+    <argLine>${tests.jvm.brief}</argLine>
     <!-- The slow tier and releases make and check the Javadoc. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
 
@@ -103,6 +104,8 @@
     <!-- Build -->
     <!-- Matters of taste: what they warn of is meant. -->
     <errorprone.style>-Xep:ArrayRecordComponent:OFF -Xep:BadImport:OFF -Xep:CanonicalDuration:OFF -Xep:EnumOrdinal:OFF -Xep:IdentityHashMapUsage:OFF -Xep:JavaUtilDate:OFF -Xep:NonApiType:OFF -Xep:OperatorPrecedence:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:StringConcatToTextBlock:OFF -Xep:StringSplitter:OFF</errorprone.style>
+    <!-- Checks that only warn are costly and fail no build, so only the profile slow runs them. -->
+    <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
     <errorprone.version>2.42.0</errorprone.version>
     <google-java-format.version>1.28.0</google-java-format.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -781,7 +784,7 @@
                 <arg>-XDstringConcat=inline</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode ${errorprone.style} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                <arg>-Xplugin:ErrorProne ${errorprone.warnings} ${errorprone.style} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -805,7 +808,7 @@
                     <arg>-Xlint:all,-processing,-serial,-classfile,-options,-try</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
-                    <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode ${errorprone.style} -Xep:NullAway:OFF</arg>
+                    <arg>-Xplugin:ErrorProne ${errorprone.warnings} ${errorprone.style} -Xep:NullAway:OFF</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
@@ -818,10 +821,19 @@
       <!-- The tests that mvn verify leaves out: kills, packages, brokers, other libp2p stacks, long replays. -->
       <id>slow</id>
       <properties>
-        <argLine></argLine>
+        <!-- Simulations need optimized code. With less inlining, compiling it takes less time. -->
+        <argLine>-XX:+UseSerialGC -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=9</argLine>
+        <errorprone.warnings>-XepDisableWarningsInGeneratedCode</errorprone.warnings>
         <maven.javadoc.skip>false</maven.javadoc.skip>
         <tests.included>slow</tests.included>
         <tests.excluded></tests.excluded>
+      </properties>
+    </profile>
+    <profile>
+      <!-- -Pslow,fast runs both tiers in one build, which compiles and packages only once. -->
+      <id>fast</id>
+      <properties>
+        <tests.included></tests.included>
       </properties>
     </profile>
     <profile>

@@ -12,6 +12,11 @@
   <name>DefraDB client</name>
   <description>A typed client of a node's HTTP API.</description>
 
+  <properties>
+    <!-- No test of this module computes long enough to gain from optimized code. -->
+    <argLine>${tests.jvm.brief}</argLine>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.defradb</groupId>

@@ -12,6 +12,11 @@
   <name>DefraDB interoperation tests</name>
   <description>Other projects' transforms and sinks, fed with what the source connector writes.</description>
 
+  <properties>
+    <!-- No test of this module computes long enough to gain from optimized code. -->
+    <argLine>${tests.jvm.brief}</argLine>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.defradb</groupId>

@@ -12,6 +12,11 @@
   <name>DefraDB system tests</name>
   <description>Broker, Connect worker and nodes together; the rules of the architecture.</description>
 
+  <properties>
+    <!-- No test of this module computes long enough to gain from optimized code. -->
+    <argLine>${tests.jvm.brief}</argLine>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.defradb</groupId>

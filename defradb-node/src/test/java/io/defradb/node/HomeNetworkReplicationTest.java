@@ -15,9 +15,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Nodes behind routers that translate addresses, in network namespaces of this machine. */
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class HomeNetworkReplicationTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 

@@ -23,9 +23,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A node that begins a response and then hangs with an open connection. */
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class HangingNodeTest {
   private final CountDownLatch isOver = new CountDownLatch(1);
   private final ExecutorService threads = Executors.newCachedThreadPool();

@@ -13,12 +13,15 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Peers behind routers that translate addresses, in network namespaces of this machine. */
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class NatTraversalTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 

@@ -11,11 +11,14 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** AutoNAT v1 with go-libp2p and js-libp2p, in network namespaces of this machine. */
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class ReachabilityInteropTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final String LISTEN = "/ip4/0.0.0.0/tcp/4001";

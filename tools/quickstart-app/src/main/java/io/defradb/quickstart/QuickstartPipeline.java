@@ -37,7 +37,8 @@ final class QuickstartPipeline implements AutoCloseable {
     this.sourceSettings = Map.copyOf(sourceSettings);
     this.settings = settings;
     this.terminal = terminal;
-    this.servers = new Servers(settings);
+    // With so few records, optimizing the code of broker and worker would only delay their start.
+    this.servers = new Servers(settings, List.of("-XX:TieredStopAtLevel=1"));
     this.nodes = settings.nodes().stream().map(node -> new BridgeNode(node, servers)).toList();
     this.connectApi = new ConnectApi(settings.connectUrl());
   }

@@ -55,7 +55,16 @@ public enum GoPeer {
         assumeFalse(
             UNAVAILABLE.contains(this),
             "Go is not installed, or the modules of go-libp2p are not available");
-        int code = go(directory, "build", "-o", program.toString(), ".");
+        // Optimizations and debug symbols would only prolong the build.
+        int code =
+            go(
+                directory,
+                "build",
+                "-gcflags=all=-N -l",
+                "-ldflags=-s -w",
+                "-o",
+                program.toString(),
+                ".");
         assertThat(code).as("go build, see %s", directory.resolve(LOG)).isZero();
       }
       return program;

@@ -7,11 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Two home networks whose routers translate addresses, and a public network between them, made of
  * network namespaces of this machine. Without root, {@code ip}, {@code nft} or their support in the
- * kernel, the test is skipped with a message.
+ * kernel, the test is skipped with a message. Each instance has its own namespaces, so tests can
+ * run concurrently.
  */
 public final class HomeNetworks implements AutoCloseable {
   /** The address of the public machine, in a range that is reserved for documentation. */
@@ -85,7 +87,10 @@ public final class HomeNetworks implements AutoCloseable {
   private static final String REMOVE =
       "for name in public router1 router2 home1 home2; do ip netns del $P-$name; done";
 
-  private final String prefix = "defradb-" + ProcessHandle.current().pid();
+  private static final AtomicInteger INSTANCES = new AtomicInteger();
+
+  private final String prefix =
+      "defradb-" + ProcessHandle.current().pid() + "-" + INSTANCES.incrementAndGet();
 
   /**
    * Makes the networks.

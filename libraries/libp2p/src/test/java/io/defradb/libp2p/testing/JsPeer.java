@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -72,7 +71,8 @@ public final class JsPeer implements AutoCloseable {
     var command =
         new ProcessBuilder(words)
             .directory(directory.toFile())
-            .redirectError(directory.resolve("errors.log").toFile());
+            .redirectError(
+                ProcessBuilder.Redirect.appendTo(directory.resolve("errors.log").toFile()));
     command.environment().putAll(environment);
     return new JsPeer(command.start());
   }
@@ -152,9 +152,7 @@ public final class JsPeer implements AutoCloseable {
   private JsonNode answer() throws IOException {
     String line;
     try {
-      line =
-          CompletableFuture.supplyAsync(() -> answers.lines().findFirst().orElse(""))
-              .get(ANSWER_SECONDS, TimeUnit.SECONDS);
+      line = PeerOutput.readLine(answers, ANSWER_SECONDS).orElse("");
     } catch (InterruptedException | ExecutionException | TimeoutException e) {
       throw new AssertionError("the peer does not answer, see errors.log", e);
     }

@@ -10,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -41,7 +40,7 @@ public final class PeerProcess implements AutoCloseable {
       throws IOException {
     List<String> command = new ArrayList<>(prefix);
     command.add(ProcessHandle.current().info().command().orElse("java"));
-    command.addAll(List.of("-Xmx200m", "-XX:TieredStopAtLevel=1"));
+    command.addAll(List.of("-Xmx200m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
     command.addAll(List.of(options));
     return start(command);
@@ -63,8 +62,7 @@ public final class PeerProcess implements AutoCloseable {
     commands.newLine();
     commands.flush();
     try {
-      return CompletableFuture.supplyAsync(() -> answers.lines().findFirst().orElse("(ended)"))
-          .get(ANSWER_SECONDS, TimeUnit.SECONDS);
+      return PeerOutput.readLine(answers, ANSWER_SECONDS).orElse("(ended)");
     } catch (InterruptedException | ExecutionException | TimeoutException e) {
       throw new AssertionError("the peer does not answer: " + command, e);
     }
