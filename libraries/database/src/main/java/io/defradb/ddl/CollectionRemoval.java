@@ -6,6 +6,7 @@ import io.defradb.db.Catalog;
 import io.defradb.db.DocumentCursor;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
+import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.graphql.view.ViewSources;
@@ -15,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -142,39 +144,47 @@ final class CollectionRemoval {
     if (collection.isView() || isForced && collection.policy() == null) {
       return;
     }
-    try (DocumentCursor documents =
-        transaction.documents(Principal.NODE).scan(collection, null, true)) {
-      for (StoredDocument next = documents.next(); next != null; next = documents.next()) {
-        if (!isForced) {
-          throw refused(
-              "cannot remove a collection that has documents, deleted ones included, without force",
-              "Name",
-              collection.name());
-        }
-        if (!transaction
-            .access()
-            .isAllowed(principal, Permission.DELETE, collection, next.docId())) {
-          throw new DefraException(
-              ErrorCode.FORBIDDEN,
-              "cannot remove a collection with documents that you may not delete",
-              "Name",
-              collection.name());
-        }
+    forEachDocument(
+        collection,
+        docId -> {
+          if (!isForced) {
+            throw refused(
+                "cannot remove a collection that has documents, deleted ones included, without force",
+                "Name",
+                collection.name());
+          }
+          if (!transaction.access().isAllowed(principal, Permission.DELETE, collection, docId)) {
+            throw new DefraException(
+                ErrorCode.FORBIDDEN,
+                "cannot remove a collection with documents that you may not delete",
+                "Name",
+                collection.name());
+          }
+        });
+  }
+
+  /**
+   * Revokes the relations to the documents of the collections, after {@link #check}. This is a
+   * second scan: a rejected removal must change nothing, and the DocIDs may not fit in memory.
+   */
+  void removeRelationships() {
+    for (CollectionVersion collection : removed()) {
+      if (collection.policy() != null && !collection.isView()) {
+        forEachDocument(
+            collection,
+            docId -> {
+              transaction.limitMemory();
+              transaction.access().removeRelationships(collection, docId);
+            });
       }
     }
   }
 
-  /** Revokes the relations to the documents of the collections, after {@link #check}. */
-  void removeRelationships() {
-    for (CollectionVersion collection : removed()) {
-      if (collection.policy() != null && !collection.isView()) {
-        try (DocumentCursor documents =
-            transaction.documents(Principal.NODE).scan(collection, null, true)) {
-          for (StoredDocument next = documents.next(); next != null; next = documents.next()) {
-            transaction.limitMemory();
-            transaction.access().removeRelationships(collection, next.docId());
-          }
-        }
+  private void forEachDocument(CollectionVersion collection, Consumer<DocId> action) {
+    try (DocumentCursor documents =
+        transaction.documents(Principal.NODE).scan(collection, null, true)) {
+      for (StoredDocument next = documents.next(); next != null; next = documents.next()) {
+        action.accept(next.docId());
       }
     }
   }
