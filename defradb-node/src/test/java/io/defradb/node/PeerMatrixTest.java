@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.Transaction;
+import io.defradb.db.log.Origin;
+import io.defradb.ipld.CborWriter;
 import io.defradb.libp2p.host.NetworkHost;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.protocol.gossipsub.GossipSettings;
@@ -13,12 +15,16 @@ import io.defradb.libp2p.protocol.gossipsub.GossipSub;
 import io.defradb.libp2p.protocol.identify.Identify;
 import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
+import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.node.PeerPair.Kind;
 import io.defradb.node.PeerPair.Setup;
 import io.defradb.node.SimulatedNode.Proof;
+import io.defradb.replication.headexchange.UnshownDocuments;
 import io.defradb.replication.pull.PullServer;
-import io.defradb.replication.pushlog.PushLogSender;
+import io.defradb.replication.restore.SentCommits;
+import io.defradb.replication.rpc.RpcClient;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -55,6 +61,10 @@ class PeerMatrixTest {
           "/libp2p/dcutr",
           "call GetIdentity");
 
+  /** The calls that list documents without transferring them. */
+  private static final List<String> LISTING_CALLS =
+      List.of(UnshownDocuments.METHOD, SentCommits.METHOD);
+
   /** The DHT, which shows everybody the same: the providers of heads. */
   private static final String DHT = "/ipfs/lan/kad/1.0.0";
 
@@ -74,6 +84,7 @@ class PeerMatrixTest {
   void givenEverythingThatANodeServes_thenItIsInTheMatrixOrHasNoDocuments() {
     Set<String> known = new TreeSet<>(WITHOUT_DOCUMENTS);
     known.add(DHT);
+    LISTING_CALLS.forEach(call -> known.add("call " + call));
     known.add(PullServer.PROTOCOL); // see PullAccessTest
     Stream.of(PeerWay.values()).map(PeerWay::carriers).forEach(known::addAll);
     assertThat(served(pair(PeerRole.STRANGER, Kind.PROTECTED).home)).isEqualTo(known);
@@ -96,9 +107,7 @@ class PeerMatrixTest {
       network.schedule().runFor(LIMIT);
       served.addAll(visitor.peers().protocols(node.id()));
     }
-    PushLogSender.handlers(null, (caller, request) -> null)
-        .keySet()
-        .forEach(call -> served.add("call " + call));
+    node.rpcMethods().forEach(call -> served.add("call " + call));
     return served;
   }
 
@@ -212,5 +221,64 @@ class PeerMatrixTest {
     assertThat(found)
         .extracting(PeerAddresses::id)
         .isEqualTo(kind == Kind.WITHOUT_POLICY ? List.of(pair.home.id()) : List.of());
+  }
+
+  static Stream<Arguments> listings() {
+    List<Arguments> all = new ArrayList<>();
+    for (PeerRole role : PeerRole.values()) {
+      for (Kind kind : Kind.values()) {
+        LISTING_CALLS.forEach(call -> all.add(Arguments.of(call, role, kind)));
+      }
+    }
+    return all.stream();
+  }
+
+  @ParameterizedTest
+  @MethodSource("listings")
+  void
+      givenAnUnshownCommitFromAPeer_whenThePeerRequestsAList_thenItNamesTheNoteOnlyIfThePeerMayRead(
+          String call, PeerRole role, Kind kind) {
+    PeerPair pair = pair(role, kind);
+    mergeUnknownField(pair);
+    pair.connect();
+    CborWriter request =
+        call.equals(SentCommits.METHOD)
+            ? new CborWriter(128).arrayHeader(1).bytes(Bytes.EMPTY)
+            : new CborWriter(128)
+                .arrayHeader(2)
+                .text(pair.home.replica().collectionId("Note"))
+                .bool(false);
+
+    Bytes response =
+        hosts.await(
+            new RpcClient(pair.peer.host())
+                .call(pair.home.id(), call, Bytes.wrap(request.toBytes()), LIMIT));
+
+    assertThat(
+            new String(response.toArray(), StandardCharsets.ISO_8859_1).contains(pair.docId.text()))
+        .isEqualTo(kind != Kind.PROTECTED || role.mayRead());
+  }
+
+  /**
+   * Gives the home node a commit of the peer, whatever its rights, with a field that only the peer
+   * has.
+   */
+  private static void mergeUnknownField(PeerPair pair) {
+    pair.copyToPeer();
+    pair.peer.replica().addSchema("extend type Note { stars: Int }");
+    pair.peer.replica().update("Note", pair.docId, "{\"stars\":1}");
+    Cid tip = PeerPair.tip(pair.peer);
+    var origin = new Origin.Remote(pair.peer.id().toString());
+    try (Transaction transaction = pair.home.replica().database().begin(origin)) {
+      transaction
+          .merger()
+          .merge(
+              transaction.catalog().requireByName("Note"),
+              tip,
+              pair.peer.replica().below(tip),
+              100);
+      transaction.commit();
+    }
+    assertThat(PeerPair.tip(pair.home)).isEqualTo(tip);
   }
 }

@@ -44,6 +44,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -239,6 +240,10 @@ final class SimulatedNode {
 
   NetworkHost host() {
     return running().host;
+  }
+
+  Set<String> rpcMethods() {
+    return running().services.rpcMethods();
   }
 
   BlockProviders providers() {

@@ -24,6 +24,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.random.RandomGenerator;
@@ -173,6 +174,11 @@ public final class PeerServices implements AutoCloseable {
   /** Returns the number of commits that wait for blocks or keys. Reads the store. */
   public int countPendingCommits() {
     return receiving.receiver.countPendingCommits();
+  }
+
+  /** Returns the names of the gRPC methods that peers can call. */
+  public Set<String> rpcMethods() {
+    return receiving.rpcMethods;
   }
 
   /** See {@link PushLogReceiver#countOverloadRejections}. */

@@ -44,6 +44,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
   final SubscribedTopics subscriptions;
   final DocumentSync documentSync;
   final HeadReports reports;
+  final Set<String> rpcMethods;
   private final HeadExchange headExchange;
   private final Sharing sharing;
   private volatile boolean isClosed;
@@ -74,6 +75,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
     handlers.put(UnshownDocuments.METHOD, unshown::respond);
     handlers.put(SentCommits.METHOD, sentCommits::respond);
     RpcServer.register(host, handlers);
+    rpcMethods = Set.copyOf(handlers.keySet());
 
     subscriptions =
         new SubscribedTopics(
