@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The HTTP status and body that one node returned in a differential test, with the check for
@@ -25,7 +27,8 @@ record NodeResponse(int status, String body) {
   }
 
   /**
-   * Compares two responses. The order of several errors and of a type's members does not matter.
+   * Compares two responses. The order of several errors and of a type's members does not matter,
+   * and an error of this response may add details to that of {@code other}.
    */
   boolean isEquivalentTo(NodeResponse other) {
     if (status != other.status) {
@@ -37,8 +40,25 @@ record NodeResponse(int status, String body) {
     JsonNode one = Json.parse(body);
     JsonNode two = Json.parse(other.body);
     return one.equals(two)
-        || (one.has("errors") && messages(one).equals(messages(two)))
+        || hasSameErrors(messages(one), messages(two))
         || (one.path("data").has("__type") && Json.sorted(one).equals(Json.sorted(two)));
+  }
+
+  private static boolean hasSameErrors(List<String> actual, List<String> expected) {
+    return !actual.isEmpty()
+        && actual.size() == expected.size()
+        && IntStream.range(0, actual.size())
+            .allMatch(i -> isSameError(actual.get(i), expected.get(i)));
+  }
+
+  /**
+   * Returns whether a message is the expected one, with or without a place, cause or remedy after
+   * it.
+   */
+  private static boolean isSameError(String actual, String expected) {
+    String stem = expected.endsWith(".") ? expected.substring(0, expected.length() - 1) : expected;
+    return actual.equals(expected)
+        || Stream.of(". ", ", ", ": ", " in line ").anyMatch(it -> actual.startsWith(stem + it));
   }
 
   /**
@@ -60,6 +80,9 @@ record NodeResponse(int status, String body) {
   private static List<String> messages(JsonNode response) {
     List<String> messages = new ArrayList<>();
     response.path("errors").forEach(it -> messages.add(comparable(it.path("message").asText())));
+    if (response.has("error")) {
+      messages.add(comparable(response.get("error").asText()));
+    }
     messages.sort(null);
     return messages;
   }
