@@ -181,6 +181,9 @@ class CommandLineTest {
     assertThat(lastBody).isEqualTo(sent.formatted("null"));
     answers.put("GET /api/v0/collections?name=V", "[{\"version\":{\"Sources\":[]}}]");
     assertThat(run("client", "view", "refresh", "--name", "V").exit()).isEqualTo(1);
+    answers.put("GET /api/v0/collections?collection_id=c", "[{\"version\":{\"Sources\":[]}}]");
+    assertThat(run("client", "view", "refresh", "--collection-id", "c").err())
+        .contains("not a view: c");
     answers.put("GET /api/v0/collections?name=V", "[{\"version\":{\"Sources\":[{\"Query\":{}}]}}]");
     assertThat(run("client", "view", "refresh", "--name", "V").exit()).isZero();
     assertThat(lastRequest).startsWith("POST /api/v0/view/refresh?").contains("name=V");

@@ -299,6 +299,8 @@ class ViewsTest {
     assertThat(data("{_count(C1:{})}")).isEqualTo("{'_count':3}");
     assertThat(sendRequest(node, "POST", "/api/v0/view/refresh?name=C9", "").body())
         .contains("collection not found. Name: C9");
+    assertThat(sendRequest(node, "POST", "/api/v0/view/refresh?collection_id=c9", "").body())
+        .contains("collection not found. CollectionID: c9");
   }
 
   @Test

@@ -29,11 +29,13 @@ final class ViewCommands {
 
   private static void refresh(Call call) throws IOException {
     NodeCall node = NodeCall.of(call);
-    // The node accepts the name of a collection, and refreshes nothing.
-    JsonNode sources =
-        NodeCall.parse(CollectionCommands.described(call, node)).at("/0/version/Sources");
-    if (call.text("name").isPresent() && sources.isArray() && !sources.path(0).has("Query")) {
-      throw new CommandException("not a view: " + call.text("name").orElseThrow());
+    // Nodes accept any collection here, because clients of the Go node refresh each one by name.
+    JsonNode selected = NodeCall.parse(CollectionCommands.described(call, node));
+    Optional<String> target =
+        call.text("name").or(() -> call.text("version-id")).or(() -> call.text("collection-id"));
+    if (target.isPresent()
+        && selected.findValues("Sources").stream().allMatch(it -> it.findValue("Query") == null)) {
+      throw new CommandException("not a view: " + target.get());
     }
     node.send("POST", "/view/refresh", CollectionCommands.picked(call), null);
   }

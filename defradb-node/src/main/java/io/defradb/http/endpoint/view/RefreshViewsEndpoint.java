@@ -3,6 +3,8 @@ package io.defradb.http.endpoint.view;
 import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.ddl.CollectionEditor;
 import io.defradb.ddl.CollectionFilter;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.graphql.view.ViewSources;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
@@ -57,6 +59,13 @@ final class RefreshViewsEndpoint implements Endpoint {
             transaction.catalog().requireByName(filter.name());
           }
           var versions = new ArrayList<>(editor.find(transaction, filter));
+          if (versions.isEmpty() && filter.collectionId() != null) {
+            throw new DefraException(
+                ErrorCode.COLLECTION_NOT_FOUND,
+                "collection not found",
+                "CollectionID",
+                filter.collectionId());
+          }
           ViewSources sources = ViewSources.of(transaction.catalog().active());
           versions.sort(Comparator.comparing(CollectionVersion::name, sources.sourcesFirst()));
           for (CollectionVersion version : versions) {

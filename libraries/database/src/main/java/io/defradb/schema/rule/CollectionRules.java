@@ -78,7 +78,13 @@ final class CollectionRules {
       CollectionDescription version = definition.version();
       if (version.isEmbeddedOnly() && !version.isView()) {
         validationErrors.add(
-            "no type found for given name", "Type", version.name() + "MutationInputArg");
+            "no type found for given name",
+            "Type",
+            version.name() + "MutationInputArg",
+            "Place",
+            version.name(),
+            "Remedy",
+            "an interface is only for objects inside a view, declare a collection with type");
         return;
       }
     }

@@ -118,7 +118,9 @@ class SdlFaultsTest {
         of(
             "type A @materialized(if: false) { a: String }",
             "non-materialized collections are not supported. Collection: A"),
-        of("interface A { a: String }", "no type found for given name. Type: AMutationInputArg"),
+        of(
+            "interface A { a: String }",
+            "no type found for given name. Type: AMutationInputArg, Place: A, Remedy: an interface is only for objects inside a view, declare a collection with type"),
         of("query { x }", "Cannot query field \"x\" on type \"Query\". Did you mean \"_\"?"),
         of(
             "type A { x: [[Int]] }",
