@@ -33,6 +33,14 @@ public interface Endpoint {
   }
 
   /**
+   * Returns whether every successful response is a stream. A caller who may open no further stream
+   * is then rejected before the endpoint runs.
+   */
+  default boolean alwaysStreams() {
+    return false;
+  }
+
+  /**
    * Handles one request. It may block on storage, but on nothing slower.
    *
    * @throws io.defradb.error.DefraException returned in the operation's {@link Operation.ErrorForm}

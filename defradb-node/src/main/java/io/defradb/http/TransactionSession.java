@@ -19,17 +19,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TransactionSession {
   private static final int WAITING_MAX = 64;
+  private static final int COMMIT_CHECKS_MAX = 256;
 
   private final TransactionSessions sessions;
   private final long id;
   private final Principal opener;
   private final LongSupplier nanoClock;
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
-  private final Map<Permission, Runnable> commitChecks = new ConcurrentHashMap<>();
+  private final Map<UsedPermission, Runnable> commitChecks = new ConcurrentHashMap<>();
   private @Nullable Transaction transaction; // null after close
   private boolean isBusy;
   private boolean isInvalidated;
   private long lastUsedNanos;
+
+  private record UsedPermission(Principal caller, Permission permission) {}
 
   /**
    * @param transaction {@code null} = closed
@@ -100,9 +103,17 @@ public final class TransactionSession {
   /**
    * Registers the check of a permission that a request in this transaction has used. The commit
    * repeats it, so that an administrator whose relation is revoked cannot complete a change.
+   *
+   * @throws DefraException INVALID_REQUEST if too many callers share the transaction
    */
-  public void checkAtCommit(Permission permission, Runnable check) {
-    commitChecks.putIfAbsent(permission, check);
+  public void checkAtCommit(Principal caller, Permission permission, Runnable check) {
+    var used = new UsedPermission(caller, permission);
+    if (commitChecks.size() >= COMMIT_CHECKS_MAX && !commitChecks.containsKey(used)) {
+      throw new DefraException(
+          ErrorCode.INVALID_REQUEST,
+          "too many identities administer the node in this transaction: open another one");
+    }
+    commitChecks.putIfAbsent(used, check);
   }
 
   /** Commits the transaction. After a conflict only {@link #close} works. */
@@ -131,6 +142,16 @@ public final class TransactionSession {
 
   private static DefraException invalidated(String text) {
     return new DefraException(ErrorCode.TXN_NOT_FOUND, text);
+  }
+
+  /** Discards the transaction for its client. Throws TXN_NOT_FOUND if it has already ended. */
+  public void discard() {
+    synchronized (this) {
+      if (transaction == null) {
+        throw invalid();
+      }
+    }
+    close();
   }
 
   /** Discards what was not committed. It may be called repeatedly. */

@@ -1,13 +1,13 @@
 package io.defradb.http;
 
 import io.defradb.acp.Principal;
-import io.defradb.cache.GenerationalCache;
 import io.defradb.db.Database;
 import io.defradb.db.RetryingTransactions;
 import io.defradb.db.Transaction;
 import io.defradb.error.DefraException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -16,12 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The registry of the database transactions that HTTP clients keep open across requests: assigns
- * their IDs, looks them up and expires idle ones. The ID of an expired transaction is remembered:
- * what a client sends in it later must not run outside of it. This also holds for transactions of
- * earlier runs, which are recognized by their IDs. Safe for use by many threads.
+ * their IDs, looks them up and expires idle ones. Safe for use by many threads.
  */
 public final class TransactionSessions implements AutoCloseable {
-  /** The smallest ID. Smaller ones were never assigned. */
+  /** The smallest ID of a node, so that a small number never names a transaction by accident. */
   public static final int ID_MIN = 1_000_000;
 
   /**
@@ -30,18 +28,12 @@ public final class TransactionSessions implements AutoCloseable {
    */
   private static final int OPEN_MAX = 1024;
 
-  private static final int EXPIRED_BYTES_MAX = 1 << 20;
-  private static final int SESSION_BYTES = 192;
-
   private final Database database;
   private final long idleNanos;
   private final RetryingTransactions transactions;
   private final LongSupplier nanoClock;
-  private final long firstId;
   private final AtomicLong nextId;
   private final Map<Long, TransactionSession> open = new ConcurrentHashMap<>();
-  private final GenerationalCache<Long, TransactionSession> expired =
-      new GenerationalCache<>(EXPIRED_BYTES_MAX, (id, session) -> SESSION_BYTES);
 
   /**
    * @param idleMax how long a transaction may stay open without a request
@@ -56,7 +48,6 @@ public final class TransactionSessions implements AutoCloseable {
     this.nanoClock = nanoClock;
     this.idleNanos = idleMax.toNanos();
     this.transactions = new RetryingTransactions(database, retriesMax);
-    this.firstId = firstId;
     this.nextId = new AtomicLong(firstId);
   }
 
@@ -87,44 +78,23 @@ public final class TransactionSessions implements AutoCloseable {
   }
 
   /**
-   * Returns the transaction with an ID, or {@code null} if the ID is not a number or not open. An
-   * expired transaction, or one of an earlier run, is returned as closed.
+   * Returns the transaction that a request names, or {@code null} if the ID is missing, empty or 0.
+   * Any other ID that is not open yields a closed session, so that the request fails instead of
+   * running outside of a transaction.
    */
   public @Nullable TransactionSession find(@Nullable String id) {
-    if (id == null || id.isEmpty()) {
-      return null;
-    }
-    try {
-      long number = Long.parseLong(id);
-      TransactionSession session = open.get(number);
-      if (session == null && isOfAnotherRun(number)) {
-        return closed(number);
-      }
-      return session == null ? expired.get(number) : session;
-    } catch (NumberFormatException invalid) {
-      return null;
-    }
-  }
-
-  /**
-   * Returns the transaction in which a request wants to run, or {@code null} if its header is
-   * missing, empty or 0. Any other ID that is not open is returned as closed, so that the request
-   * fails instead of running outside of a transaction.
-   */
-  public @Nullable TransactionSession named(@Nullable String id) {
     if (id == null || id.isEmpty() || id.equals("0")) {
       return null;
     }
-    TransactionSession session = find(id);
-    return session == null ? closed(0) : session;
+    try {
+      return Objects.requireNonNullElseGet(open.get(Long.parseLong(id)), this::closed);
+    } catch (NumberFormatException invalid) {
+      return closed();
+    }
   }
 
-  private TransactionSession closed(long id) {
-    return new TransactionSession(this, id, null, Principal.ANONYMOUS, nanoClock);
-  }
-
-  private boolean isOfAnotherRun(long id) {
-    return id >= ID_MIN && (id < firstId || id >= nextId.get());
+  private TransactionSession closed() {
+    return new TransactionSession(this, 0, null, Principal.ANONYMOUS, nanoClock);
   }
 
   void forget(TransactionSession session) {
@@ -135,7 +105,6 @@ public final class TransactionSessions implements AutoCloseable {
   public void sweep() {
     for (TransactionSession session : open.values()) {
       if (session.enterIfIdle(idleNanos)) {
-        expired.put(session.id(), session);
         session.close();
         session.leave();
       }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.assertj.core.api.Assertions;
@@ -277,6 +278,43 @@ class StreamTest {
       assertThat(server.move(events)).isTrue();
 
       assertThat(lateReader.readAll()).doesNotEndWith("\r\n0\r\n\r\n");
+    }
+  }
+
+  @Test
+  void givenNoStreamIsLeft_whenOneIsRequested_thenItsEndpointDoesNotRun() throws IOException {
+    var runs = new AtomicInteger();
+    var events =
+        new Endpoint() {
+          @Override
+          public Operation operation() {
+            return TestServer.get("/events");
+          }
+
+          @Override
+          public boolean alwaysStreams() {
+            return true;
+          }
+
+          @Override
+          public Response handle(HttpCall call) {
+            runs.incrementAndGet();
+            return Response.events(new Given(), false);
+          }
+        };
+    Duration timeout = Duration.ofMinutes(1);
+    int connectionsMax = 2;
+    try (var server =
+            new TestServer(
+                TestServer.settings(1000, 4, 100, connectionsMax, timeout, timeout, timeout),
+                events);
+        RawClient first = server.connect();
+        RawClient second = server.connect()) {
+      first.request("GET", "/api/v0/events", "", "").readHead();
+      await().until(() -> server.stats.streams() == 1);
+
+      assertThat(second.exchange("GET", "/api/v0/events").body()).contains("too many open streams");
+      assertThat(runs).hasValue(1);
     }
   }
 }

@@ -111,7 +111,8 @@ class TransactionSessionTest {
     assertThat(sessions.find("" + left.id())).isSameAs(left);
     now.addAndGet(Duration.ofMinutes(1).toNanos());
     sessions.sweep();
-    assertThat(sessions.find("" + left.id())).as("a write would be stored at once").isSameAs(left);
+    assertThatThrownBy(sessions.find("" + left.id())::transaction)
+        .hasMessage("invalid transaction id");
     assertThatThrownBy(left::transaction).hasMessage("invalid transaction id");
     assertThat(sessions.find("" + used.id())).isSameAs(used);
     assertThat(fake.events).containsExactly("close 2");
@@ -151,11 +152,11 @@ class TransactionSessionTest {
         new TransactionSessions(
             fake.database(), Duration.ofMinutes(1), 0, System::nanoTime, 5_000_000);
     assertThat(sessions.open(false, ANONYMOUS).id()).isEqualTo(5_000_000);
-    for (String earlier : List.of("1000000", "4999999", "5000001")) {
+    for (String earlier : List.of("999999", "1000000", "4999999", "5000001")) {
       TransactionSession left = sessions.find(earlier);
       assertThatThrownBy(left::transaction).hasMessage("invalid transaction id");
+      assertThatThrownBy(left::discard).hasMessage("invalid transaction id");
     }
-    assertThat(sessions.find("999999")).as("no node gives it").isNull();
   }
 
   @Test
@@ -183,8 +184,8 @@ class TransactionSessionTest {
     assertThatThrownBy(session::commit).hasMessage("transaction conflict");
     assertThatThrownBy(session::transaction).hasMessage("transaction discarded");
     assertThatThrownBy(session::commit).hasMessage("Trying to commit a discarded txn");
-    session.close();
-    assertThat(sessions.find("" + session.id())).isNull();
+    session.discard();
+    assertThat(sessions.find("" + session.id())).isNotSameAs(session);
     assertThatThrownBy(session::commit).hasMessage("invalid transaction id");
   }
 

@@ -176,6 +176,45 @@ class EndOfRightsTest {
   }
 
   @Test
+  void givenTwoAdministratorsInOneTransaction_whenTheSecondIsRevoked_thenItCannotBeCommitted()
+      throws Exception {
+    relateToNode("POST", bob);
+    String transaction =
+        JSON.readTree(TestNodes.sendRequest(node, "POST", "/api/v0/tx", "").body())
+            .get("id")
+            .asText();
+    assertThat(
+            admin
+                .sendIn(node, transaction, "POST", "/api/v0/schema", "type Song {n: Int}")
+                .statusCode())
+        .isEqualTo(200);
+    assertThat(
+            bob.sendIn(node, transaction, "POST", "/api/v0/schema", "type Film {n: Int}")
+                .statusCode())
+        .isEqualTo(200);
+
+    relateToNode("DELETE", bob);
+
+    assertThat(admin.sendRequest(node, "POST", "/api/v0/tx/" + transaction, "").body())
+        .contains("not authorized");
+    assertThat(admin.graphql(node, "{Film {n}}")).contains("Cannot query field");
+  }
+
+  @Test
+  void givenAnOpenTransaction_whenTheCollectionIsDropped_thenItsReaderLosesTheDocument()
+      throws Exception {
+    relate("POST", bob.did());
+    relateToNode("POST", ann);
+    String transaction = begin(bob);
+    String path = "/api/v0/collections/Book/" + diary;
+    assertThat(bob.sendIn(node, transaction, "GET", path, "").body()).contains("diary");
+
+    ok(ann, "DELETE", "/api/v0/collections?name=Book&force=true", "");
+
+    assertThat(bob.sendIn(node, transaction, "GET", path, "").body()).contains("not found");
+  }
+
+  @Test
   void givenAnEndedOrUnknownTransaction_whenAWriteNamesIt_thenNothingIsStored() throws Exception {
     String discarded = begin(ann);
     ok(ann, "DELETE", "/api/v0/tx/" + discarded, "");

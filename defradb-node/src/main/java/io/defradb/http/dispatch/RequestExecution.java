@@ -152,7 +152,7 @@ public final class RequestExecution {
     }
     TransactionSessions sessions = apiDeployment.httpApi().transactions();
     return switch (match.operation().transactionSource()) {
-      case HEADER -> sessions.named(request.header("x-defradb-tx"));
+      case HEADER -> sessions.find(request.header("x-defradb-tx"));
       case PATH -> sessions.find(match.parameters().get("id"));
     };
   }
@@ -278,7 +278,9 @@ public final class RequestExecution {
     Permission permission = match.operation() == null ? null : match.operation().permission();
     if (session != null && permission != null) {
       session.checkAtCommit(
-          permission, () -> httpApi.administration().require(admission.principal(), permission));
+          admission.principal(),
+          permission,
+          () -> httpApi.administration().require(admission.principal(), permission));
     }
     var call =
         new HttpCall(
@@ -289,6 +291,9 @@ public final class RequestExecution {
             httpApi,
             session,
             query);
+    if (endpoint.alwaysStreams()) {
+      requireStreamQuota(call);
+    }
     Response response = endpoint.handle(call);
     return response instanceof Response.Streamed stream
         ? limited(stream, call, admittedNanos)
@@ -296,14 +301,22 @@ public final class RequestExecution {
   }
 
   /**
-   * Applies the caller's limits to a stream. Streams of anonymous callers may take three quarters
-   * of the connections.
+   * Throws BUSY if the caller may open no stream. Anonymous ones get three quarters of the
+   * connections.
+   */
+  private void requireStreamQuota(HttpCall call) {
+    int streamsMax = Math.max(1, server.settings().connectionsMax() * 3 / 4);
+    call.quota().require("streams", server.stats().streams(), streamsMax);
+  }
+
+  /**
+   * Applies the caller's limits to a stream. This includes the quota, because only an endpoint can
+   * tell whether a request such as a GraphQL operation needs a stream.
    */
   private Response limited(Response.Streamed stream, HttpCall call, long admittedNanos) {
     StreamSource source = stream.source();
-    int streamsMax = Math.max(1, server.settings().connectionsMax() * 3 / 4);
     try {
-      call.quota().require("streams", server.stats().streams(), streamsMax);
+      requireStreamQuota(call);
     } catch (DefraException busy) {
       source.close();
       throw busy;

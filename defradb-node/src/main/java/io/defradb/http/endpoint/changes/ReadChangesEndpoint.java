@@ -119,6 +119,11 @@ final class ReadChangesEndpoint implements Endpoint {
   }
 
   @Override
+  public boolean alwaysStreams() {
+    return true;
+  }
+
+  @Override
   public Response handle(HttpCall call) {
     var parameters = new Parameters(call);
     Mode mode = Parameters.constant("feed", parameters.text("feed", "normal"), Mode.class);

@@ -64,6 +64,11 @@ final class SnapshotEndpoint implements Endpoint {
   }
 
   @Override
+  public boolean alwaysStreams() {
+    return true;
+  }
+
+  @Override
   public Response handle(HttpCall call) {
     var parameters = new Parameters(call);
     List<String> collections = parameters.list("collections", NAMES_MAX);

@@ -21,6 +21,11 @@ record ListDocIdsEndpoint() implements Endpoint {
   }
 
   @Override
+  public boolean alwaysStreams() {
+    return true;
+  }
+
+  @Override
   public Response handle(HttpCall call) {
     HttpCall.Held held = call.hold();
     boolean isHandedOver = false;

@@ -25,7 +25,7 @@ record DiscardTransactionEndpoint() implements Endpoint {
 
   @Override
   public Response handle(HttpCall call) {
-    call.requiredSession().close();
+    call.requiredSession().discard();
     return Response.empty();
   }
 }
