@@ -38,7 +38,8 @@ public enum SharedSchema {
        "Policy":{"type":"object","nullable":true,"properties":{"ID":{"type":"string"},
        "ResourceName":{"type":"string"}}},"IsActive":{"type":"boolean"},
        "IsMaterialized":{"type":"boolean"},"IsBranchable":{"type":"boolean"},
-       "IsEmbeddedOnly":{"type":"boolean"},
+       "IsEmbeddedOnly":{"type":"boolean"},"Key":{"type":"array","items":{"type":"string"}},
+       "Generated":{"type":"array","items":{"type":"string"}},
        "VectorEmbeddings":{"type":"array","items":{"type":"object"}}}}"""),
   SCHEMA(
       """

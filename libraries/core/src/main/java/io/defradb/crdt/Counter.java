@@ -107,4 +107,14 @@ public final class Counter {
     return new DefraException(
         ErrorCode.NEGATIVE_COUNTER, "value cannot be negative", "Value", amount);
   }
+
+  /** Returns whether an amount is the number zero. */
+  public static boolean isZero(Value amount) {
+    return switch (amount.type()) {
+      case INT -> ((Value.Int) amount).value() == 0;
+      case FLOAT64 -> ((Value.Float64) amount).value() == 0;
+      case FLOAT32 -> ((Value.Float32) amount).value() == 0;
+      case NULL, BOOL, TEXT, LIST, MAP -> false;
+    };
+  }
 }

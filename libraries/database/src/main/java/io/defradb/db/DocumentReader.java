@@ -6,6 +6,7 @@ import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexDescription;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,17 @@ public interface DocumentReader {
    * do not contain deleted documents.
    */
   DocumentCursor byIndex(CollectionVersion collection, IndexDescription index, List<Value> values);
+
+  /**
+   * Returns the active documents that have a declared key, sorted by DocID. May also return others.
+   */
+  DocumentCursor byKey(CollectionVersion collection, Map<String, Value> key);
+
+  /**
+   * Returns the active documents that have a declared key, but not the DocID {@code base} of its
+   * first generation.
+   */
+  List<StoredDocument> aliases(CollectionVersion collection, DocId base);
 
   /**
    * Returns the active documents whose relation refers to {@code target}. The transaction conflicts

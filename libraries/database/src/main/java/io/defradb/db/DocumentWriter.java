@@ -5,6 +5,7 @@ import io.defradb.document.Value;
 import io.defradb.schema.CollectionVersion;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Creates, updates and deletes documents in a transaction. Blocks, document state, heads, index and
@@ -19,7 +20,8 @@ public interface DocumentWriter {
   }
 
   /**
-   * Creates a document from the given values and the collection's defaults.
+   * Creates a document from the given values and the collection's defaults and generated values.
+   * Its DocID is derived from the declared key, or from all values if there is none.
    *
    * @throws io.defradb.error.DefraException DOCUMENT_EXISTS, INVALID_VALUE, UNIQUE_VIOLATION,
    *     FIELD_NOT_FOUND; FORBIDDEN if the document does not exist and only another identity may
@@ -27,21 +29,44 @@ public interface DocumentWriter {
    */
   DocId create(CollectionVersion collection, Map<String, Value> given, EncryptionChoice encryption);
 
+  /** Creates a document with exactly these values and the defaults, under a DocID of the caller. */
+  void createWithId(
+      CollectionVersion collection,
+      DocId docId,
+      Map<String, Value> values,
+      EncryptionChoice encryption);
+
   /**
-   * Creates a document whose DocID is derived from some of its fields: the first commit holds only
-   * those, a second one the other fields.
+   * A business key for which this transaction found no active document, with its next generation
+   * and DocID.
+   */
+  record FreeKey(Map<String, Value> values, long generation, DocId docId) {}
+
+  /**
+   * Creates the document of a business key. Relations to the key's deleted document move to it.
    *
-   * @param docId derived from the first commit's content
-   * @param key the first commit's content; null values do not affect the DocID
-   * @param rest the other fields, may be empty
-   * @throws io.defradb.error.DefraException as {@link #create}
+   * @param values the other fields by their stored names, with the initial values of counters
+   * @param increments amounts to add to counters; they count even if another node adds the same
+   * @throws io.defradb.error.DefraException KEY_DELETED, and the errors of {@link #create}
    */
   void createByKey(
       CollectionVersion collection,
-      DocId docId,
-      Map<String, Value> key,
-      Map<String, Value> rest,
+      FreeKey key,
+      Map<String, Value> values,
+      Map<String, Value> increments,
       EncryptionChoice encryption);
+
+  /**
+   * Creates a document like {@link #create}, or updates the one that has its declared key.
+   *
+   * @param changes returns the update for the existing document; if it is empty, nothing is written
+   * @throws io.defradb.error.DefraException INVALID_ARGUMENT if the collection declares no key
+   */
+  DocId upsert(
+      CollectionVersion collection,
+      Map<String, Value> given,
+      EncryptionChoice encryption,
+      Function<StoredDocument, Map<String, Value>> changes);
 
   /**
    * Writes one block for every named field, even if its value is unchanged, then a composite. The

@@ -11,6 +11,7 @@ import io.defradb.graphql.sdl.SdlReader;
 import io.defradb.graphql.sdl.SdlTypes;
 import io.defradb.graphql.view.ViewValidator;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.DocumentIdentity;
 import io.defradb.schema.IndexDescription;
 import io.defradb.schema.IndexRequest;
 import io.defradb.schema.Schema;
@@ -74,9 +75,19 @@ public final class CollectionEditor {
     }
     put(catalog, new AddedRelations(all(catalog)).apply(added, extensions, rules(transaction)));
     for (CollectionDraft extension : extensions) {
+      CollectionVersion extended = catalog.requireByName(extension.name());
+      declare(catalog, extended, extension.identity().resolve(extended));
       for (IndexRequest index : extension.indexes()) {
         createIndex(transaction, catalog.requireByName(extension.name()), index);
       }
+    }
+  }
+
+  /** Adds a key or generated fields to a collection, unless it has them. */
+  static void declare(Catalog catalog, CollectionVersion collection, DocumentIdentity more) {
+    DocumentIdentity all = collection.identity().and(more, collection.name());
+    if (!all.equals(collection.identity())) {
+      catalog.put(List.of(collection.withIdentity(all)));
     }
   }
 
@@ -123,7 +134,12 @@ public final class CollectionEditor {
           if (!changes.isEmpty()) {
             catalog.put(changes);
           }
-          described.forEach(version -> addMissingIndexes(catalog, version));
+          for (CollectionVersion version : described) {
+            addMissingIndexes(catalog, version);
+            catalog
+                .activeById(version.collectionId())
+                .ifPresent(here -> declare(catalog, here, version.identity()));
+          }
         });
     return changes;
   }

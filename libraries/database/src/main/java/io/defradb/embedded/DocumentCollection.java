@@ -33,7 +33,7 @@ public final class DocumentCollection {
   /**
    * Creates a document.
    *
-   * @return its DocID, which is derived from the values
+   * @return its DocID, which is derived from the declared key, or from all values if there is none
    * @throws DefraException if a value does not fit its field, or if an equal document exists
    */
   public String create(Map<String, ? extends @Nullable Object> document) {
@@ -64,6 +64,32 @@ public final class DocumentCollection {
             documents
                 .get(docId, false)
                 .map(json -> JavaValues.document(json.toBytes(), documents.collection())));
+  }
+
+  /**
+   * Returns the document that has these values of the fields declared with {@code @key}, see {@link
+   * #get}.
+   */
+  public Optional<Map<String, @Nullable Object>> getByKey(Map<String, ?> key) {
+    Object input = JavaValues.input(key, "Field");
+    return run(
+        true,
+        documents ->
+            documents
+                .getByKey(input)
+                .map(json -> JavaValues.document(json.toBytes(), documents.collection())));
+  }
+
+  /**
+   * Creates a document, or changes the given fields of the one that has its key. Counters are
+   * totals, and only the values that differ are written.
+   *
+   * @return its DocID
+   * @throws DefraException if the type has no {@code @key}, or if a value does not fit its field
+   */
+  public String upsert(Map<String, ? extends @Nullable Object> document) {
+    Object input = JavaValues.input(document, "Field");
+    return run(false, documents -> documents.upsert(input).text());
   }
 
   /** Returns a document as a JSON object, see {@link #get}. */

@@ -23,11 +23,24 @@ public record CollectionDescription(
     boolean isMaterialized,
     boolean isBranchable,
     boolean isEmbeddedOnly,
-    List<CollectionVersion.VectorEmbedding> vectorEmbeddings) {
+    List<CollectionVersion.VectorEmbedding> vectorEmbeddings,
+    DocumentIdentity identity) {
   /** The description of a version that does not exist. */
   public static final CollectionDescription NONE =
       new CollectionDescription(
-          "", "", "", List.of(), List.of(), List.of(), null, false, false, false, false, List.of());
+          "",
+          "",
+          "",
+          List.of(),
+          List.of(),
+          List.of(),
+          null,
+          false,
+          false,
+          false,
+          false,
+          List.of(),
+          DocumentIdentity.NONE);
 
   /**
    * A field of a description.
@@ -72,7 +85,8 @@ public record CollectionDescription(
         version.isMaterialized(),
         version.isBranchable(),
         version.isEmbeddedOnly(),
-        version.vectorEmbeddings());
+        version.vectorEmbeddings(),
+        version.identity());
   }
 
   public Optional<Field> field(String fieldName) {

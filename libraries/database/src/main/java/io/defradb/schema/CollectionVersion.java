@@ -30,7 +30,8 @@ public record CollectionVersion(
     boolean isEmbeddedOnly,
     List<VectorEmbedding> vectorEmbeddings,
     Schema schema,
-    List<Integer> fieldNumbers) {
+    List<Integer> fieldNumbers,
+    DocumentIdentity identity) {
 
   public record Policy(String id, String resourceName) {}
 
@@ -73,7 +74,7 @@ public record CollectionVersion(
     }
   }
 
-  /** Creates a version whose fields have no numbers yet. */
+  /** Creates a version without field numbers, key and generated fields. */
   public CollectionVersion(
       String name,
       String versionId,
@@ -102,7 +103,8 @@ public record CollectionVersion(
         isEmbeddedOnly,
         vectorEmbeddings,
         schema,
-        List.of());
+        List.of(),
+        DocumentIdentity.NONE);
   }
 
   /** Returns the number in stored records of the field at a position. */
@@ -199,27 +201,41 @@ public record CollectionVersion(
         isBranchable,
         isEmbeddedOnly,
         vectorEmbeddings,
-        newSchema);
+        newSchema,
+        List.of(),
+        identity);
   }
 
   /** Returns a copy with other indexes. */
   public CollectionVersion withIndexes(List<IndexDescription> newIndexes) {
-    return with(sources, newIndexes, isActive, fieldNumbers);
+    return with(sources, newIndexes, isActive, fieldNumbers, identity);
   }
 
   /** Returns a copy with other sources. */
   public CollectionVersion withSources(List<Source> newSources) {
-    return with(newSources, indexes, isActive, fieldNumbers);
+    return with(newSources, indexes, isActive, fieldNumbers, identity);
   }
 
   /** Returns an active or inactive copy. */
   public CollectionVersion withActive(boolean isNowActive) {
-    return with(sources, indexes, isNowActive, fieldNumbers);
+    return with(sources, indexes, isNowActive, fieldNumbers, identity);
   }
 
   /** Returns a copy with field numbers. */
   public CollectionVersion withFieldNumbers(List<Integer> newFieldNumbers) {
-    return with(sources, indexes, isActive, newFieldNumbers);
+    return with(sources, indexes, isActive, newFieldNumbers, identity);
+  }
+
+  /** Returns a copy with another key and other generated fields. */
+  public CollectionVersion withIdentity(DocumentIdentity newIdentity) {
+    return with(sources, indexes, isActive, fieldNumbers, newIdentity);
+  }
+
+  /** Returns the ID of the version that was patched to get this one. */
+  public Optional<String> previousVersionId() {
+    return !sources.isEmpty() && sources.get(0) instanceof Source.Collection source
+        ? Optional.of(source.sourceCollectionId())
+        : Optional.empty();
   }
 
   /**
@@ -246,14 +262,16 @@ public record CollectionVersion(
         isEmbeddedOnly,
         root.vectorEmbeddings,
         schema,
-        fieldNumbers);
+        fieldNumbers,
+        root.identity);
   }
 
   private CollectionVersion with(
       List<Source> newSources,
       List<IndexDescription> newIndexes,
       boolean isNowActive,
-      List<Integer> newFieldNumbers) {
+      List<Integer> newFieldNumbers,
+      DocumentIdentity newIdentity) {
     return new CollectionVersion(
         name,
         versionId,
@@ -268,6 +286,7 @@ public record CollectionVersion(
         isEmbeddedOnly,
         vectorEmbeddings,
         schema,
-        newFieldNumbers);
+        newFieldNumbers,
+        newIdentity);
   }
 }

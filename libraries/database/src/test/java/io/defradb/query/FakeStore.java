@@ -42,6 +42,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -304,17 +305,45 @@ public final class FakeStore
   @Override
   public void createByKey(
       CollectionVersion collection,
-      DocId docId,
-      Map<String, Value> key,
-      Map<String, Value> rest,
+      FreeKey key,
+      Map<String, Value> values,
+      Map<String, Value> increments,
       EncryptionChoice encryption) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public void createWithId(
+      CollectionVersion collection,
+      DocId docId,
+      Map<String, Value> values,
+      EncryptionChoice encryption) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public DocId upsert(
+      CollectionVersion collection,
+      Map<String, Value> given,
+      EncryptionChoice encryption,
+      Function<StoredDocument, Map<String, Value>> changes) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public DocumentCursor byKey(CollectionVersion collection, Map<String, Value> key) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public List<StoredDocument> aliases(CollectionVersion collection, DocId base) {
     throw new UnsupportedOperationException();
   }
 
   @Override
   public DocId create(
       CollectionVersion collection, Map<String, Value> given, EncryptionChoice encryption) {
-    Map<String, Value> fields = byKey(collection, given);
+    Map<String, Value> fields = byStoredName(collection, given);
     DocId docId =
         collection.schema().fields().isEmpty()
             ? new DocId("new-" + (9 - created++))
@@ -332,7 +361,8 @@ public final class FakeStore
   }
 
   /** Replaces names of relations by those of their keys. */
-  private static Map<String, Value> byKey(CollectionVersion collection, Map<String, Value> given) {
+  private static Map<String, Value> byStoredName(
+      CollectionVersion collection, Map<String, Value> given) {
     var fields = new HashMap<String, Value>();
     given.forEach(
         (name, value) -> {
@@ -349,7 +379,7 @@ public final class FakeStore
     for (int i = 0; i < old.values.length; i++) {
       fields.put(collection.fields().get(i).name(), old.values[i]);
     }
-    byKey(collection, changes)
+    byStoredName(collection, changes)
         .forEach(
             (name, value) ->
                 fields.merge(

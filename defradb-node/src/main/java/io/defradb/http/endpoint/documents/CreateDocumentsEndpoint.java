@@ -3,6 +3,7 @@ package io.defradb.http.endpoint.documents;
 import io.defradb.db.DocumentWriter;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.Transaction;
+import io.defradb.db.json.JsonDocuments;
 import io.defradb.db.json.JsonFields;
 import io.defradb.document.DocumentJson;
 import io.defradb.document.JsonValueReader;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 record CreateDocumentsEndpoint() implements Endpoint {
   private static final String SKIP_EXISTING = "skipExisting";
+  private static final String UPSERT = "upsert";
   private static final int PARSED_TOGETHER_BYTES_MAX = 1 << 20;
 
   @Override
@@ -43,6 +45,8 @@ record CreateDocumentsEndpoint() implements Endpoint {
         .query(
             "encryptFields", "Names of the fields to encrypt, separated by commas", Operations.TEXT)
         .query(SKIP_EXISTING, "Skip existing documents", Operations.FLAG)
+        .query(
+            UPSERT, "Update the documents whose key exists; counters are totals", Operations.FLAG)
         .jsonBody(
             "{\"oneOf\":[{\"type\":\"object\"},"
                 + "{\"type\":\"array\",\"items\":{\"type\":\"object\"}}]}");
@@ -66,7 +70,7 @@ record CreateDocumentsEndpoint() implements Endpoint {
   private Response create(HttpCall call, Transaction transaction, CollectionVersion collection) {
     var fields = new JsonFields(collection);
     byte[] body = call.body();
-    var creation = new Creation(call, transaction.writer(call.principal()), collection);
+    var creation = new Creation(call, transaction, collection);
     if (takesElementsInTurn(body)) {
       int count = count(body);
       forEach(body, documents(body, fields), count, document -> {});
@@ -129,17 +133,30 @@ record CreateDocumentsEndpoint() implements Endpoint {
     private final CollectionVersion collection;
     private final EncryptionChoice encryption;
     private final boolean isRepeatable;
+    private final @Nullable JsonDocuments upserted;
     private long created;
     private long existing;
 
-    Creation(HttpCall call, DocumentWriter writer, CollectionVersion collection) {
-      this.writer = writer;
+    Creation(HttpCall call, Transaction transaction, CollectionVersion collection) {
+      this.writer = transaction.writer(call.principal());
       this.collection = collection;
       this.encryption = encryption(call);
       this.isRepeatable = call.queryFlag(SKIP_EXISTING);
+      this.upserted =
+          call.queryFlag(UPSERT)
+              ? new JsonDocuments(transaction, call.principal(), collection)
+              : null;
+      if (isRepeatable && upserted != null) {
+        throw new DefraException(
+            ErrorCode.INVALID_ARGUMENT, "give either upsert or skipExisting, not both");
+      }
     }
 
     void create(Map<String, Value> document) {
+      if (upserted != null) {
+        upserted.upsert(document, encryption);
+        return;
+      }
       try {
         writer.create(collection, document, encryption);
         created++;

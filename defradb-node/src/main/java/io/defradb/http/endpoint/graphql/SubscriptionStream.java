@@ -20,6 +20,7 @@ import io.defradb.query.RequestRunner;
 import io.defradb.request.Select;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -171,7 +172,33 @@ final class SubscriptionStream implements StreamSource {
         && version.collectionId().equals(collectionId)
         && entry.op() != LogEntry.Op.DELETE
         && !entry.isDeleted()
+        && !isPartOfCreation(entry, version, transaction)
         && transaction.access().isAllowed(principal, Permission.READ, version, docId);
+  }
+
+  /**
+   * Returns whether a commit has only the key or the counters of a document that is being created.
+   */
+  private static boolean isPartOfCreation(
+      LogEntry entry, CollectionVersion version, Transaction transaction) {
+    int distance = version.isBranchable() ? 2 : 1;
+    if (!version.identity().hasKey()
+        || entry.height() > 2
+        || entry.txnIndex() + distance >= entry.txnSize()) {
+      return false;
+    }
+    boolean isPart =
+        entry.height() == 1
+            || entry.fields().stream()
+                .flatMap(name -> version.field(name).stream())
+                .allMatch(field -> field.crdt().isCounter());
+    try (LogReader.Entries later = transaction.log().after(entry.seq() + distance - 1)) {
+      LogEntry next = later.next();
+      return isPart
+          && next != null
+          && next.op() == LogEntry.Op.UPDATE
+          && Objects.equals(next.docId(), entry.docId());
+    }
   }
 
   @Override

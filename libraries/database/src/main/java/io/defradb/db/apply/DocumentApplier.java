@@ -42,6 +42,7 @@ public final class DocumentApplier {
   private @Nullable SortedMap<String, Bytes> before;
   private boolean isKnown;
   private boolean coversCreate;
+  private boolean isKeyChecked;
 
   /**
    * Prepares the changes of one document.
@@ -185,6 +186,11 @@ public final class DocumentApplier {
     return LogCodec.encode(new LogImage(after, changed, coversCreate));
   }
 
+  /** Saves a look-up for a new document whose DocID is that of a key which no other one has. */
+  public void skipKeyCheck() {
+    isKeyChecked = true;
+  }
+
   /**
    * Stores the record and the index entries in the transaction.
    *
@@ -203,6 +209,19 @@ public final class DocumentApplier {
           .indexes()
           .hidden()
           .update(target.overlay(), target.shortId(collection), collection, docId, stored, before);
+    }
+    if (collection.identity().hasKey() && !isKeyChecked) {
+      target
+          .indexes()
+          .declaredKeys()
+          .update(
+              target.overlay(),
+              target.shortId(collection),
+              collection,
+              docId,
+              stored,
+              before,
+              onViolation);
     }
     if (!collection.indexes().isEmpty()) {
       target

@@ -16,23 +16,25 @@ import org.jspecify.annotations.Nullable;
  *     it; {@code null}: unknown
  * @param fields all other members
  * @param line line of the file in which the document begins, from 1
+ * @param position of the document in the file, in bytes
  */
 record BackupDocument(
     String collection,
     @Nullable DocId formerId,
     @Nullable DocId newId,
     ObjectNode fields,
-    int line) {
+    int line,
+    long position) {
   private static final String FORMER_ID = "_docID";
   private static final String NEW_ID = "_docIDNew";
 
   /** Context keys of errors that contain a DocID. */
   private static final Set<String> DOC_ID_KEYS = Set.of("DocID", "DocumentID");
 
-  static BackupDocument of(String collection, ObjectNode document, int line) {
+  static BackupDocument of(String collection, ObjectNode document, int line, long position) {
     DocId formerId = docId(document, FORMER_ID);
     DocId newId = docId(document, NEW_ID);
-    return new BackupDocument(collection, formerId, newId, document, line);
+    return new BackupDocument(collection, formerId, newId, document, line, position);
   }
 
   static boolean isId(String member) {

@@ -1,6 +1,8 @@
 package io.defradb.db.backup;
 
 import io.defradb.db.StoredDocument;
+import io.defradb.db.identity.DeclaredKey;
+import io.defradb.db.identity.Generations;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
 import io.defradb.document.FieldKind;
@@ -11,11 +13,13 @@ import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.SchemaFieldKind;
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,6 +82,13 @@ final class BackupFields implements FieldKinds {
 
   /** Returns the DocID of a new document with these values. */
   DocId derive(Map<String, Value> values) {
+    if (collection.identity().hasKey()) {
+      Map<String, Value> key =
+          DeclaredKey.of(collection, name -> values.getOrDefault(name, Value.NULL));
+      if (!key.containsValue(Value.NULL)) {
+        return Generations.docId(collection, key, Generations.of(collection, values));
+      }
+    }
     return DocIds.derive(values, this, collection.collectionId());
   }
 
@@ -88,7 +99,28 @@ final class BackupFields implements FieldKinds {
   DocId deriveTwin(Map<String, Value> values, @Nullable DocId formerId) {
     Map<String, Value> distinct = new HashMap<>(values);
     distinct.put("_docID", new Value.Text(formerId == null ? "" : formerId.text()));
-    return derive(distinct);
+    return DocIds.derive(distinct, this, collection.collectionId());
+  }
+
+  /**
+   * Fills the generated fields that have no value. The UUIDs are derived from the document and its
+   * position in the file, so that an import can be repeated.
+   */
+  void generate(Map<String, Value> values, BackupDocument document) {
+    for (String name : collection.identity().generated()) {
+      if (collection.indexOf(name) >= 0 && values.getOrDefault(name, Value.NULL).isNull()) {
+        String seed =
+            name
+                + " "
+                + (document.formerId() == null
+                    ? document.position() + " " + document.fields()
+                    : document.formerId().text());
+        values.put(
+            name,
+            new Value.Text(
+                UUID.nameUUIDFromBytes(seed.getBytes(StandardCharsets.UTF_8)).toString()));
+      }
+    }
   }
 
   /** Replaces relations with their keys. */

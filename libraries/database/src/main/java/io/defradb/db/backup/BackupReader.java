@@ -70,7 +70,7 @@ final class BackupReader implements AutoCloseable {
       return null;
     }
     int line = json.currentTokenLocation().getLineNr();
-    return BackupDocument.of(Objects.requireNonNull(collection), document(json), line);
+    return BackupDocument.of(Objects.requireNonNull(collection), document(json), line, position());
   }
 
   /**
@@ -96,7 +96,7 @@ final class BackupReader implements AutoCloseable {
     String of = Objects.requireNonNull(collection);
     int line = json.currentTokenLocation().getLineNr();
     if (json.currentToken() != JsonToken.START_OBJECT) {
-      return BackupDocument.of(of, document(json), line);
+      return BackupDocument.of(of, document(json), line, position());
     }
     try {
       ObjectNode ids = MAPPER.createObjectNode();
@@ -108,7 +108,7 @@ final class BackupReader implements AutoCloseable {
           json.skipChildren();
         }
       }
-      return BackupDocument.of(of, ids, line);
+      return BackupDocument.of(of, ids, line, position());
     } catch (JacksonException | EOFException broken) {
       throw undecodable(reason(broken, "unexpected EOF"));
     }

@@ -4,6 +4,8 @@ import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter;
 import io.defradb.db.Transaction;
 import io.defradb.db.backup.ImportedDocuments.Imported;
+import io.defradb.db.identity.DeclaredKey;
+import io.defradb.db.identity.KeyFinder;
 import io.defradb.document.DocId;
 import io.defradb.document.FieldKind;
 import io.defradb.document.FieldKinds;
@@ -12,7 +14,9 @@ import io.defradb.document.ValueConverter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.json.PlainJson;
+import io.defradb.schema.DocumentIdentity;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +78,9 @@ final class DocumentImport {
   boolean create(BackupDocument document) throws IOException {
     BackupFields fields = fields(document);
     Map<String, Value> values = values(document, fields);
+    if (fields.collection().identity().hasKey()) {
+      return createByKey(document, fields, values);
+    }
     if (isHereAsExported(document, fields)) {
       note(document, Objects.requireNonNull(document.formerId()));
       return false;
@@ -82,13 +89,10 @@ final class DocumentImport {
     DocId docId = beginning.docId;
     boolean isNew = true;
     try {
-      if (beginning.isTwin) {
-        writer.createByKey(
-            fields.collection(),
-            docId,
-            beginning.values,
-            Map.of(),
-            DocumentWriter.EncryptionChoice.NONE);
+      if (beginning.isTwin
+          || !values.keySet().containsAll(fields.collection().identity().generated())) {
+        writer.createWithId(
+            fields.collection(), docId, beginning.values, DocumentWriter.EncryptionChoice.NONE);
       } else {
         docId =
             writer.create(
@@ -105,13 +109,56 @@ final class DocumentImport {
     } catch (DefraException refused) {
       isNew = false;
       if (changed == null || refused.code() != ErrorCode.DOCUMENT_EXISTS) {
-        throw document.named(
-            new DefraException(
-                refused.code(), "failed to save a new doc to collection", Map.of(), refused));
+        throw notSaved(document, refused);
       }
     }
     note(document, docId);
     return isNew;
+  }
+
+  private boolean createByKey(
+      BackupDocument document, BackupFields fields, Map<String, Value> values) throws IOException {
+    Map<String, Value> linked = withMovedKey(fields, values);
+    try {
+      note(
+          document,
+          writer.create(fields.collection(), linked, DocumentWriter.EncryptionChoice.NONE));
+      return true;
+    } catch (DefraException refused) {
+      if (changed == null
+          || (refused.code() != ErrorCode.DOCUMENT_EXISTS
+              && refused.code() != ErrorCode.KEY_DELETED)) {
+        throw notSaved(document, refused);
+      }
+      DocId docId = byKey(fields, linked);
+      Imported other = imported.findCreated(docId);
+      if (other != null && !document.isOf(other.formerId())) {
+        throw notSaved(document, refused); // the file has two documents with this key
+      }
+      note(document, docId);
+      return false;
+    }
+  }
+
+  /** Translates the references in a key, because {@link #correct} cannot change them later. */
+  private Map<String, Value> withMovedKey(BackupFields fields, Map<String, Value> values)
+      throws IOException {
+    Map<String, Value> moved = moved(fields, values);
+    moved.keySet().retainAll(fields.collection().identity().key());
+    values.forEach(moved::putIfAbsent);
+    return moved;
+  }
+
+  private DocId byKey(BackupFields fields, Map<String, Value> values) {
+    return new KeyFinder(transaction.documents(principal), transaction.local())
+        .find(fields.collection(), DeclaredKey.require(fields.collection(), values))
+        .docId();
+  }
+
+  private static DefraException notSaved(BackupDocument document, DefraException refused) {
+    return document.named(
+        new DefraException(
+            refused.code(), "failed to save a new doc to collection", Map.of(), refused));
   }
 
   private void note(BackupDocument document, DocId docId) throws IOException {
@@ -176,16 +223,8 @@ final class DocumentImport {
    */
   void correct(BackupDocument document) throws IOException {
     BackupFields fields = fields(document);
-    Map<String, Value> moved = new HashMap<>();
     Map<String, Value> values = fields.keys().isEmpty() ? Map.of() : values(document, fields);
-    for (String reference : fields.keys().keySet()) {
-      if (values.get(reference) instanceof Value.Text key) {
-        Imported target = imported.find(new DocId(key.value()));
-        if (target != null && !target.docId().text().equals(key.value())) {
-          moved.put(reference, new Value.Text(target.docId().text()));
-        }
-      }
-    }
+    Map<String, Value> moved = moved(fields, values);
     if (moved.isEmpty()) {
       return;
     }
@@ -199,17 +238,44 @@ final class DocumentImport {
     moved
         .keySet()
         .removeIf(reference -> !Objects.equals(values.get(reference), stored.get(reference)));
+    if (!Collections.disjoint(moved.keySet(), fields.collection().identity().key())) {
+      throw document.named(
+          new DefraException(
+              ErrorCode.INVALID_VALUE,
+              "a key refers to a later document of the file that gets another DocID: put the related"
+                  + " collection first",
+              "Collection",
+              document.collection()));
+    }
     if (!moved.isEmpty()) {
       writer.update(fields.collection(), docId, moved);
     }
+  }
+
+  /** Returns the references whose targets were imported under another DocID, with that DocID. */
+  private Map<String, Value> moved(BackupFields fields, Map<String, Value> values)
+      throws IOException {
+    Map<String, Value> moved = new HashMap<>();
+    for (String reference : fields.keys().keySet()) {
+      if (values.get(reference) instanceof Value.Text key) {
+        Imported target = imported.find(new DocId(key.value()));
+        if (target != null && !target.docId().text().equals(key.value())) {
+          moved.put(reference, new Value.Text(target.docId().text()));
+        }
+      }
+    }
+    return moved;
   }
 
   private DocId docIdHere(BackupDocument document, BackupFields fields, Map<String, Value> values)
       throws IOException {
     DocId name = document.name();
     Imported known = name == null ? null : imported.find(name);
-    return known != null && document.isOf(known.formerId())
-        ? known.docId()
+    if (known != null && document.isOf(known.formerId())) {
+      return known.docId();
+    }
+    return fields.collection().identity().hasKey()
+        ? byKey(fields, values)
         : beginning(document, fields, values).docId;
   }
 
@@ -244,7 +310,12 @@ final class DocumentImport {
       Map<String, Value> values =
           new HashMap<>(ValueConverter.EXACT.document(PlainJson.object(document.fields()), kinds));
       fields.nameByKeys(values);
-      return completed(document, fields, values);
+      Map<String, Value> completed = completed(document, fields, values);
+      DocumentIdentity identity = fields.collection().identity();
+      if (document.newId() == null || !completed.keySet().containsAll(identity.key())) {
+        fields.generate(completed, document); // otherwise it is restored as it was exported
+      }
+      return completed;
     } catch (DefraException invalid) {
       throw document.named(
           new DefraException(

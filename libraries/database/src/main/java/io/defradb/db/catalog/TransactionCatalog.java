@@ -9,6 +9,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.DocumentIdentity;
 import io.defradb.schema.IndexDescription;
 import io.defradb.storage.WriteBatch;
 import java.nio.ByteBuffer;
@@ -162,8 +163,50 @@ public final class TransactionCatalog implements Catalog {
           versions.forEach(version -> all.add(withBuiltIndexes(version)));
           store(all);
           buildNewOneToOneKeys(before);
+          versions.stream()
+              .map(CollectionVersion::collectionId)
+              .distinct()
+              .forEach(collectionId -> shareIdentity(collectionId, before));
           versions.forEach(version -> noteChanged(version.versionId()));
         });
+  }
+
+  /**
+   * Gives all versions of a collection the key and generated fields that any of them has or had,
+   * and indexes the documents by a new key.
+   */
+  private void shareIdentity(String collectionId, CatalogState before) {
+    boolean isNew = !before.shortIds().containsKey(collectionId);
+    DocumentIdentity former =
+        isNew
+            ? DocumentIdentity.NONE
+            : identity(DocumentIdentity.NONE, before.versionsOf(collectionId));
+    DocumentIdentity identity = identity(former, state.versionsOf(collectionId));
+    List<CollectionVersion> lacking =
+        state.versionsOf(collectionId).stream()
+            .filter(version -> !version.identity().equals(identity))
+            .map(version -> version.withIdentity(identity))
+            .toList();
+    if (!lacking.isEmpty()) {
+      store(lacking);
+    }
+    CollectionVersion active = state.activeById().get(collectionId);
+    if (active != null) {
+      identity.check(active);
+      boolean isIndexed = former.hasKey() && before.activeById().containsKey(collectionId);
+      if (identity.hasKey() && !isIndexed) {
+        indexes.buildKeys(overlay, shortId(collectionId), active);
+      }
+    }
+  }
+
+  private static DocumentIdentity identity(
+      DocumentIdentity first, List<CollectionVersion> versions) {
+    DocumentIdentity all = first;
+    for (CollectionVersion version : versions) {
+      all = all.and(version.identity(), version.name());
+    }
+    return all;
   }
 
   /** Indexes and checks the existing links of relations that have become one-to-one. */

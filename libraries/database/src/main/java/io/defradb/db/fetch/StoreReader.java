@@ -6,6 +6,7 @@ import io.defradb.db.DocumentCursor;
 import io.defradb.db.DocumentReader;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.catalog.TransactionCatalog;
+import io.defradb.db.identity.DeclaredKey;
 import io.defradb.db.index.DocumentIndexes;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
@@ -23,10 +24,13 @@ import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexDescription;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyRange;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -228,6 +232,31 @@ public final class StoreReader implements DocumentReader {
   }
 
   @Override
+  public DocumentCursor byKey(CollectionVersion collection, Map<String, Value> key) {
+    if (migrations.areFor(collection)) {
+      return scan(collection, null, false);
+    }
+    DocId base = DeclaredKey.docId(collection, key);
+    var docIds = new TreeSet<>(aliasIds(collection, base));
+    docIds.add(base);
+    return byDocIds(collection, docIds.iterator(), false);
+  }
+
+  @Override
+  public List<StoredDocument> aliases(CollectionVersion collection, DocId base) {
+    List<StoredDocument> aliases = new ArrayList<>();
+    aliasIds(collection, base)
+        .forEach(docId -> get(collection, docId, false).ifPresent(aliases::add));
+    return aliases;
+  }
+
+  private List<DocId> aliasIds(CollectionVersion collection, DocId base) {
+    return indexes
+        .declaredKeys()
+        .aliases(overlay, catalog.shortId(collection.collectionId()), base, Integer.MAX_VALUE);
+  }
+
+  @Override
   public List<DocId> referring(CollectionVersion collection, String keyField, DocId target) {
     int shortId = catalog.shortId(collection.collectionId());
     int number = StoredFields.number(collection, keyField);
@@ -249,7 +278,11 @@ public final class StoreReader implements DocumentReader {
     if (found == null) {
       return scan(collection, null, isDeletedShown);
     }
-    Iterator<DocId> docIds = found.iterator();
+    return byDocIds(collection, found.iterator(), isDeletedShown);
+  }
+
+  private DocumentCursor byDocIds(
+      CollectionVersion collection, Iterator<DocId> docIds, boolean isDeletedShown) {
     return new DocumentCursor() {
       @Override
       public @Nullable StoredDocument next() {

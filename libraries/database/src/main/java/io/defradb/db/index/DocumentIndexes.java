@@ -37,11 +37,17 @@ public final class DocumentIndexes {
 
   private final IndexKeys keys;
   private final SystemIndexes hidden;
+  private final KeyIndex declaredKeys;
   private final SortedFieldIndexes orders = new SortedFieldIndexes();
 
   public DocumentIndexes(IndexKeys keys) {
     this.keys = keys;
     this.hidden = new SystemIndexes(keys);
+    this.declaredKeys = new KeyIndex(keys);
+  }
+
+  public KeyIndex declaredKeys() {
+    return declaredKeys;
   }
 
   /** Returns the built-in indexes of every collection. */

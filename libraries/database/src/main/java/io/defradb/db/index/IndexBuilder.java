@@ -84,6 +84,26 @@ public final class IndexBuilder {
     }
   }
 
+  /**
+   * Indexes the existing documents by the key that their collection declares.
+   *
+   * @throws DefraException UNIQUE_VIOLATION if two documents have the same key
+   */
+  public void buildKeys(Overlay overlay, int collection, CollectionVersion version) {
+    overlay.noteRead(ColumnFamilies.STATE, DocumentKey.prefix(collection));
+    drop(overlay, collection, KeyIndex.ID);
+    try (Cursor documents = overlay.cursor(ColumnFamilies.STATE, DocumentKey.range(collection))) {
+      while (documents.next()) {
+        overlay.spillIfFull();
+        DocId docId = DocumentKey.docId(documents.key());
+        Map<String, Bytes> values = KeyIndex.values(version, documents.value());
+        indexes
+            .declaredKeys()
+            .update(overlay, collection, version, docId, null, values, IndexBuilder::refuse);
+      }
+    }
+  }
+
   private void add(
       Overlay overlay,
       int collection,

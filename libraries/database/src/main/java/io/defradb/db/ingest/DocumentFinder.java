@@ -4,6 +4,8 @@ import io.defradb.db.DocumentCursor;
 import io.defradb.db.DocumentReader;
 import io.defradb.db.LocalState;
 import io.defradb.db.StoredDocument;
+import io.defradb.db.identity.KeyFinder;
+import io.defradb.db.identity.KeyFinder.Found;
 import io.defradb.document.DocId;
 import io.defradb.document.Value;
 import io.defradb.schema.CollectionVersion;
@@ -12,28 +14,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the document that a record ingested from an external source, such as Kafka, refers to: by
  * document ID, business key or unique index.
  */
 final class DocumentFinder {
-  /**
-   * The result of a search.
-   *
-   * @param docId of the document, or of the one that a create would add
-   * @param live the active document, or {@code null} if there is none
-   * @param generation that of the active document, or of the one that a create would add
-   */
-  record Found(DocId docId, @Nullable StoredDocument live, long generation) {}
 
   private final DocumentReader documents;
-  private final LocalState local;
+  private final KeyFinder keys;
 
   DocumentFinder(DocumentReader documents, LocalState local) {
     this.documents = documents;
-    this.local = local;
+    this.keys = new KeyFinder(documents, local);
   }
 
   Found byDocId(IngestCollection collection, DocId docId) {
@@ -42,37 +35,24 @@ final class DocumentFinder {
   }
 
   /**
-   * Finds the active document of a business key, or the next free generation. Generations above the
-   * recorded one are checked, too, because some documents were written without recording theirs.
-   */
-  private Found byKey(IngestCollection collection, Map<String, Value> key) {
-    String collectionId = collection.version().collectionId();
-    DocId base = Generations.docId(key, 0, collection.kinds(), collectionId);
-    long generation = collection.hasGenerations() ? Generations.highest(local, base) : 0;
-    while (true) {
-      DocId docId =
-          generation == 0
-              ? base
-              : Generations.docId(key, generation, collection.kinds(), collectionId);
-      StoredDocument stored = documents.get(collection.version(), docId, true).orElse(null);
-      if (stored == null || !stored.isDeleted()) {
-        return new Found(docId, stored, generation);
-      }
-      generation++;
-      if (!collection.hasGenerations()) {
-        return new Found(docId, null, generation);
-      }
-    }
-  }
-
-  /**
-   * Finds a document like {@link #byKey(IngestCollection, Map)}.
+   * Finds the active document of a business key, or the next free generation.
    *
    * @param isByIndex whether to search the unique index on exactly the key's fields first
    */
   Found byKey(IngestCollection collection, Map<String, Value> key, boolean isByIndex) {
+    CollectionVersion version = collection.version();
+    if (version.identity().isKey(key.keySet())) {
+      return keys.find(version, key);
+    }
+    if (version.identity().hasKey() && !isByIndex) {
+      throw IngestCollection.invalidKey(
+          "the key of the record is not the key that the collection declares: use its fields, or"
+              + " match by a unique index",
+          "Key",
+          String.join(",", version.identity().key()));
+    }
     StoredDocument indexed = isByIndex ? byIndex(collection, key).orElse(null) : null;
-    return indexed == null ? byKey(collection, key) : new Found(indexed.docId(), indexed, 0);
+    return indexed == null ? keys.find(version, key) : new Found(indexed.docId(), indexed, 0);
   }
 
   /**
@@ -82,13 +62,7 @@ final class DocumentFinder {
    */
   Optional<StoredDocument> predecessor(
       IngestCollection collection, Map<String, Value> key, Found free) {
-    if (free.generation() == 0) {
-      return Optional.empty();
-    }
-    CollectionVersion version = collection.version();
-    DocId docId =
-        Generations.docId(key, free.generation() - 1, collection.kinds(), version.collectionId());
-    return documents.get(version, docId, true);
+    return keys.predecessor(collection.version(), key, free.generation());
   }
 
   /** Finds the active document through a unique index on exactly the key's fields. */

@@ -3,7 +3,7 @@ package io.defradb.db.ingest;
 import io.defradb.db.DocumentCursor;
 import io.defradb.db.DocumentReader;
 import io.defradb.db.StoredDocument;
-import io.defradb.db.ingest.DocumentFinder.Found;
+import io.defradb.db.identity.KeyFinder.Found;
 import io.defradb.document.DocId;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;

@@ -1,11 +1,12 @@
 package io.defradb.db.ingest;
 
+import io.defradb.crdt.Counter;
 import io.defradb.crdt.CrdtType;
 import io.defradb.db.Catalog;
-import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.db.identity.DeclaredKey;
+import io.defradb.db.identity.Generations;
 import io.defradb.db.keys.StoredFields;
 import io.defradb.document.DocumentJson;
-import io.defradb.document.FieldKind;
 import io.defradb.document.FieldKinds;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;
@@ -13,10 +14,9 @@ import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.DocumentIdentity;
 import io.defradb.schema.IndexDescription;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -25,13 +25,11 @@ import java.util.Optional;
  * the records' JSON keys and values against it. Not thread-safe.
  */
 final class IngestCollection {
-  /** The field that distinguishes the generations of a key. */
-  static final String GENERATION = "generation";
 
   private final CollectionVersion version;
   private final Map<String, Integer> positions = new HashMap<>();
   private final FieldKinds kinds;
-  private final List<CollectionField> withDefault = new ArrayList<>();
+
   private final boolean hasGenerations;
 
   IngestCollection(CollectionVersion version) {
@@ -40,9 +38,6 @@ final class IngestCollection {
       CollectionField field = version.fields().get(i);
       if (field.isStored()) {
         positions.put(field.name(), i);
-        if (field.defaultValue() != null && !field.defaultValue().isNull()) {
-          withDefault.add(field);
-        }
       }
     }
     this.kinds =
@@ -50,12 +45,7 @@ final class IngestCollection {
           Integer at = positions.get(name);
           return at == null ? null : StoredFields.kind(version.fields().get(at));
         };
-    this.hasGenerations =
-        version
-            .field(GENERATION)
-            .filter(field -> field.isStored() && StoredFields.kind(field) == FieldKind.INT)
-            .filter(field -> !field.crdt().isCounter())
-            .isPresent();
+    this.hasGenerations = Generations.areCounted(version);
   }
 
   CollectionVersion version() {
@@ -66,23 +56,13 @@ final class IngestCollection {
     return kinds;
   }
 
+  /** Returns whether the DocIDs of new documents are derived from other fields than these. */
+  boolean declaresOtherKey(Map<String, Value> key) {
+    return version.identity().hasKey() && !version.identity().isKey(key.keySet());
+  }
+
   boolean hasGenerations() {
     return hasGenerations;
-  }
-
-  /** Returns the stored fields that have a default value. */
-  List<CollectionField> withDefault() {
-    return withDefault;
-  }
-
-  /**
-   * Returns the stored fields whose first blocks must be encrypted: a chain that begins unencrypted
-   * stays unencrypted.
-   */
-  List<String> encryptedBy(EncryptionChoice choice) {
-    return choice.isWholeDocument()
-        ? List.copyOf(positions.keySet())
-        : List.copyOf(choice.fields());
   }
 
   /** Returns the index of the field in the collection's fields. */
@@ -114,22 +94,13 @@ final class IngestCollection {
     }
     key.forEach(
         (name, value) -> {
-          if (!canBeKey(field(name), value)) {
+          if (value.isNull()
+              || !DocumentIdentity.canBeKey(field(name))
+              || DeclaredKey.hasOffset(version, name, value)) {
             throw invalidKey("field cannot be part of a key", "Field", name);
           }
         });
     return key;
-  }
-
-  private static boolean canBeKey(CollectionField field, Value value) {
-    if (value.isNull() || field.crdt().isCounter() || field.name().equals(GENERATION)) {
-      return false;
-    }
-    return switch (StoredFields.kind(field)) {
-      case ID, BOOLEAN, INT, STRING -> true;
-      case DATE_TIME -> value instanceof Value.Text text && text.value().endsWith("Z");
-      default -> false;
-    };
   }
 
   /** Parses the values to set. Rejects counters, which can only be incremented. */
@@ -158,17 +129,8 @@ final class IngestCollection {
       }
     }
     var amounts = new HashMap<>(increments);
-    amounts.values().removeIf(IngestCollection::isZero);
+    amounts.values().removeIf(Counter::isZero);
     return amounts;
-  }
-
-  private static boolean isZero(Value amount) {
-    return switch (amount.type()) {
-      case INT -> ((Value.Int) amount).value() == 0;
-      case FLOAT64 -> ((Value.Float64) amount).value() == 0;
-      case FLOAT32 -> ((Value.Float32) amount).value() == 0;
-      case NULL, BOOL, TEXT, LIST, MAP -> false;
-    };
   }
 
   /** Returns the unique index on exactly these fields, in any order. */

@@ -1,34 +1,29 @@
 package io.defradb.db.ingest;
 
 import io.defradb.acp.Principal;
-import io.defradb.crdt.Counter;
 import io.defradb.db.DocumentReader;
 import io.defradb.db.DocumentWriter;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
-import io.defradb.db.ingest.DocumentFinder.Found;
+import io.defradb.db.identity.KeyFinder.Found;
 import io.defradb.db.ingest.IngestOperation.ByDocId;
 import io.defradb.db.ingest.IngestOperation.ByKey;
 import io.defradb.db.ingest.IngestOperation.Kind;
 import io.defradb.db.ingest.IngestResult.Outcome;
 import io.defradb.db.ingest.IngestResult.Status;
-import io.defradb.db.keys.StoredFields;
 import io.defradb.document.DocId;
-import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
-import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.DocumentIdentity;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +39,7 @@ final class OperationApplier {
   private final KeyChanges keyChanges;
   private final DuplicateRowCheck duplicates;
   private final DocumentReader documents;
-  private final Referrers referrers;
+
   private final Map<String, IngestCollection> collections = new HashMap<>();
 
   OperationApplier(
@@ -60,7 +55,6 @@ final class OperationApplier {
     this.tables = new SourceTables(entries, documents, partition);
     this.keyChanges = new KeyChanges(entries);
     this.duplicates = new DuplicateRowCheck(finder, snapshot.documents(principal));
-    this.referrers = new Referrers(transaction.catalog(), documents, writer);
   }
 
   Outcome apply(IngestOperation operation) {
@@ -249,46 +243,20 @@ final class OperationApplier {
       Map<String, Value> key,
       Found found,
       Map<String, Value> document) {
-    if (found.generation() > 0 && !collection.hasGenerations()) {
-      throw new DefraException(
-          ErrorCode.KEY_DELETED,
-          "the document of this key was deleted, and the collection has no Int field generation",
-          "DocID",
-          found.docId());
-    }
+    CollectionVersion version = collection.version();
     Map<String, Value> increments = increments(operation, collection);
-    var first = new LinkedHashMap<>(key);
-    if (found.generation() > 0) {
-      first.put(IngestCollection.GENERATION, new Value.Int(found.generation()));
-    }
-    var rest = new LinkedHashMap<String, Value>();
-    for (CollectionField field : collection.withDefault()) {
-      Value given = document.get(field.name());
-      if (first.putIfAbsent(field.name(), Value.NULL) == null && given == null) {
-        rest.put(field.name(), Objects.requireNonNull(field.defaultValue()));
+    DocId docId = found.docId();
+    if (collection.declaresOtherKey(key)) {
+      document.putAll(key);
+      docId = writer.create(version, document, operation.encryption());
+      if (!increments.isEmpty()) {
+        writer.update(version, docId, increments);
       }
+    } else {
+      var free = new DocumentWriter.FreeKey(key, found.generation(), docId);
+      writer.createByKey(version, free, document, increments, operation.encryption());
     }
-    collection
-        .encryptedBy(operation.encryption())
-        .forEach(name -> first.putIfAbsent(name, Value.NULL));
-    document.forEach(
-        (name, value) -> {
-          if (!value.isNull()) {
-            rest.put(name, value);
-          }
-        });
-    increments.forEach((name, amount) -> rest.merge(name, amount, adder(collection, name)));
-    writer.createByKey(collection.version(), found.docId(), first, rest, operation.encryption());
-    finder
-        .predecessor(collection, key, found)
-        .ifPresent(deleted -> referrers.move(collection.version(), deleted.docId(), found.docId()));
-    return new Outcome(operation.offset(), Status.CREATED, found.docId());
-  }
-
-  private static BinaryOperator<Value> adder(IngestCollection collection, String name) {
-    CollectionField field = collection.field(name);
-    FieldKind kind = StoredFields.kind(field);
-    return (current, amount) -> Counter.add(field.crdt(), kind, current, amount);
+    return new Outcome(operation.offset(), Status.CREATED, docId);
   }
 
   /** Updates a document. Writes only values that differ from the stored ones. */
@@ -336,7 +304,7 @@ final class OperationApplier {
                     related(collection, relation, relatedKey)));
     if (collection.hasGenerations()) {
       document.remove(
-          IngestCollection.GENERATION); // set by this node; a later change event contains it
+          DocumentIdentity.GENERATION); // set by this node; a later change event contains it
     }
     key.forEach(
         (name, value) -> {
@@ -359,6 +327,12 @@ final class OperationApplier {
             collection.related(relation, transaction.catalog()), this::collection);
     Map<String, Value> key = target.parseKey(json);
     Found found = finder.byKey(target, key, target.uniqueIndexOn(key).isPresent());
+    if (found.live() == null && target.declaresOtherKey(key)) {
+      throw IngestCollection.invalidKey(
+          "the related document does not exist yet: refer to it by its declared key",
+          "Relation",
+          relation);
+    }
     return new Value.Text(found.docId().text());
   }
 

@@ -5,6 +5,8 @@ import io.defradb.crdt.Counter;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
+import io.defradb.db.identity.DeclaredKey;
+import io.defradb.db.identity.KeyFinder;
 import io.defradb.db.keys.StoredFields;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
@@ -38,6 +40,30 @@ public record JsonDocuments(
     Map<String, Value> document = ValueConverter.EXACT.document(input, new JsonFields(collection));
     JsonFields.requireNoDocId(document);
     return transaction.writer(principal).create(collection, document, EncryptionChoice.NONE);
+  }
+
+  /** Creates a document, or gives the one with its key these values. Counters are totals. */
+  public DocId upsert(@Nullable Object input) {
+    return upsert(
+        ValueConverter.EXACT.document(input, new JsonFields(collection)), EncryptionChoice.NONE);
+  }
+
+  /** Upserts converted values. The encryption applies only if the document is new. */
+  public DocId upsert(Map<String, Value> document, EncryptionChoice encryption) {
+    JsonFields.requireNoDocId(document);
+    return transaction
+        .writer(principal)
+        .upsert(collection, document, encryption, stored -> differences(stored, document));
+  }
+
+  /** Returns the document that has the key among these values, like {@link #get}. */
+  public Optional<JsonWriter> getByKey(@Nullable Object input) {
+    Map<String, Value> key =
+        DeclaredKey.require(
+            collection, ValueConverter.EXACT.document(input, new JsonFields(collection)));
+    var finder = new KeyFinder(transaction.documents(principal), transaction.local());
+    return Optional.ofNullable(finder.find(collection, key).live())
+        .map(document -> DocumentPrinter.print(collection, document));
   }
 
   /**

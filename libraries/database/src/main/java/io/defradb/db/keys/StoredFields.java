@@ -1,6 +1,7 @@
 package io.defradb.db.keys;
 
 import io.defradb.document.FieldKind;
+import io.defradb.document.FieldKinds;
 import io.defradb.document.ValueCbor;
 import io.defradb.multiformats.Bytes;
 import io.defradb.schema.CollectionField;
@@ -25,6 +26,12 @@ public final class StoredFields {
   /** Returns the kind of a field's stored value; a relation stores the other document's ID. */
   public static FieldKind kind(CollectionField field) {
     return field.kind() instanceof SchemaFieldKind.Scalar scalar ? scalar.kind() : FieldKind.ID;
+  }
+
+  /** Returns the kinds of the fields that documents store. */
+  public static FieldKinds kinds(CollectionVersion version) {
+    return name ->
+        version.field(name).filter(CollectionField::isStored).map(StoredFields::kind).orElse(null);
   }
 
   /** Returns the number of a field, or -1 if the version stores no such field. */

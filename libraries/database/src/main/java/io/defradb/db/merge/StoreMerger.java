@@ -15,7 +15,7 @@ import io.defradb.db.UnshownField;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.CollectionApplier;
 import io.defradb.db.apply.Commit;
-import io.defradb.db.ingest.Generations;
+import io.defradb.db.identity.Generations;
 import io.defradb.db.keys.BlockLocation;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentRecord;

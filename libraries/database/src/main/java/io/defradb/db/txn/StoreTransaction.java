@@ -17,6 +17,7 @@ import io.defradb.db.catalog.CatalogState;
 import io.defradb.db.catalog.TransactionCatalog;
 import io.defradb.db.fetch.StoreCommits;
 import io.defradb.db.fetch.StoreReader;
+import io.defradb.db.identity.KeyFinder;
 import io.defradb.db.index.IndexBuilder;
 import io.defradb.db.keys.BlockLocation;
 import io.defradb.db.keys.ColumnFamilies;
@@ -214,7 +215,13 @@ final class StoreTransaction implements Transaction {
 
   @Override
   public DocumentWriter writer(Principal principal) {
-    return new StoreWriter(target, local(), database.settings(), access, principal, migrations());
+    return new StoreWriter(
+        target,
+        new KeyFinder(documents(principal), local()),
+        database.settings(),
+        access,
+        principal,
+        migrations());
   }
 
   @Override

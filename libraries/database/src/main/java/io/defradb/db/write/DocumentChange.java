@@ -38,18 +38,8 @@ final class DocumentChange {
   private final List<DagLink> links = new ArrayList<>();
   private final DeltaKeys.@Nullable DeltaKey documentKey;
 
-  /**
-   * The objects needed to create blocks.
-   *
-   * @param signsFields whether a field's first block is signed in addition to the commit that links
-   *     to it
-   */
-  record Tools(
-      BlockFactory blocks,
-      WriteRandom random,
-      DeltaKeys keys,
-      ChainKeys chainKeys,
-      boolean signsFields) {}
+  /** The objects needed to create blocks. */
+  record Tools(BlockFactory blocks, DeltaKeys keys, ChainKeys chainKeys) {}
 
   /**
    * Begins a change.
@@ -92,9 +82,10 @@ final class DocumentChange {
     this.documentKey = encryption.isWholeDocument() ? tools.keys().create(docId, null) : null;
   }
 
-  /** Begins the second commit of a new document, after {@link #finish}. */
+  /** Begins the next commit of a new document, after {@link #commit}. */
   DocumentChange next() {
-    if (!collection.isBranchable()) { // otherwise the collection's commit is between the two
+    // The commit of a branchable collection is between the two.
+    if (isCreate && !collection.isBranchable()) {
       applier.coverCreate();
     }
     return new DocumentChange(
@@ -126,16 +117,27 @@ final class DocumentChange {
         });
   }
 
-  void writeFields(Iterable<FieldInput.Written> fields) {
+  /** Creates and applies a commit that writes the fields and gives the document a status. */
+  void commit(Iterable<FieldInput.Written> fields, long status, CommitStyle style) {
+    writeFields(fields, style);
+    finish(status, style);
+  }
+
+  /** See {@link DocumentApplier#skipKeyCheck}. */
+  void skipKeyCheck() {
+    applier.skipKeyCheck();
+  }
+
+  private void writeFields(Iterable<FieldInput.Written> fields, CommitStyle style) {
     List<Block> made = new ArrayList<>();
     List<Boolean> signed = new ArrayList<>();
     List<Bytes> plain = new ArrayList<>();
     List<String> names = new ArrayList<>();
     for (FieldInput.Written field : fields) {
       Bytes data = Bytes.wrap(ValueCbor.encode(field.kind(), field.value()));
-      Block block = fieldBlock(field, data);
+      Block block = fieldBlock(field, data, style);
       made.add(block);
-      signed.add(tools.signsFields() && block.delta().priority() == 1);
+      signed.add(style.signsFields() && block.delta().priority() == 1);
       plain.add(data);
       names.add(field.field().name());
     }
@@ -148,7 +150,7 @@ final class DocumentChange {
     }
   }
 
-  private Block fieldBlock(FieldInput.Written field, Bytes plain) {
+  private Block fieldBlock(FieldInput.Written field, Bytes plain, CommitStyle style) {
     HeadSet heads = applier.state().heads(field.number());
     String name = field.field().name();
     DeltaKeys.DeltaKey key = deltaKey(name, heads);
@@ -156,10 +158,10 @@ final class DocumentChange {
     long height = heads.nextHeight();
     Delta delta;
     if (field.crdt().isCounter()) {
-      long nonce = isCreate ? 0 : tools.random().counterNonce();
-      delta = new Delta.Counter(docId, name, height, nonce, collection.versionId(), data);
+      long nonce = style.nonces().getAsLong();
+      delta = new Delta.Counter(docId, name, height, nonce, style.versionId(), data);
     } else {
-      delta = new Delta.Lww(docId, name, height, collection.versionId(), data);
+      delta = new Delta.Lww(docId, name, height, style.versionId(), data);
     }
     return new Block(delta, heads.cids(), List.of(), key == null ? null : key.cid(), null);
   }
@@ -179,18 +181,18 @@ final class DocumentChange {
   /**
    * Creates and applies the composite, and the collection's commit if the collection has a chain.
    */
-  void finish(long status) {
+  private void finish(long status, CommitStyle style) {
     HeadSet heads = applier.state().heads();
     DeltaKeys.DeltaKey key = isCreate ? documentKey : tools.chainKeys().inherited(heads.heads());
     links.sort(Comparator.comparing(DagLink::cid));
     var composite =
         new Block(
-            new Delta.Composite(docId, heads.nextHeight(), collection.versionId(), status),
+            new Delta.Composite(docId, heads.nextHeight(), style.versionId(), status),
             heads.cids(),
             links,
             key == null ? null : key.cid(),
             null);
-    BlockFactory.Made made = tools.blocks().make(composite, true);
+    BlockFactory.Made made = tools.blocks().make(composite, style.isSigned());
     made.addTo(blocks);
     applier.finish(made.cid(), composite, blocks, tools.blocks().did(), List.of());
     if (collection.isBranchable()) {

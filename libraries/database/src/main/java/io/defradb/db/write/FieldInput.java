@@ -48,6 +48,12 @@ final class FieldInput {
     return written;
   }
 
+  static Map<String, Value> values(Map<String, Written> fields) {
+    Map<String, Value> values = new LinkedHashMap<>();
+    fields.forEach((name, field) -> values.put(name, field.value()));
+    return values;
+  }
+
   private static Written resolve(CollectionVersion version, String name, Value value) {
     for (int i = 0; i < version.fields().size(); i++) {
       CollectionField field = version.fields().get(i);

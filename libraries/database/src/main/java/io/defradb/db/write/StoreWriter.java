@@ -7,11 +7,14 @@ import io.defradb.crdt.Counter;
 import io.defradb.crdt.Delta;
 import io.defradb.db.Catalog;
 import io.defradb.db.DocumentWriter;
-import io.defradb.db.LocalState;
+import io.defradb.db.StoredDocument;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.CommitList;
+import io.defradb.db.identity.DeclaredKey;
+import io.defradb.db.identity.Generations;
+import io.defradb.db.identity.KeyFinder;
+import io.defradb.db.identity.Referrers;
 import io.defradb.db.index.DocumentIndexes;
-import io.defradb.db.ingest.Generations;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.DocumentRecord;
@@ -30,8 +33,10 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionVersion;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
@@ -42,7 +47,8 @@ import java.util.function.Function;
 public final class StoreWriter implements DocumentWriter {
   private final ApplyContext target;
   private final Overlay overlay;
-  private final LocalState local;
+  private final KeyFinder finder;
+  private final WriteRandom random;
   private final Catalog catalog;
   private final DocumentAccess access;
   private final Principal principal;
@@ -72,14 +78,15 @@ public final class StoreWriter implements DocumentWriter {
 
   public StoreWriter(
       ApplyContext target,
-      LocalState local,
+      KeyFinder finder,
       WriteSettings settings,
       DocumentAccess access,
       Principal principal,
       Migrations migrations) {
     this.migrations = migrations;
     this.target = target;
-    this.local = local;
+    this.finder = finder;
+    this.random = settings.random();
     this.overlay = target.overlay();
     this.catalog = target.catalog();
     this.access = access;
@@ -89,50 +96,149 @@ public final class StoreWriter implements DocumentWriter {
     var keys = new DeltaKeys(overlay, settings.random());
     this.tools =
         new DocumentChange.Tools(
-            settings.blocks(),
-            settings.random(),
-            keys,
-            new ChainKeys(overlay, target.commits(), keys),
-            signsFields(target.origin()));
+            settings.blocks(), keys, new ChainKeys(overlay, target.commits(), keys));
   }
 
   /**
-   * Returns whether the first block of each field is signed in addition to the commit. The Go node
-   * does so, and the same mutation must result in the same CIDs on every node. Only this node
-   * ingests records, so these get the commit's signature alone, which covers the field blocks by
-   * their CIDs ({@code docs/decisions}, 0019).
+   * Returns the style of an ordinary commit. It signs the first block of each field as the Go node
+   * does, because the same mutation must result in the same CIDs on every node. Ingested records
+   * get the commit's signature alone, which covers the field blocks by their CIDs ({@code
+   * docs/decisions}, 0019).
    */
-  private static boolean signsFields(Origin origin) {
-    return !(origin instanceof Origin.Ingest);
+  private CommitStyle style(CollectionVersion collection, boolean isCreate) {
+    boolean signsFields = !(target.origin() instanceof Origin.Ingest);
+    return new CommitStyle(
+        collection.versionId(), true, signsFields, isCreate ? () -> 0 : random::counterNonce);
   }
 
   @Override
   public DocId create(
       CollectionVersion collection, Map<String, Value> given, EncryptionChoice encryption) {
-    Map<String, FieldInput.Written> fields = FieldInput.resolve(collection, given, true);
+    if (collection.identity().hasKey()) {
+      return upsert(
+          collection,
+          given,
+          encryption,
+          stored -> {
+            throw new DefraException(
+                ErrorCode.DOCUMENT_EXISTS,
+                "a document with this key already exists: update or upsert it",
+                "Key",
+                String.join(",", collection.identity().key()),
+                "DocID",
+                stored.docId());
+          });
+    }
+    Map<String, FieldInput.Written> fields =
+        FieldInput.resolve(collection, withGenerated(collection, given), true);
     fields.putAll(vectors(collection, fields, name -> Value.NULL));
-    Map<String, Value> values = new LinkedHashMap<>();
-    fields.forEach((name, field) -> values.put(name, field.value()));
+    Map<String, Value> values = FieldInput.values(fields);
     DocId docId = DocIds.derive(values, kinds(fields), collection.collectionId());
-    create(collection, docId, values, fields, Map.of(), encryption);
+    create(
+        collection,
+        docId,
+        values,
+        List.of(new NewCommit(fields, style(collection, true))),
+        encryption,
+        false);
     return docId;
+  }
+
+  @Override
+  public void createWithId(
+      CollectionVersion collection,
+      DocId docId,
+      Map<String, Value> values,
+      EncryptionChoice encryption) {
+    Map<String, FieldInput.Written> fields = FieldInput.resolve(collection, values, true);
+    List<NewCommit> planned =
+        new ArrayList<>(List.of(new NewCommit(fields, style(collection, true))));
+    Map<String, FieldInput.Written> vectors = vectors(collection, fields, name -> Value.NULL);
+    if (!vectors.isEmpty()) {
+      planned.add(new NewCommit(vectors, style(collection, false)));
+    }
+    create(collection, docId, values, planned, encryption, false);
+  }
+
+  @Override
+  public DocId upsert(
+      CollectionVersion collection,
+      Map<String, Value> given,
+      EncryptionChoice encryption,
+      Function<StoredDocument, Map<String, Value>> changes) {
+    Map<String, Value> values = completed(collection, given);
+    Map<String, Value> key = DeclaredKey.require(collection, values);
+    KeyFinder.Found found = finder.find(collection, key);
+    if (found.live() == null) {
+      FreeKey free =
+          Generations.choose(
+              collection, new FreeKey(key, found.generation(), found.docId()), values);
+      createKeyed(collection, free, values, Map.of(), encryption);
+      return free.docId();
+    }
+    Map<String, Value> changed = changes.apply(found.live());
+    if (!changed.isEmpty()) {
+      update(collection, found.docId(), changed);
+    }
+    return found.docId();
   }
 
   @Override
   public void createByKey(
       CollectionVersion collection,
-      DocId docId,
-      Map<String, Value> key,
-      Map<String, Value> rest,
+      FreeKey key,
+      Map<String, Value> values,
+      Map<String, Value> increments,
       EncryptionChoice encryption) {
-    Map<String, FieldInput.Written> first = FieldInput.resolve(collection, key, true);
-    Map<String, FieldInput.Written> second = FieldInput.resolve(collection, rest, false);
+    Map<String, Value> all = new LinkedHashMap<>(values);
+    all.putAll(key.values());
+    createKeyed(collection, key, completed(collection, all), increments, encryption);
+  }
+
+  /** Creates the document of a key from all its values; changes the map. */
+  private void createKeyed(
+      CollectionVersion collection,
+      FreeKey key,
+      Map<String, Value> values,
+      Map<String, Value> increments,
+      EncryptionChoice encryption) {
+    Map<String, Value> content = Generations.content(collection, key);
+    values.values().removeIf(Value::isNull);
     if (!collection.vectorEmbeddings().isEmpty()) {
-      Map<String, FieldInput.Written> all = new LinkedHashMap<>(first);
-      all.putAll(second);
-      second.putAll(vectors(collection, all, name -> Value.NULL));
+      values.putAll(
+          embeddings.made(
+              collection, FieldInput.resolve(collection, values, false), name -> Value.NULL));
     }
-    create(collection, docId, key, first, second, encryption);
+    content.keySet().forEach(values::remove);
+    List<NewCommit> planned =
+        new KeyedCommits(collection, catalog, random, encryption).of(content, values, increments);
+    // The search for the key has not seen documents that a policy or a lens hides.
+    boolean isKeyChecked =
+        key.generation() == 0 && collection.policy() == null && !migrations.areFor(collection);
+    create(collection, key.docId(), content, planned, encryption, isKeyChecked);
+    finder
+        .predecessor(collection, key.values(), key.generation())
+        .ifPresent(
+            deleted ->
+                new Referrers(catalog, finder.documents(), this)
+                    .move(collection, deleted.docId(), key.docId()));
+  }
+
+  /** Returns a new document's values by their stored names, with defaults and generated values. */
+  private Map<String, Value> completed(CollectionVersion collection, Map<String, Value> given) {
+    return FieldInput.values(
+        FieldInput.resolve(collection, withGenerated(collection, given), true));
+  }
+
+  private Map<String, Value> withGenerated(CollectionVersion collection, Map<String, Value> given) {
+    Map<String, Value> values = given;
+    for (String name : collection.identity().generated()) {
+      if (collection.indexOf(name) >= 0 && given.getOrDefault(name, Value.NULL).isNull()) {
+        values = new LinkedHashMap<>(values);
+        values.put(name, new Value.Text(random.uuid().toString()));
+      }
+    }
+    return values;
   }
 
   private static FieldKinds kinds(Map<String, FieldInput.Written> fields) {
@@ -143,16 +249,16 @@ public final class StoreWriter implements DocumentWriter {
    * Creates a document.
    *
    * @param content the values from which the DocID is derived
-   * @param fields the same values as stored fields
-   * @param rest fields of a second commit; if empty, there is none
+   * @param isKeyChecked see {@link DocumentChange#skipKeyCheck}
    */
   private void create(
       CollectionVersion collection,
       DocId docId,
       Map<String, Value> content,
-      Map<String, FieldInput.Written> fields,
-      Map<String, FieldInput.Written> rest,
-      EncryptionChoice encryption) {
+      List<NewCommit> planned,
+      EncryptionChoice encryption,
+      boolean isKeyChecked) {
+    Map<String, FieldInput.Written> fields = planned.get(0).fields();
     byte[] key = key(collection, docId);
     byte[] stored = overlay.get(ColumnFamilies.STATE, key);
     if (stored != null || isOwnerMissing(collection, docId)) {
@@ -166,20 +272,20 @@ public final class StoreWriter implements DocumentWriter {
     }
     requireWritable();
     checkEncryption(collection, encryption);
-    RelationRules.check(target, collection, docId, fields.values());
-    RelationRules.check(target, collection, docId, rest.values());
+    planned.forEach(it -> RelationRules.check(target, collection, docId, it.fields().values()));
     atomically(
         () -> {
           var change = new DocumentChange(tools, target, collection, docId, key, null, encryption);
-          change.writeFields(fields.values());
-          change.finish(Delta.Composite.ACTIVE);
-          if (!rest.isEmpty()) {
-            DocumentChange second = change.next();
-            second.writeFields(rest.values());
-            second.finish(Delta.Composite.ACTIVE);
+          for (int i = 0; i < planned.size(); i++) {
+            change = i == 0 ? change : change.next();
+            change.commit(
+                planned.get(i).fields().values(), Delta.Composite.ACTIVE, planned.get(i).style());
+          }
+          if (isKeyChecked) {
+            change.skipKeyCheck();
           }
           change.store();
-          Generations.note(local, content, kinds(fields), collection.collectionId());
+          Generations.note(finder.local(), content, kinds(fields), collection.collectionId());
           access.registerCreated(principal, collection, docId); // unowned documents are public
         });
   }
@@ -263,8 +369,10 @@ public final class StoreWriter implements DocumentWriter {
     Map<String, FieldInput.Written> fields = FieldInput.resolve(collection, changes, false);
     var before = new RecordView(stored);
     for (FieldInput.Written field : fields.values()) {
-      if (field.crdt().isCounter()) {
-        String name = field.field().name();
+      String name = field.field().name();
+      if (DeclaredKey.includes(collection, name)) {
+        DeclaredKey.checkChange(collection, name, value(collection, before, name), field.value());
+      } else if (field.crdt().isCounter()) {
         try {
           Counter.checkIncrement(field.kind(), value(collection, before, name), field.value());
         } catch (DefraException rejected) {
@@ -285,8 +393,7 @@ public final class StoreWriter implements DocumentWriter {
                 .values(collection, docId, new RecordView(stored))
                 .ifPresent(change::keepLocally);
           }
-          change.writeFields(fields.values());
-          change.finish(Delta.Composite.ACTIVE);
+          change.commit(fields.values(), Delta.Composite.ACTIVE, style(collection, false));
           change.store();
         });
   }
@@ -314,7 +421,7 @@ public final class StoreWriter implements DocumentWriter {
           var change =
               new DocumentChange(
                   tools, target, collection, docId, key, record, EncryptionChoice.NONE);
-          change.finish(Delta.Composite.DELETED);
+          change.commit(List.of(), Delta.Composite.DELETED, style(collection, false));
           change.store();
         });
   }

@@ -1,6 +1,8 @@
 package io.defradb.db.write;
 
 import io.defradb.document.DocId;
+import java.nio.ByteBuffer;
+import java.util.UUID;
 import java.util.random.RandomGenerator;
 
 /**
@@ -17,6 +19,11 @@ public interface WriteRandom {
   /** Returns 12 bytes that are never repeated for the same key. */
   byte[] encryptionNonce();
 
+  /** Returns the value of a generated field. */
+  default UUID uuid() {
+    return UUID.randomUUID();
+  }
+
   static WriteRandom of(RandomGenerator random) {
     return new WriteRandom() {
       @Override
@@ -32,6 +39,14 @@ public interface WriteRandom {
       @Override
       public byte[] encryptionNonce() {
         return bytes(12);
+      }
+
+      @Override
+      public UUID uuid() {
+        ByteBuffer bits = ByteBuffer.wrap(bytes(16));
+        long withVersion4 = (bits.getLong() & ~0xf000L) | 0x4000L;
+        long withVariant2 = (bits.getLong() >>> 2) | Long.MIN_VALUE;
+        return new UUID(withVersion4, withVariant2);
       }
 
       private byte[] bytes(int count) {

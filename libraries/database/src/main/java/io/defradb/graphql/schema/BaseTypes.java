@@ -7,6 +7,7 @@ import static io.defradb.graphql.schema.TypeBuilders.inputs;
 import static io.defradb.graphql.schema.TypeBuilders.list;
 import static io.defradb.graphql.schema.TypeBuilders.named;
 
+import io.defradb.graphql.syntax.TypeRef;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -119,6 +120,14 @@ final class BaseTypes {
             "Limits the values of a field.",
             ON_FIELD,
             inputs(input("size", "The exact length of an array.", named("Int")))));
+  }
+
+  static TypeDef.Directive identityDirective(String name) {
+    return new TypeDef.Directive(
+        name,
+        "Declares the identity of documents.",
+        List.of("OBJECT", "FIELD_DEFINITION"),
+        inputs(input("fields", "", new TypeRef.ListOf(named("String")))));
   }
 
   private static Map<String, TypeDef.Input> defaults() {

@@ -127,6 +127,16 @@ public final class TypeSystem {
     return directives.get(name);
   }
 
+  /**
+   * Returns a directive that SDL can use. Introspection omits {@code @key} and {@code @generated},
+   * so that its response equals the Go node's.
+   */
+  public TypeDef.@Nullable Directive sdlDirective(String name) {
+    return name.equals("key") || name.equals("generated")
+        ? BaseTypes.identityDirective(name)
+        : directive(name);
+  }
+
   /** Returns the root type of an operation. */
   public TypeDef.ObjectType root(Document.Operation.Kind kind) {
     return switch (kind) {

@@ -30,7 +30,7 @@ final class Declarations {
 
   private static boolean isKnown(TypeSystem own, SdlDocument.Declaration declaration) {
     if (declaration.keyword().equals("directive")) {
-      return own.directive(declaration.name()) != null;
+      return own.sdlDirective(declaration.name()) != null;
     }
     TypeDef type = own.type(declaration.name());
     return switch (declaration.keyword()) {

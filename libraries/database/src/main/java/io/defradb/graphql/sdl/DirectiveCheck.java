@@ -22,7 +22,7 @@ final class DirectiveCheck {
 
   /** Directives with one value, so that a repetition would be ignored. */
   private static final Set<String> SINGLE =
-      Set.of("constraints", "crdt", "default", "policy", "relation");
+      Set.of("constraints", "crdt", "default", "generated", "key", "policy", "relation");
 
   private final TypeSystem own;
 
@@ -56,7 +56,7 @@ final class DirectiveCheck {
   private void all(List<Node.Directive> directives, String location, String place) {
     var seen = new HashSet<String>();
     for (Node.Directive directive : directives) {
-      TypeDef.Directive known = own.directive(directive.name());
+      TypeDef.Directive known = own.sdlDirective(directive.name());
       if (known == null) {
         report("Unknown directive \"" + directive.name() + "\". Place: " + place);
         continue;

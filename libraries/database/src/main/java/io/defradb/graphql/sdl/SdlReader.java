@@ -90,6 +90,7 @@ public final class SdlReader {
         isOn(type, "branchable", false),
         type.isInterface(),
         embeddings,
+        IdentityDirectiveReader.read(type),
         null);
   }
 
@@ -128,7 +129,7 @@ public final class SdlReader {
   }
 
   /** Returns the elements of a list; a single text counts as a list. */
-  private static List<String> texts(Literal value) {
+  static List<String> texts(Literal value) {
     List<Literal> items = value instanceof Literal.ListValue list ? list.values() : List.of(value);
     return items.stream()
         .map(item -> item instanceof Literal.Text text ? text.value() : "null")

@@ -8,7 +8,8 @@ import java.util.List;
  * extensions of existing ones.
  *
  * @param added new types, in the order of the text
- * @param extensions new fields and indexes of existing types, and nothing else
+ * @param extensions new fields, indexes and identity declarations of existing types, and nothing
+ *     else
  */
 public record SdlTypes(List<CollectionDraft> added, List<CollectionDraft> extensions) {
   public SdlTypes {

@@ -19,7 +19,8 @@ final class TypeExtensions {
    * Directives that are valid for new fields of an existing type. All others define what applies
    * when a document is created.
    */
-  private static final Set<String> ALLOWED_LATER = Set.of("crdt", "index", "primary", "relation");
+  private static final Set<String> ALLOWED_LATER =
+      Set.of("crdt", "generated", "index", "key", "primary", "relation");
 
   private TypeExtensions() {}
 
@@ -55,7 +56,7 @@ final class TypeExtensions {
   /** Throws INVALID_SCHEMA for additions that an existing type cannot get. */
   static void check(List<SdlDocument.Type> extensions) {
     for (SdlDocument.Type type : extensions) {
-      check(type.directives(), Set.of("index"), type.name());
+      check(type.directives(), Set.of("generated", "index", "key"), type.name());
       for (SdlDocument.Field field : type.fields()) {
         check(field.directives(), ALLOWED_LATER, type.name() + "." + field.name());
       }

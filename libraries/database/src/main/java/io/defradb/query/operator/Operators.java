@@ -29,6 +29,11 @@ final class Operators {
           new DocIdLookupOperator(executionContext.documents(), (PlanNode.DocIdLookup) node);
       case INDEX_LOOKUP ->
           new IndexLookupOperator(executionContext.documents(), (PlanNode.IndexLookup) node);
+      case KEY_LOOKUP -> {
+        var lookup = (PlanNode.KeyLookup) node;
+        yield new DocumentOperator(
+            executionContext.documents().byKey(lookup.collection(), lookup.key()));
+      }
       case INDEX_RANGE -> range((PlanNode.IndexRange) node);
       case AS_OF -> asOf((PlanNode.AsOf) node);
       case VIEW -> new ViewOperator(executionContext, (PlanNode.View) node);

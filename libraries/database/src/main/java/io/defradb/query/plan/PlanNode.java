@@ -6,6 +6,7 @@ import io.defradb.document.Value;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexDescription;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,7 @@ public sealed interface PlanNode {
     SCAN,
     DOC_ID_LOOKUP,
     INDEX_LOOKUP,
+    KEY_LOOKUP,
     INDEX_RANGE,
     AS_OF,
     VIEW,
@@ -70,6 +72,14 @@ public sealed interface PlanNode {
     @Override
     public Kind kind() {
       return Kind.INDEX_LOOKUP;
+    }
+  }
+
+  /** The documents that can have these values of the declared key, sorted by DocID. */
+  record KeyLookup(CollectionVersion collection, Map<String, Value> key) implements PlanNode {
+    @Override
+    public Kind kind() {
+      return Kind.KEY_LOOKUP;
     }
   }
 

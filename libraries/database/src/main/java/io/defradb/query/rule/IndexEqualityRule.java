@@ -53,7 +53,7 @@ final class IndexEqualityRule implements PlanRule {
    * Returns whether index entries store the operand as it is. Operands of {@code _alias} are
    * untyped JSON, where 30 is not an Int.
    */
-  private static boolean isEntry(FieldKind kind, Value operand) {
+  static boolean isEntry(FieldKind kind, Value operand) {
     return switch (kind) {
       case ID, STRING, BLOB -> operand instanceof Value.Text;
       case BOOLEAN -> operand instanceof Value.Bool;

@@ -9,7 +9,12 @@ import java.util.List;
  */
 public final class PlanRules {
   private static final List<PlanRule> ALL =
-      List.of(new DocIdRule(), new IndexEqualityRule(), new IndexRangeRule(), new TopRowsRule());
+      List.of(
+          new DocIdRule(),
+          new KeyRule(),
+          new IndexEqualityRule(),
+          new IndexRangeRule(),
+          new TopRowsRule());
 
   private PlanRules() {}
 
@@ -26,6 +31,7 @@ public final class PlanRules {
       case SCAN,
           DOC_ID_LOOKUP,
           INDEX_LOOKUP,
+          KEY_LOOKUP,
           INDEX_RANGE,
           AS_OF,
           VIEW,

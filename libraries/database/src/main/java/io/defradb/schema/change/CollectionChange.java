@@ -83,6 +83,8 @@ public final class CollectionChange {
         version.isBranchable(),
         description.isEmbeddedOnly(),
         description.vectorEmbeddings(),
-        version.schema());
+        version.schema(),
+        List.of(),
+        version.identity());
   }
 }

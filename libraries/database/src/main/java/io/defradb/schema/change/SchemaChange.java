@@ -240,7 +240,9 @@ public final class SchemaChange {
         from.isBranchable(),
         from.isEmbeddedOnly(),
         from.vectorEmbeddings(),
-        schema);
+        schema,
+        List.of(),
+        from.identity());
   }
 
   private static CollectionField added(SchemaField field) {

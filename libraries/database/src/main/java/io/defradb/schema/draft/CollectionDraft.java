@@ -3,6 +3,7 @@ package io.defradb.schema.draft;
 import io.defradb.crdt.CrdtType;
 import io.defradb.document.Value;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.DocumentIdentity;
 import io.defradb.schema.IndexRequest;
 import io.defradb.schema.SchemaFieldKind;
 import java.util.List;
@@ -27,6 +28,7 @@ public record CollectionDraft(
     boolean isBranchable,
     boolean isEmbeddedOnly,
     List<CollectionVersion.VectorEmbedding> vectorEmbeddings,
+    DocumentIdentity identity,
     CollectionVersion.Source.@Nullable Query source) {
 
   public CollectionDraft {
@@ -81,6 +83,7 @@ public record CollectionDraft(
         isBranchable,
         isEmbeddedOnly,
         vectorEmbeddings,
+        identity,
         query);
   }
 }

@@ -62,7 +62,7 @@ public final class NewCollections {
         indexes.add(index.describe(collection, indexes.size() + 1));
         collection = collection.withIndexes(indexes);
       }
-      indexed.add(collection);
+      indexed.add(collection.withIdentity(drafts.get(i).identity().resolve(collection)));
     }
     return indexed;
   }

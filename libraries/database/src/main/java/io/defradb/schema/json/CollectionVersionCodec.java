@@ -10,6 +10,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.json.JsonTrees;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.DocumentIdentity;
 import io.defradb.schema.IndexDescription;
 import io.defradb.schema.Schema;
 import io.defradb.schema.SchemaField;
@@ -55,6 +56,10 @@ public final class CollectionVersionCodec {
       ArrayNode numbers = tree.putArray("numbers");
       version.fieldNumbers().forEach(numbers::add);
     }
+    if (!version.identity().equals(DocumentIdentity.NONE)) {
+      tree.set("key", array(version.identity().key(), JSON::textNode));
+      tree.set("generated", array(version.identity().generated(), JSON::textNode));
+    }
     try {
       return JsonTrees.toBytes(tree);
     } catch (IOException e) {
@@ -92,7 +97,10 @@ public final class CollectionVersionCodec {
           flags.path(3).asBoolean(),
           list(need(tree, "embeddings"), CollectionVersionCodec::embedding),
           schema(need(tree, "schema")),
-          numbers(tree.path("numbers")));
+          numbers(tree.path("numbers")),
+          new DocumentIdentity(
+              list(tree.path("key"), JsonNode::asText),
+              list(tree.path("generated"), JsonNode::asText)));
     } catch (IOException | IllegalArgumentException e) {
       throw new DefraException(ErrorCode.CORRUPT, "a stored collection version is damaged", e);
     }

@@ -85,6 +85,17 @@ final class ChangeRules {
         "CollectionID");
   }
 
+  static void identityStays(
+      Definitions after, Definitions before, ValidationErrors validationErrors) {
+    stays(
+        after,
+        before,
+        validationErrors,
+        (now, old) -> now.identity().equals(old.identity()),
+        "a patch cannot change the key or the generated fields: add them with extend type",
+        "CollectionID");
+  }
+
   static void policyStays(
       Definitions after, Definitions before, ValidationErrors validationErrors) {
     stays(

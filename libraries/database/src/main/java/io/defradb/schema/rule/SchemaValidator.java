@@ -31,6 +31,7 @@ public final class SchemaValidator {
           ChangeRules::nothingIsAdded,
           ChangeRules::nothingIsRemoved,
           ChangeRules::branchableStays,
+          ChangeRules::identityStays,
           ChangeRules::protectedEmbeddingsStay);
 
   /** Rules that are applied only if there are no other errors, as in the Go node. */

@@ -11,6 +11,7 @@ import io.defradb.json.JsonMembers;
 import io.defradb.json.JsonTrees;
 import io.defradb.schema.CollectionDescription;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.DocumentIdentity;
 import io.defradb.schema.IndexDescription;
 import io.defradb.schema.json.KindJson;
 import java.io.IOException;
@@ -75,6 +76,11 @@ public final class CollectionJson {
     ArrayNode embeddings = JSON.arrayNode();
     description.vectorEmbeddings().forEach(embedding -> embeddings.add(tree(embedding)));
     tree.set("VectorEmbeddings", isKnown ? embeddings : JSON.nullNode());
+    description.identity().key().forEach(name -> tree.withArrayProperty("Key").add(name));
+    description
+        .identity()
+        .generated()
+        .forEach(name -> tree.withArrayProperty("Generated").add(name));
     return tree;
   }
 
@@ -148,7 +154,8 @@ public final class CollectionJson {
         members.flag("IsMaterialized"),
         members.flag("IsBranchable"),
         members.flag("IsEmbeddedOnly"),
-        members.list("VectorEmbeddings", CollectionJson::embedding));
+        members.list("VectorEmbeddings", CollectionJson::embedding),
+        new DocumentIdentity(members.texts("Key"), members.texts("Generated")));
   }
 
   private static CollectionVersion.Source source(JsonMembers source) {

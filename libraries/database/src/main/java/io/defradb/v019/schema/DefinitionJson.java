@@ -56,7 +56,9 @@ public final class DefinitionJson {
         description.isBranchable(),
         description.isEmbeddedOnly(),
         description.vectorEmbeddings(),
-        schema);
+        schema,
+        List.of(),
+        description.identity());
   }
 
   private static CollectionField field(

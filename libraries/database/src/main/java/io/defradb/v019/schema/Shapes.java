@@ -89,7 +89,9 @@ final class Shapes {
           .flag("IsMaterialized")
           .flag("IsBranchable")
           .flag("IsEmbeddedOnly")
-          .objects("VectorEmbeddings", EMBEDDING);
+          .objects("VectorEmbeddings", EMBEDDING)
+          .texts("Key")
+          .texts("Generated");
 
   /** A collection version with its schema; their members are checked when they are read. */
   static final JsonShape DEFINITION =

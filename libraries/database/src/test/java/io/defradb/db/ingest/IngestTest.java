@@ -725,4 +725,29 @@ class IngestTest {
     }
     return records;
   }
+
+  @Test
+  void givenADeclaredKey_thenRecordsAndClientsShareDocumentsAndOtherKeysAreRejected() {
+    node.addSchema("extend type User @key(fields: [\"id\"])");
+    DocId created =
+        node.create("User", Map.of("id", new Value.Text("u1"), "age", new Value.Int(1)));
+
+    assertThat(created.text()).isEqualTo(derived(node, "User", Map.of("id", new Value.Text("u1"))));
+    assertThat(statuses(upsert(1, "u1", "{\"age\":2}"))).containsExactly(Status.UPDATED);
+    assertThatThrownBy(
+            () -> apply(operation(Kind.UPSERT, "User", 2, "{\"name\":\"a\"}", "{}", null)))
+        .hasStackTraceContaining("not the key that the collection declares");
+  }
+
+  @Test
+  void givenADeclaredKey_whenARecordIncrementsANewDocument_thenNoOtherNodeHasItsCommit() {
+    node.addSchema("extend type User @key(fields: [\"id\"])");
+
+    apply(operation(Kind.UPSERT, "User", 1, "{\"id\":\"u1\"}", "{}", "{\"visits\":1}"));
+
+    assertThat(node.documents("User").get(0)).containsEntry("visits", 1L);
+    assertThat(node.newestSeq() - node.seqAfterSchema())
+        .as("no commit of initial values")
+        .isEqualTo(2);
+  }
 }

@@ -175,7 +175,7 @@ class LocalWriteVectorsTest {
           Map<String, Value> values = parse(collection, step.get("doc").asText());
           if (values.containsValue(ZERO_TIME)) { // the reference writes null in its place
             values.replaceAll((name, value) -> value.equals(ZERO_TIME) ? Value.NULL : value);
-            writer.createByKey(collection, docId, values, Map.of(), encryption);
+            writer.createWithId(collection, docId, values, encryption);
           } else {
             assertThat(writer.create(collection, values, encryption)).isEqualTo(docId);
           }

@@ -1,4 +1,4 @@
-package io.defradb.db.ingest;
+package io.defradb.db.identity;
 
 import io.defradb.db.Catalog;
 import io.defradb.db.DocumentReader;
@@ -7,6 +7,7 @@ import io.defradb.document.DocId;
 import io.defradb.document.Value;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.RelationSides;
 import java.util.Map;
 
 /**
@@ -14,23 +15,26 @@ import java.util.Map;
  * foreign key refers to the row that has the key now, and the referring rows send no event when
  * that row is deleted and inserted again.
  */
-final class Referrers {
+public final class Referrers {
   private final Catalog catalog;
   private final DocumentReader documents;
   private final DocumentWriter writer;
 
-  Referrers(Catalog catalog, DocumentReader documents, DocumentWriter writer) {
+  public Referrers(Catalog catalog, DocumentReader documents, DocumentWriter writer) {
     this.catalog = catalog;
     this.documents = documents;
     this.writer = writer;
   }
 
   /** Updates all documents that refer to the document {@code from} of the collection. */
-  void move(CollectionVersion target, DocId from, DocId to) {
+  public void move(CollectionVersion target, DocId from, DocId to) {
     for (CollectionVersion collection : catalog.active()) {
       for (CollectionField field : collection.fields()) {
         if (!collection.isView() && refersTo(collection, field, target)) {
-          String keyField = IngestCollection.relationKeyField(field.name());
+          String keyField = RelationSides.keyName(field.name());
+          if (DeclaredKey.includes(collection, keyField)) {
+            continue; // a key cannot change
+          }
           for (DocId referrer : documents.referring(collection, keyField, from)) {
             writer.update(collection, referrer, Map.of(keyField, new Value.Text(to.text())));
           }

@@ -1,0 +1,145 @@
+package io.defradb.db.index;
+
+import io.defradb.db.identity.DeclaredKey;
+import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.keys.DocumentKey;
+import io.defradb.db.keys.DocumentRecord;
+import io.defradb.db.keys.RecordView;
+import io.defradb.db.keys.StoredFields;
+import io.defradb.db.overlay.Overlay;
+import io.defradb.document.DocId;
+import io.defradb.document.Value;
+import io.defradb.document.ValueCbor;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.multiformats.Bytes;
+import io.defradb.schema.CollectionVersion;
+import io.defradb.storage.Cursor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Indexes the aliases of a declared key: the active documents that have the key, but not the DocID
+ * of its first generation. They are older than the declaration, come from a peer that does not know
+ * it, or are later generations. All other documents need no entry. Thread-safe.
+ */
+public final class KeyIndex {
+  static final int ID = 0x7fff_fffe;
+
+  private final IndexKeys keys;
+
+  KeyIndex(IndexKeys keys) {
+    this.keys = keys;
+  }
+
+  /**
+   * Updates the entry of one document. The parameters are those of {@link DocumentIndexes#update}.
+   */
+  public void update(
+      Overlay overlay,
+      int collection,
+      CollectionVersion version,
+      DocId docId,
+      @Nullable Map<String, Bytes> before,
+      @Nullable Map<String, Bytes> after,
+      Consumer<DefraException> onViolation) {
+    Map<String, Value> old = key(version, before);
+    Map<String, Value> now = key(version, after);
+    if (old.equals(now)) {
+      return;
+    }
+    DocId oldBase = old.isEmpty() ? docId : DeclaredKey.docId(version, old);
+    if (!oldBase.equals(docId)) {
+      overlay.delete(ColumnFamilies.INDEX, keys.entry(collection, ID, component(oldBase), docId));
+    }
+    if (now.isEmpty()) {
+      return;
+    }
+    DocId base = DeclaredKey.docId(version, now);
+    List<DocId> others = aliases(overlay, collection, base, 1);
+    if (!base.equals(docId)) {
+      if (hasOwnKey(overlay, collection, version, base)) {
+        others = List.of(base);
+      }
+      overlay.put(
+          ColumnFamilies.INDEX,
+          keys.entry(collection, ID, component(base), docId),
+          DocumentIndexes.EMPTY);
+      overlay.noteWrite(ColumnFamilies.INDEX, keys.marker(collection, ID, component(base)));
+    }
+    if (!others.isEmpty()) {
+      onViolation.accept(violation(version, docId, others.get(0)));
+    }
+  }
+
+  /**
+   * Returns up to {@code max} aliases of a key. A concurrent transaction that adds one conflicts
+   * with this one.
+   *
+   * @param base the DocID of the key's first generation
+   */
+  public List<DocId> aliases(Overlay overlay, int collection, DocId base, int max) {
+    List<Bytes> component = component(base);
+    overlay.noteRead(ColumnFamilies.INDEX, keys.marker(collection, ID, component));
+    List<DocId> aliases = new ArrayList<>();
+    try (Cursor entries =
+        overlay.cursor(ColumnFamilies.INDEX, keys.equal(collection, ID, component))) {
+      while (aliases.size() < max && entries.next()) {
+        aliases.add(DocumentKey.docId(entries.key()));
+      }
+    }
+    return aliases;
+  }
+
+  /** Returns the values of a stored record; {@code null} if it is missing or deleted. */
+  static @Nullable Map<String, Bytes> values(CollectionVersion version, byte @Nullable [] record) {
+    return record == null || RecordView.isDeleted(record)
+        ? null
+        : StoredFields.values(version, DocumentRecord.decode(record));
+  }
+
+  private static boolean hasOwnKey(
+      Overlay overlay, int collection, CollectionVersion version, DocId docId) {
+    byte[] record =
+        overlay.get(
+            ColumnFamilies.STATE, Objects.requireNonNull(DocumentKey.of(collection, docId)));
+    Map<String, Value> key = key(version, values(version, record));
+    return !key.isEmpty() && DeclaredKey.docId(version, key).equals(docId);
+  }
+
+  /** Returns a document's key; empty if a part is missing. */
+  private static Map<String, Value> key(
+      CollectionVersion version, @Nullable Map<String, Bytes> values) {
+    if (values == null || !values.keySet().containsAll(version.identity().key())) {
+      return Map.of();
+    }
+    return DeclaredKey.of(
+        version,
+        name ->
+            ValueCbor.decode(
+                DocumentIndexes.kind(version, name), values.getOrDefault(name, ValueCbor.NULL)));
+  }
+
+  private static List<Bytes> component(DocId base) {
+    return List.of(Bytes.wrap(Objects.requireNonNull(DocumentKey.uuid(base))));
+  }
+
+  /** Names no document of a protected collection, because the caller may not be its reader. */
+  private static DefraException violation(CollectionVersion version, DocId docId, DocId other) {
+    var violation =
+        new DefraException(
+            ErrorCode.UNIQUE_VIOLATION,
+            "two documents cannot have the same key: delete one of them",
+            "Collection",
+            version.name(),
+            "Key",
+            String.join(",", version.identity().key()));
+    return version.policy() == null
+        ? violation.with("DocID", docId).with("OtherDocID", other)
+        : violation;
+  }
+}

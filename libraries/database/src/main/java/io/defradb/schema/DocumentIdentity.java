@@ -1,0 +1,124 @@
+package io.defradb.schema;
+
+import io.defradb.document.FieldKind;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Declares when two creations are the same document. It belongs to all versions of a collection and
+ * is not part of their IDs.
+ *
+ * @param key the stored fields from which a DocID is derived; empty if it is derived from all
+ *     values
+ * @param generated the fields that get a random UUID if a new document has no value for them
+ */
+public record DocumentIdentity(List<String> key, List<String> generated) {
+  public static final DocumentIdentity NONE = new DocumentIdentity(List.of(), List.of());
+
+  /** The Int field that counts how often a deleted key was created again. */
+  public static final String GENERATION = "generation";
+
+  public DocumentIdentity {
+    key = List.copyOf(key);
+    generated = generated.stream().distinct().toList();
+  }
+
+  public boolean hasKey() {
+    return !key.isEmpty();
+  }
+
+  /** Returns whether these fields are the declared key, in any order. */
+  public boolean isKey(Collection<String> fields) {
+    return hasKey() && fields.size() == key.size() && fields.containsAll(key);
+  }
+
+  /** Returns whether a field can be part of a key, whose values need a single representation. */
+  public static boolean canBeKey(CollectionField field) {
+    return field.isStored()
+        && !field.crdt().isCounter()
+        && !field.name().equals(GENERATION)
+        && field.kind() instanceof SchemaFieldKind.Scalar scalar
+        && switch (scalar.kind()) {
+          case ID, BOOLEAN, INT, STRING, DATE_TIME -> true;
+          default -> false;
+        };
+  }
+
+  /**
+   * Returns these declarations together with further ones.
+   *
+   * @throws DefraException INVALID_SCHEMA if both have a key and the keys differ
+   */
+  public DocumentIdentity and(DocumentIdentity more, String type) {
+    if (hasKey() && more.hasKey() && !isKey(more.key)) {
+      throw invalid("the key of a type cannot be changed: keep it, or drop the collection", type)
+          .with("Key", String.join(",", key))
+          .with("Proposed", String.join(",", more.key));
+    }
+    var all = new ArrayList<>(generated);
+    all.addAll(more.generated);
+    return new DocumentIdentity(hasKey() ? key : more.key, all);
+  }
+
+  /**
+   * Returns new declarations with each relation replaced by the field that stores its link.
+   *
+   * @throws DefraException INVALID_SCHEMA if the type lacks a field
+   */
+  public DocumentIdentity resolve(CollectionVersion type) {
+    generated.forEach(name -> require(type, name));
+    return new DocumentIdentity(
+        key.stream()
+            .map(name -> require(type, name).isPrimary() ? RelationSides.keyName(name) : name)
+            .toList(),
+        generated);
+  }
+
+  /** Throws INVALID_SCHEMA unless a version can be active with these declarations. */
+  public void check(CollectionVersion type) {
+    if (type.isView() && !equals(NONE)) {
+      throw invalid(
+          "@key and @generated have no effect in a view: use them in the collection that it reads",
+          type.name());
+    }
+    if (Set.copyOf(key).size() < key.size()) {
+      throw invalid("a key names a field twice", type.name());
+    }
+    for (String name : key) {
+      if (!canBeKey(require(type, name))) {
+        throw invalid(
+            "a key field must be a String, Int, Boolean, DateTime, ID or the primary side of a"
+                + " relation; it cannot be a counter or have the name generation",
+            type.name() + "." + name);
+      }
+    }
+    for (String name : generated) {
+      if (type.field(name).filter(field -> !canBeGenerated(field)).isPresent()) {
+        throw invalid(
+            "a generated field must be a String without a default", type.name() + "." + name);
+      }
+    }
+  }
+
+  private static boolean canBeGenerated(CollectionField field) {
+    return field.kind().equals(new SchemaFieldKind.Scalar(FieldKind.STRING))
+        && field.defaultValue() == null;
+  }
+
+  private static CollectionField require(CollectionVersion type, String name) {
+    return type.field(name)
+        .orElseThrow(
+            () ->
+                invalid(
+                    "@key or @generated names a field that this version of the type does not have",
+                    type.name() + "." + name));
+  }
+
+  private static DefraException invalid(String text, String place) {
+    return new DefraException(ErrorCode.INVALID_SCHEMA, text, "Place", place);
+  }
+}
