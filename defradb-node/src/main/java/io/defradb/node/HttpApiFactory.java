@@ -116,7 +116,7 @@ record HttpApiFactory(
             new GraphqlService(new GraphqlExecutor(graphqlParser, runner), database, events)));
     endpoints.addAll(DocumentEndpoints.all(new FilteredDocuments(graphqlParser, runner)));
     endpoints.addAll(CollectionEndpoints.all(editor, replication));
-    endpoints.addAll(SchemaEndpoints.all(editor, lenses));
+    endpoints.addAll(SchemaEndpoints.all(editor, lenses, database, replication));
     endpoints.addAll(IndexEndpoints.all(editor));
     endpoints.addAll(TxEndpoints.all(sessions));
     endpoints.addAll(ChangesEndpoints.all(feed(), graphqlParser, clock));

@@ -286,4 +286,31 @@ class AccessMatrixTest {
     assertThat(owner.graphql(node, "{Note(docID:'" + protectedId + "'){text}}"))
         .contains("changed");
   }
+
+  @Test
+  void givenAPeer_whenItPullsTypes_thenItNeedsARelationshipToTheNode(@TempDir Path other)
+      throws Exception {
+    call(administrator, "POST", "/schema", "type Task { id: String @key }");
+    call(administrator, "POST", "/schema", "extend type Task { title: String }");
+    String pull =
+        "{\"Collections\":[\"Task\"],\"Info\":"
+            + call(administrator, "GET", "/p2p/info", "").body()
+            + "}";
+    try (DefraNode peer = DefraNode.start(TestNodes.networked(other, List.of()))) {
+      assertThat(TestNodes.sendRequest(peer, "POST", "/api/v0/schema/pull", pull).body())
+          .contains("the peer has node access control");
+
+      call(
+          administrator,
+          "POST",
+          "/acp/node/relationship",
+          "{\"Relation\":\"connector\",\"TargetActor\":\"*\"}");
+
+      assertThat(TestNodes.sendRequest(peer, "POST", "/api/v0/schema/pull", pull).body())
+          .contains("\"Outcome\":\"added\"");
+      assertThat(TestNodes.sendRequest(peer, "GET", "/api/v0/collections", "").body())
+          .contains("\"Key\":[\"id\"]")
+          .isEqualTo(call(administrator, "GET", "/collections?name=Task", "").body());
+    }
+  }
 }

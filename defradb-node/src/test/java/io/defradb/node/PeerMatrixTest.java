@@ -51,6 +51,7 @@ class PeerMatrixTest {
   private static final Set<String> WITHOUT_DOCUMENTS =
       Set.of(
           "/defradb-jvm/instance/1.0.0",
+          "/defradb-jvm/schema/1.0.0",
           "/ipfs/id/1.0.0",
           "/ipfs/id/push/1.0.0",
           "/ipfs/ping/1.0.0",

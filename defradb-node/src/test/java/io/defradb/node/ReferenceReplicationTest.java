@@ -434,4 +434,56 @@ class ReferenceReplicationTest {
     await().atMost(PATIENCE).until(() -> ours.users().toString().contains("shown"));
     assertThat(ours.users().toString()).doesNotContain("hidden");
   }
+
+  @Test
+  void givenTheReferencesTypeWithAKey_whenTwoNodesCreateOneDocument_thenItsStockCountsOnce()
+      throws Exception {
+    Peer reference = fleet.reference();
+    reference.sendRequest(
+        "POST",
+        "/schema",
+        "type Article { sku: String stock: Int @crdt(type: pncounter) parent: Article }");
+    reference.sendRequest(
+        "PATCH",
+        "/schema",
+        """
+    {"SetAsDefaultVersion":true,"Patch":
+     "[{'op':'add','path':'/Article/Fields/-','value':{'Name':'id','Kind':'String'}}]"}"""
+            .replace("'", "\\\""));
+    String definitions = reference.sendRequest("GET", "/collections?get_inactive=true", "").body();
+    String info = reference.sendRequest("GET", "/p2p/info", "").body();
+
+    for (int stock : List.of(19, 18)) {
+      Peer ours = fleet.startNode();
+      assertThat(ours.sendRequest("POST", "/schema/pull", "{\"Info\":" + info + "}").body())
+          .contains("pull from the URL");
+      assertThat(
+              ours.sendRequest("POST", "/schema/pull", "{\"Definitions\":" + definitions + "}")
+                  .body())
+          .contains("added");
+      ours.sendRequest(
+          "POST",
+          "/schema",
+          "extend type Article @key(fields: [\"sku\"]) @generated(fields: [\"id\"])");
+      ours.sendRequest(
+          "POST",
+          "/collections/Article?upsert=true",
+          "[{\"sku\":\"tea\",\"stock\":20},{\"sku\":\"tea\",\"stock\":19}]");
+      ours.sendRequest(
+          "POST", "/p2p/replicators", "{\"Collections\":[\"Article\"],\"Info\":" + info + "}");
+
+      await()
+          .atMost(PATIENCE)
+          .untilAsserted(
+              () ->
+                  assertThat(
+                          reference
+                              .sendRequest(
+                                  "POST",
+                                  "/graphql",
+                                  "{\"query\":\"{Article(filter:{id:{_ne:null}}){stock}}\"}")
+                              .body())
+                      .contains("[{\"stock\":" + stock + "}]"));
+    }
+  }
 }

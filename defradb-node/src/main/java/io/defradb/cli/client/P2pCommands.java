@@ -246,7 +246,7 @@ final class P2pCommands {
    * Returns a peer as JSON. The text is JSON, a multiaddress with or without a peer ID, or a peer
    * ID.
    */
-  private static String peer(String text) {
+  static String peer(String text) {
     if (!text.startsWith("/")) {
       return text.startsWith("{") || text.isEmpty() || JsonSyntaxCheck.find(text) == null
           ? JsonBody.checked(text)

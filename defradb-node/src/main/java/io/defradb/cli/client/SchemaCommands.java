@@ -6,18 +6,28 @@ import io.defradb.cli.command.Command;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.command.Entry;
 import io.defradb.cli.command.Flag;
+import io.defradb.client.oneshot.NodeUrl;
+import io.defradb.client.oneshot.OneShotClient;
 import io.defradb.error.DefraException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The CLI commands {@code defradb client schema}, which add GraphQL types to a node, patch and
  * describe them, and activate a schema version.
  */
 final class SchemaCommands {
+  private static final int DEFINITIONS_BYTES_MAX = 16 << 20;
+  private static final Duration PEER_TIMEOUT = Duration.ofSeconds(30);
+
   private SchemaCommands() {}
 
   static List<Entry> entries() {
@@ -36,6 +46,18 @@ final class SchemaCommands {
                 Flag.text("patch-file", "File that holds the patch").withShorthand('p'),
                 Flag.text("lens-file", "File that holds the migration").withShorthand('t'),
                 Flag.on("set-active", "Make the new versions the active ones")),
+        Command.named(
+                "pull",
+                "Take types from another node, with their versions and IDs",
+                SchemaCommands::pull)
+            .taking(Arguments.exactly(1, "<peer | URL>"))
+            .with(
+                Flag.list("collection", "Only these collections and their related ones")
+                    .withShorthand('c'),
+                Flag.on(
+                    "move-documents",
+                    "Move documents of a type with another ID; they get new DocIDs"),
+                Flag.text("peer-ca", "PEM file with the certificates to trust at the URL")),
         Command.named(
                 "set-active",
                 "Make a schema version the active one",
@@ -105,5 +127,44 @@ final class SchemaCommands {
                 .flag("SetAsDefaultVersion", call.isOn("set-active"))
                 .json("Migration", migration)
                 .bytes());
+  }
+
+  private static void pull(Call call) throws IOException {
+    String peer = call.arguments().get(0).strip();
+    JsonBody body =
+        JsonBody.object()
+            .texts("Collections", call.list("collection"))
+            .flag("MoveDocuments", call.isOn("move-documents"));
+    if (peer.startsWith("http://") || peer.startsWith("https://")) {
+      body.json(
+          "Definitions",
+          definitions(OneShotClient.parse(peer), call.text("peer-ca").map(Path::of).orElse(null)));
+    } else {
+      body.json("Info", P2pCommands.peer(peer));
+    }
+    NodeCall node = NodeCall.of(call);
+    node.print(node.post("/schema/pull", body));
+  }
+
+  /** Reads another node's definitions anonymously, so that it gets no token of the caller. */
+  private static String definitions(NodeUrl url, @Nullable Path trusted) throws IOException {
+    OneShotClient.Opened response =
+        new OneShotClient(url, Map.of(), PEER_TIMEOUT, PEER_TIMEOUT, trusted)
+            .open("GET", "/collections", Map.of("get_inactive", "true"), null);
+    try (InputStream body = response.body()) {
+      byte[] json = body.readNBytes(DEFINITIONS_BYTES_MAX);
+      if (body.read() >= 0) {
+        throw new CommandException(url + ": the definitions are larger than 16 MiB");
+      }
+      String text = new String(json, StandardCharsets.UTF_8);
+      if (response.status() != 200 || JsonSyntaxCheck.find(text) != null) {
+        throw new CommandException(
+            url
+                + " did not list its collections (status "
+                + response.status()
+                + "): is it a DefraDB node?");
+      }
+      return text;
+    }
   }
 }

@@ -84,7 +84,8 @@ public final class CollectionEditor {
   }
 
   /** Adds a key or generated fields to a collection, unless it has them. */
-  static void declare(Catalog catalog, CollectionVersion collection, DocumentIdentity more) {
+  private static void declare(
+      Catalog catalog, CollectionVersion collection, DocumentIdentity more) {
     DocumentIdentity all = collection.identity().and(more, collection.name());
     if (!all.equals(collection.identity())) {
       catalog.put(List.of(collection.withIdentity(all)));
@@ -212,7 +213,7 @@ public final class CollectionEditor {
   }
 
   /** Returns all versions except those of removed collections, which remain only in the log. */
-  private static List<CollectionVersion> all(Catalog catalog) {
+  static List<CollectionVersion> all(Catalog catalog) {
     return catalog.all().stream()
         .filter(version -> !catalog.isRemoved(version.collectionId()))
         .toList();
@@ -278,7 +279,7 @@ public final class CollectionEditor {
    * added again while its documents still exist and are protected. It may get a policy if it had
    * none, unless another version would stay without one.
    */
-  private static void requirePolicy(CollectionVersion added, List<CollectionVersion> known) {
+  static void requirePolicy(CollectionVersion added, List<CollectionVersion> known) {
     for (CollectionVersion version : known) {
       boolean isReplaced = version.versionId().equals(added.versionId());
       if (version.collectionId().equals(added.collectionId())

@@ -92,4 +92,19 @@ public record CollectionField(
         sizeRequired,
         true);
   }
+
+  /** Returns a copy with another kind and default value. */
+  public CollectionField with(SchemaFieldKind newKind, @Nullable Value newDefault) {
+    return new CollectionField(
+        name,
+        newKind,
+        crdt,
+        relationName,
+        isPrimary,
+        isInSchema,
+        isPatched,
+        newDefault,
+        sizeRequired,
+        isPairable);
+  }
 }

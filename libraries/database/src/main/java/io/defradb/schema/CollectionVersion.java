@@ -206,6 +206,27 @@ public record CollectionVersion(
         identity);
   }
 
+  /** Returns the inactive version that follows this one, with the ID of its new schema. */
+  public CollectionVersion next(
+      List<CollectionField> newFields, Schema newSchema, @Nullable String lensJson) {
+    return new CollectionVersion(
+        name,
+        newSchema.versionId(),
+        newSchema.root(),
+        List.of(new Source.Collection(versionId, lensJson)),
+        newFields,
+        indexes,
+        policy,
+        false,
+        isMaterialized,
+        isBranchable,
+        isEmbeddedOnly,
+        vectorEmbeddings,
+        newSchema,
+        List.of(),
+        identity);
+  }
+
   /** Returns a copy with other indexes. */
   public CollectionVersion withIndexes(List<IndexDescription> newIndexes) {
     return with(sources, newIndexes, isActive, fieldNumbers, identity);
@@ -229,6 +250,27 @@ public record CollectionVersion(
   /** Returns a copy with another key and other generated fields. */
   public CollectionVersion withIdentity(DocumentIdentity newIdentity) {
     return with(sources, indexes, isActive, fieldNumbers, newIdentity);
+  }
+
+  /** Returns a copy with other settings of the node. */
+  public CollectionVersion withSettings(
+      @Nullable Policy newPolicy, boolean isNowBranchable, List<VectorEmbedding> embeddings) {
+    return new CollectionVersion(
+        name,
+        versionId,
+        collectionId,
+        sources,
+        fields,
+        indexes,
+        newPolicy,
+        isActive,
+        isMaterialized,
+        isNowBranchable,
+        isEmbeddedOnly,
+        embeddings,
+        schema,
+        fieldNumbers,
+        identity);
   }
 
   /** Returns the ID of the version that was patched to get this one. */

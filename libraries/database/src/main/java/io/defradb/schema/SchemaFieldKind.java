@@ -59,6 +59,14 @@ public sealed interface SchemaFieldKind {
     return Optional.empty();
   }
 
+  /** Returns whether two kinds mean the same in the collection with the ID {@code host}. */
+  default boolean isSame(SchemaFieldKind other, String host) {
+    return equals(other)
+        || (isArray() == other.isArray()
+            && target(host).isPresent()
+            && target(host).equals(other.target(host)));
+  }
+
   default boolean isRelation() {
     return !(this instanceof Scalar || this instanceof Unknown);
   }

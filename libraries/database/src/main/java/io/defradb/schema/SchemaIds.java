@@ -46,7 +46,7 @@ public final class SchemaIds {
     return named.stream().map(schema -> resolve(schema, roots)).toList();
   }
 
-  private static String id(String text) {
+  static String id(String text) {
     return Cid.of(Cid.RAW, text.getBytes(StandardCharsets.UTF_8)).toString();
   }
 

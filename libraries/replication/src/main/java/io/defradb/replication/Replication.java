@@ -1,6 +1,7 @@
 package io.defradb.replication;
 
 import io.defradb.acp.Principal;
+import io.defradb.ddl.SchemaImport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -95,4 +96,10 @@ public interface Replication {
    */
   CompletionStage<List<DocumentDifference>> compare(
       PeerInfo peer, List<String> collections, int max);
+
+  /**
+   * Imports the types of a peer with their version history, see {@link SchemaImport}. Fails with
+   * PEER_UNREACHABLE, and with UNSUPPORTED if the peer is a Go node.
+   */
+  CompletionStage<SchemaImport.Result> pullSchema(PeerInfo peer, SchemaImport.Request request);
 }

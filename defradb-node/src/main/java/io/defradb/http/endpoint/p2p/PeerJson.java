@@ -16,10 +16,10 @@ import java.util.List;
  * Reads and writes a libp2p peer's ID and addresses, and lists of names, as JSON for the HTTP
  * endpoints below {@code /api/v0/p2p}.
  */
-final class PeerJson {
+public final class PeerJson {
   private static final JsonShape PEER = JsonShape.of("peer.addrInfoJson").text("ID").texts("Addrs");
 
-  static final String INFO =
+  public static final String INFO =
       "{\"type\":\"object\",\"properties\":{\"ID\":{\"type\":\"string\"},\"Addrs\":"
           + P2pEndpoints.NAMES
           + "}}";
@@ -38,12 +38,12 @@ final class PeerJson {
   }
 
   /** Adds the member {@code Info}, a peer, to the shape of a body. */
-  static JsonShape withPeer(JsonShape body) {
+  public static JsonShape withPeer(JsonShape body) {
     return body.separate("Info", PEER);
   }
 
   /** Reads the peer from a body with that member. Missing values are empty. */
-  static PeerInfo peer(JsonMembers body) {
+  public static PeerInfo peer(JsonMembers body) {
     var info = new JsonMembers(body.get("Info"));
     return new PeerInfo(info.text("ID"), info.texts("Addrs"));
   }

@@ -74,7 +74,7 @@ public final class DescribedVersions {
    * Returns the later of two active versions. Another node can leave a version active next to the
    * one that was made from it.
    */
-  private static CollectionVersion later(CollectionVersion one, CollectionVersion other) {
+  public static CollectionVersion later(CollectionVersion one, CollectionVersion other) {
     boolean isFromOther =
         one.sources().stream()
             .anyMatch(

@@ -227,22 +227,7 @@ public final class SchemaChange {
         fields.add(added(field));
       }
     }
-    return new CollectionVersion(
-        from.name(),
-        schema.versionId(),
-        schema.root(),
-        List.of(new CollectionVersion.Source.Collection(from.versionId(), migrationJson)),
-        fields,
-        from.indexes(),
-        from.policy(),
-        false,
-        from.isMaterialized(),
-        from.isBranchable(),
-        from.isEmbeddedOnly(),
-        from.vectorEmbeddings(),
-        schema,
-        List.of(),
-        from.identity());
+    return from.next(fields, schema, migrationJson);
   }
 
   private static CollectionField added(SchemaField field) {

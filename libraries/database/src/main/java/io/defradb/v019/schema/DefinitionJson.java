@@ -88,6 +88,10 @@ public final class DefinitionJson {
 
   /** Converts a number to the field's kind, because JSON numbers are parsed as floats. */
   private static @Nullable Value defaultValue(@Nullable Value read, SchemaFieldKind kind) {
+    if (read instanceof Value.Int large
+        && !kind.equals(new SchemaFieldKind.Scalar(FieldKind.INT))) {
+      return defaultValue(new Value.Float64((double) large.value()), kind);
+    }
     if (read instanceof Value.Float64 number && kind instanceof SchemaFieldKind.Scalar scalar) {
       return switch (scalar.kind()) {
         case INT -> new Value.Int((long) number.value());

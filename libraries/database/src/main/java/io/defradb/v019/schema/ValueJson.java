@@ -44,12 +44,16 @@ final class ValueJson {
   }
 
   /**
-   * Parses a default value. All numbers become floats, which is enough to compare parsed values.
+   * Parses a default value. Numbers become floats, except integers that a float may not hold
+   * exactly.
    */
   static Value read(JsonNode tree) {
     return switch (tree.getNodeType()) {
       case BOOLEAN -> Value.Bool.of(tree.booleanValue());
-      case NUMBER -> new Value.Float64(tree.doubleValue());
+      case NUMBER ->
+          tree.isLong() && Math.abs(tree.doubleValue()) >= 0x1p53
+              ? new Value.Int(tree.longValue())
+              : new Value.Float64(tree.doubleValue());
       case STRING -> new Value.Text(tree.textValue());
       case ARRAY -> {
         var items = new ArrayList<Value>(tree.size());

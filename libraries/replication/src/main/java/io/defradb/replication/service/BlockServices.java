@@ -12,12 +12,14 @@ import io.defradb.replication.keyexchange.KeyExchange;
 import io.defradb.replication.pushlog.BlockRequestTracker;
 import io.defradb.replication.pushlog.KeySource;
 import io.defradb.replication.rpc.RpcClient;
+import io.defradb.replication.schema.SchemaServer;
 import io.defradb.replication.subdag.SubDags;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates and closes the services that transfer blocks and keys to the peers that may read them.
+ * Creates and closes the services that transfer blocks, keys and types to the peers that may read
+ * them.
  */
 final class BlockServices implements AutoCloseable {
   final RpcClient client;
@@ -54,6 +56,7 @@ final class BlockServices implements AutoCloseable {
     requestTracker = new BlockRequestTracker(blocks, host.loop());
     bitswap = new Bitswap(host, requestTracker, BitswapSettings.DEFAULT);
     subDags = new SubDags(host, blocks);
+    new SchemaServer(database, context.sharing(), identities::of, workers).serve(host);
   }
 
   KeySource keySource() {

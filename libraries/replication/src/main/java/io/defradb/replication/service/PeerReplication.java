@@ -2,6 +2,7 @@ package io.defradb.replication.service;
 
 import io.defradb.acp.Principal;
 import io.defradb.db.Database;
+import io.defradb.ddl.SchemaImport;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
 import io.defradb.error.DefraException;
@@ -27,6 +28,7 @@ import io.defradb.replication.Subscriptions;
 import io.defradb.replication.docsync.DocumentSync;
 import io.defradb.replication.headexchange.HeadReports;
 import io.defradb.replication.replicator.Replicators;
+import io.defradb.replication.schema.SchemaPuller;
 import io.defradb.replication.topic.SubscribedTopics;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
@@ -161,6 +163,9 @@ final class PeerReplication implements Replication {
 
   private CompletionStage<Connection> connected(PeerInfo named) {
     List<Multiaddr> addresses = named.addresses().stream().map(Multiaddr::parse).toList();
+    if (named.id().isEmpty() && !addresses.isEmpty()) {
+      return network.host().connect(addresses.get(0));
+    }
     return network.host().connect(new PeerAddresses(PeerId.parse(named.id()), addresses));
   }
 
@@ -257,10 +262,24 @@ final class PeerReplication implements Replication {
       PeerInfo peer, List<String> collections, int max) {
     return later(
         () ->
-            (peer.id().isEmpty() && !peer.addresses().isEmpty()
-                    ? network.host().connect(Multiaddr.parse(peer.addresses().get(0)))
-                    : connected(peer))
+            connected(peer)
                 .thenCompose(
                     connection -> reports.compare(connection.remotePeer(), collections, max)));
+  }
+
+  @Override
+  public CompletionStage<SchemaImport.Result> pullSchema(
+      PeerInfo peer, SchemaImport.Request request) {
+    var puller = new SchemaPuller(network.host(), database, workers);
+    return later(
+        () ->
+            connected(peer)
+                .thenCompose(connection -> puller.pull(connection.remotePeer(), request))
+                .thenApplyAsync(
+                    result -> {
+                      forget(result.droppedIds());
+                      return result;
+                    },
+                    workers));
   }
 }

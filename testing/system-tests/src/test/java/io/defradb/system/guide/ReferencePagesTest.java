@@ -20,7 +20,13 @@ class ReferencePagesTest {
 
   /** Pages with examples outside the folder {@code reference}. */
   private static final List<String> CHAPTERS =
-      List.of("access-control.md", "concepts.md", "guide.md", "peers.md", "query-language.md");
+      List.of(
+          "access-control.md",
+          "concepts.md",
+          "guide.md",
+          "peers.md",
+          "query-language.md",
+          "schema-changes.md");
 
   @TempDir Path home;
 

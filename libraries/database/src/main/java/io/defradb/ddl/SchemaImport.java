@@ -1,0 +1,159 @@
+package io.defradb.ddl;
+
+import io.defradb.acp.Principal;
+import io.defradb.db.Catalog;
+import io.defradb.db.ConflictRetry;
+import io.defradb.db.Database;
+import io.defradb.db.Transaction;
+import io.defradb.db.keys.StoredFields;
+import io.defradb.document.FieldKind;
+import io.defradb.document.ReceivedValueValidator;
+import io.defradb.document.ValueCbor;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.multiformats.Bytes;
+import io.defradb.schema.CollectionField;
+import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.RelationCompletion;
+import io.defradb.schema.VersionVerifier;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds another node's collections with their version history, so that both nodes have the same IDs.
+ * An import is atomic and can be repeated. Fields, indexes and declarations of this node stay.
+ * Thread-safe.
+ */
+public record SchemaImport(Database database) {
+  /**
+   * What to import.
+   *
+   * @param collections names; empty for all
+   * @param movesDocuments whether a collection with documents may be replaced by one with another
+   *     ID
+   * @param principal writes the moved documents
+   */
+  public record Request(List<String> collections, boolean movesDocuments, Principal principal) {
+    public Request {
+      collections = List.copyOf(collections);
+    }
+  }
+
+  /** What has happened to a collection. */
+  public enum Outcome {
+    ADDED,
+    /** The collection got another version, or fields, indexes or declarations. */
+    EXTENDED,
+    UNCHANGED,
+    /** A collection with the same name and another ID was dropped. */
+    REPLACED
+  }
+
+  /** A collection with its active version after the import. */
+  public record Change(
+      String name, String collectionId, String versionId, Outcome outcome, long movedDocuments) {}
+
+  /**
+   * The effect of an import.
+   *
+   * @param omitted what was not imported, for users
+   * @param droppedIds the former IDs of replaced collections
+   */
+  public record Result(List<Change> collections, List<String> omitted, Set<String> droppedIds) {}
+
+  /**
+   * Imports collections in a transaction of its own.
+   *
+   * @throws DefraException COLLECTION_NOT_FOUND, INVALID_SCHEMA, UNIQUE_VIOLATION
+   */
+  public Result apply(SchemaOffer offer, Request request) {
+    SchemaOffer selected = SchemaOffer.select(offer.versions(), request.collections(), any -> true);
+    Set<String> omitted = new TreeSet<>(offer.omitted());
+    omitted.addAll(selected.omitted());
+    List<CollectionVersion> versions = verified(selected.versions(), omitted);
+    return ConflictRetry.OWN.run(
+        () -> {
+          try (Transaction transaction = database.begin(false);
+              Transaction before = database.begin(true)) {
+            Result result =
+                apply(transaction, before, new ImportPlan(transaction, versions, omitted), request);
+            transaction.commit();
+            return result;
+          }
+        });
+  }
+
+  private static Result apply(
+      Transaction transaction, Transaction before, ImportPlan plan, Request request) {
+    Catalog catalog = transaction.catalog();
+    Map<String, CollectionVersion> former = SchemaOffer.activeByName(catalog.active());
+    var move = new DocumentMove(transaction, before, request.principal(), plan.newIds().keySet());
+    move.check(request.movesDocuments());
+    plan.store();
+    Map<String, Long> moved = move.run();
+    List<Change> changes = new ArrayList<>();
+    for (String name : plan.names()) {
+      CollectionVersion now = catalog.requireByName(name);
+      changes.add(
+          new Change(
+              name,
+              now.collectionId(),
+              now.versionId(),
+              outcome(former.get(name), now),
+              moved.getOrDefault(name, 0L)));
+    }
+    return new Result(List.copyOf(changes), plan.omitted(), Set.copyOf(plan.newIds().keySet()));
+  }
+
+  private static Outcome outcome(@Nullable CollectionVersion former, CollectionVersion now) {
+    if (former == null) {
+      return Outcome.ADDED;
+    }
+    if (!former.collectionId().equals(now.collectionId())) {
+      return Outcome.REPLACED;
+    }
+    return former.equals(now) ? Outcome.UNCHANGED : Outcome.EXTENDED;
+  }
+
+  private static List<CollectionVersion> verified(
+      List<CollectionVersion> versions, Set<String> omitted) {
+    var verifier = new VersionVerifier(versions);
+    Map<String, CollectionVersion> active = SchemaOffer.activeByName(versions);
+    List<CollectionVersion> verified = new ArrayList<>();
+    for (CollectionVersion version : versions) {
+      if (verifier.isValid(version)
+          && version.fields().stream().allMatch(SchemaImport::holdsDefault)) {
+        verified.add(RelationCompletion.complete(version, active));
+      } else if (version.isActive()) {
+        throw new DefraException(
+            ErrorCode.INVALID_SCHEMA,
+            "the peer's description of a type is invalid or does not match its version ID",
+            "Name",
+            version.name(),
+            "VersionID",
+            version.versionId());
+      } else {
+        omitted.add(
+            "version "
+                + version.versionId()
+                + " of "
+                + version.name()
+                + ", whose ID cannot be verified");
+      }
+    }
+    return verified;
+  }
+
+  private static boolean holdsDefault(CollectionField field) {
+    if (field.defaultValue() == null) {
+      return true;
+    }
+    FieldKind kind = StoredFields.kind(field);
+    Bytes value = Bytes.wrap(ValueCbor.encode(kind, field.defaultValue()));
+    return ReceivedValueValidator.orNull(kind, value).equals(value);
+  }
+}

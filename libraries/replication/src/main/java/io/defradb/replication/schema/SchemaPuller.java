@@ -1,0 +1,56 @@
+package io.defradb.replication.schema;
+
+import io.defradb.db.Database;
+import io.defradb.ddl.SchemaImport;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.libp2p.host.Host;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Bytes;
+import io.defradb.replication.rpc.SingleMessages;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+
+/** Imports the types of a peer with their version history. Thread-safe and non-blocking. */
+public final class SchemaPuller {
+  private final Host host;
+  private final SchemaImport schemaImport;
+  private final Executor workers;
+
+  /** Creates a puller whose {@code workers} write to the database. */
+  public SchemaPuller(Host host, Database database, Executor workers) {
+    this.host = host;
+    this.schemaImport = new SchemaImport(database);
+    this.workers = workers;
+  }
+
+  /**
+   * Pulls types over an existing connection. Fails with UNSUPPORTED for a Go node, with FORBIDDEN,
+   * and with the errors of streams and of {@link SchemaImport#apply}.
+   */
+  public CompletableFuture<SchemaImport.Result> pull(PeerId peer, SchemaImport.Request request) {
+    Bytes message = SchemaMessages.request(request.collections());
+    return host.open(peer, List.of(SchemaMessages.PROTOCOL))
+        .thenCompose(
+            stream ->
+                SingleMessages.request(
+                    stream, message, SchemaMessages.RESPONSE_BYTES_MAX, SchemaMessages.TIMEOUT))
+        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(explained(failure, peer)))
+        .thenApplyAsync(
+            response -> schemaImport.apply(SchemaMessages.readResponse(response), request), workers)
+        .toCompletableFuture();
+  }
+
+  private static Throwable explained(Throwable failure, PeerId peer) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return cause instanceof DefraException known && known.code() == ErrorCode.PROTOCOL_NOT_SPOKEN
+        ? new DefraException(
+            ErrorCode.UNSUPPORTED,
+            "the peer does not serve its types to peers: pull from the URL of its HTTP API",
+            "PeerID",
+            peer)
+        : failure;
+  }
+}
