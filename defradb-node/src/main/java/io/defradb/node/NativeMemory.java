@@ -1,6 +1,7 @@
 package io.defradb.node;
 
 import com.sun.jna.NativeLibrary;
+import io.defradb.logging.Loggers;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +11,6 @@ import java.util.List;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reduces the off-heap memory of the node's process by tuning glibc's malloc and periodically
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * the heaps instead. Freed memory is periodically returned to the operating system. For one thread.
  */
 final class NativeMemory implements Runnable {
-  private static final Logger LOG = LoggerFactory.getLogger("node");
+  private static final Logger LOG = Loggers.get("node");
   private static final Path STATUS = Path.of("/proc/self/status");
   private static final long GROWTH_BYTES_MIN = 32L << 20;
 

@@ -7,15 +7,15 @@ import io.defradb.db.log.Origin;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.identity.Identity;
+import io.defradb.logging.Loggers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Initializes access control for a node's administrative operations at startup: enables it the
  * first time it is requested, and keeps the stored state at later starts.
  */
 final class NodeAccessSetup {
-  private static final Logger LOG = LoggerFactory.getLogger("db");
+  private static final Logger LOG = Loggers.get("db");
 
   private NodeAccessSetup() {}
 

@@ -7,13 +7,13 @@ import io.defradb.error.ErrorCode;
 import io.defradb.identity.FileKeyring;
 import io.defradb.identity.Identity;
 import io.defradb.identity.Keyring;
+import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Loads a node's cryptographic keys from its keyring: the store's encryption key, the signing
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 record NodeKeys(
     @Nullable Bytes encryption, @Nullable Identity identity, @Nullable PrivateKey peer) {
-  private static final Logger LOG = LoggerFactory.getLogger("cli");
+  private static final Logger LOG = Loggers.get("cli");
   private static final int AES_BYTES = 32;
 
   static NodeKeys open(NodeConfig config, SecureRandom random) {

@@ -1,20 +1,20 @@
 package io.defradb.node;
 
 import io.defradb.engine.StoreLocation;
+import io.defradb.logging.Loggers;
 import io.defradb.storage.ColumnFamily;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyRange;
 import io.defradb.storage.Snapshot;
 import java.util.HexFormat;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Dumps a node's key-value store to the application log for debugging: every entry, or the size of
  * each column family. It writes line by line, whatever the size of the store.
  */
 public final class StoreDump {
-  private static final Logger LOG = LoggerFactory.getLogger("db");
+  private static final Logger LOG = Loggers.get("db");
 
   private final Snapshot snapshot;
 

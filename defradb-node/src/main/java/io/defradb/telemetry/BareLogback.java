@@ -2,6 +2,7 @@ package io.defradb.telemetry;
 
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
+import io.defradb.logging.Loggers;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.IMarkerFactory;
 import org.slf4j.helpers.BasicMarkerFactory;
@@ -16,7 +17,7 @@ import org.slf4j.spi.SLF4JServiceProvider;
 public final class BareLogback implements SLF4JServiceProvider {
   private static final String API = "2.0.99";
 
-  private final LoggerContext context = new LoggerContext();
+  private final LoggerContext context = new NodeContext();
   private final IMarkerFactory markers = new BasicMarkerFactory();
   private final LogbackMDCAdapter values = new LogbackMDCAdapter();
 
@@ -46,4 +47,6 @@ public final class BareLogback implements SLF4JServiceProvider {
     context.setMDCAdapter(values);
     context.start();
   }
+
+  private static final class NodeContext extends LoggerContext implements Loggers.NodeBackend {}
 }

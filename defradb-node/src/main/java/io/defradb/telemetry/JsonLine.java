@@ -2,6 +2,7 @@ package io.defradb.telemetry;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import io.defradb.document.JsonWriter;
+import io.defradb.logging.LogText;
 import io.defradb.text.ControlCharacters;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

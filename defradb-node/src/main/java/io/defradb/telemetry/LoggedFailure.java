@@ -2,6 +2,7 @@ package io.defradb.telemetry;
 
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.StackTraceElementProxy;
+import io.defradb.logging.LogText;
 import io.defradb.text.ControlCharacters;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

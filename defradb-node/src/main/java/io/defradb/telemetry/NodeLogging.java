@@ -20,7 +20,7 @@ public final class NodeLogging {
 
   /**
    * Replaces any earlier configuration. Call it before the first use of logging, so that Logback
-   * does not search for a configuration file.
+   * does not search for a configuration file and all loggers are those of a node process.
    */
   public static void configure(LogSettings settings) {
     if (System.getProperty(PROVIDER) == null) {

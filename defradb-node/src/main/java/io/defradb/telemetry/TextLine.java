@@ -2,20 +2,17 @@ package io.defradb.telemetry;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import io.defradb.text.ControlCharacters;
+import io.defradb.logging.KeyValueText;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.temporal.ChronoField;
-import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TimeZone;
-import org.slf4j.event.KeyValuePair;
 
 /**
  * Formats a Logback event as one human-readable line for the node's log output. The form is {@code
@@ -52,14 +49,7 @@ final class TextLine implements LogLine {
       line.append(' ').append(place.getFileName()).append(':').append(place.getLineNumber());
     }
     line.append(' ').append(loggerName).append(' ');
-    line.append(ControlCharacters.escape(LogText.of(String.valueOf(event.getFormattedMessage()))));
-    List<KeyValuePair> pairs = event.getKeyValuePairs();
-    if (pairs != null) {
-      for (KeyValuePair pair : pairs) {
-        line.append(' ').append(ControlCharacters.escape(pair.key));
-        line.append('=').append(quoted(text(pair.value)));
-      }
-    }
+    line.append(KeyValueText.format(event.getFormattedMessage(), event.getKeyValuePairs()));
     return line.toString();
   }
 
@@ -90,37 +80,5 @@ final class TextLine implements LogLine {
     } else {
       line.append(word);
     }
-  }
-
-  private static String text(Object value) {
-    if (value instanceof Collection<?> items) {
-      var list = new StringBuilder("[");
-      for (Object item : LogText.of(items)) {
-        if (list.length() > 1) {
-          list.append(' ');
-        }
-        list.append(item);
-      }
-      return list.append(']').toString();
-    }
-    return LogText.of(String.valueOf(value));
-  }
-
-  private static String quoted(String text) {
-    if (!text.isEmpty() && isPlain(text)) {
-      return text;
-    }
-    String escaped = text.replace("\\", "\\\\").replace("\"", "\\\"");
-    return '"' + ControlCharacters.escape(escaped) + '"';
-  }
-
-  private static boolean isPlain(String text) {
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (c <= ' ' || c == '"' || c == '=' || ControlCharacters.contains(c)) {
-        return false;
-      }
-    }
-    return true;
   }
 }

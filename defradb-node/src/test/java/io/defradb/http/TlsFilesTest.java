@@ -188,7 +188,7 @@ class TlsFilesTest {
     TestAuthority second = root.server(TestAuthority.rsa());
     Path chain = file("fullchain.pem", first.certificatePem());
     Path key = file("privkey.pem", first.pkcs8());
-    var log = (Logger) LoggerFactory.getLogger("http");
+    var log = (Logger) LoggerFactory.getLogger("io.defradb.http");
     var lines = new ListAppender<ILoggingEvent>();
     lines.start();
     log.addAppender(lines);

@@ -17,6 +17,7 @@ import io.defradb.crypto.PrivateKey;
 import io.defradb.identity.FileKeyring;
 import io.defradb.identity.Identity;
 import io.defradb.identity.Keyring;
+import io.defradb.logging.Loggers;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The CLI commands {@code defradb keyring}, which generate, import, export and list the private
@@ -82,7 +82,7 @@ public final class KeyringGroup {
   private static void generate(Call call) {
     Keyring keyring = keyring(call);
     LogSettingsReader.apply(Settings.of(call));
-    Logger log = LoggerFactory.getLogger("cli");
+    Logger log = Loggers.get("cli");
     var random = new SecureRandom();
     if (!call.isOn("no-encryption")) {
       requireUnusedEncryptionKey(Settings.of(call), keyring);

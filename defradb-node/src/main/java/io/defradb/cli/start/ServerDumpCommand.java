@@ -5,10 +5,10 @@ import io.defradb.cli.command.Command;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.config.LogSettingsReader;
 import io.defradb.cli.config.Settings;
+import io.defradb.logging.Loggers;
 import io.defradb.node.NodeConfig;
 import io.defradb.node.StoreDump;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The CLI command {@code defradb server-dump}, which prints the content of a stopped node's store
@@ -26,7 +26,7 @@ public final class ServerDumpCommand {
     Settings settings = Settings.of(call);
     LogSettingsReader.apply(settings);
     NodeConfig config = NodeConfigs.of(settings, StartCommand.natives());
-    Logger log = LoggerFactory.getLogger("cli");
+    Logger log = Loggers.get("cli");
     log.info("Dumping DB state...");
     if (config.store().isInMemory()) {
       throw new CommandException("server-side dump is only supported for the Badger datastore");

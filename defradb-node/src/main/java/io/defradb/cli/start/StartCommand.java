@@ -8,6 +8,7 @@ import io.defradb.cli.config.Setting;
 import io.defradb.cli.config.Settings;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.logging.Loggers;
 import io.defradb.node.DefraNode;
 import io.defradb.node.NodeConfig;
 import io.defradb.node.StartChecks;
@@ -20,7 +21,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The CLI command {@code defradb start}, which runs a database node in the foreground until a
@@ -120,7 +120,7 @@ public final class StartCommand {
     StartChecks.requireUsableFolder(config);
     List<String> warnings = StartWarnings.of(settings, config);
     boolean isFirst = settings.writeConfigFile();
-    Logger log = LoggerFactory.getLogger("cli");
+    Logger log = Loggers.get("cli");
     var hook = ShutdownHook.install(log);
     log.info("Starting DefraDB");
     warnings.forEach(log::warn);

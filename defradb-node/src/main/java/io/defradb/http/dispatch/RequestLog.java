@@ -1,14 +1,14 @@
 package io.defradb.http.dispatch;
 
+import io.defradb.logging.Loggers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The access log of the HTTP server: logs and counts every completed request, and logs every
  * internal error.
  */
 public final class RequestLog {
-  private static final Logger LOG = LoggerFactory.getLogger("http");
+  private static final Logger LOG = Loggers.get("http");
 
   private final HttpStats stats;
 

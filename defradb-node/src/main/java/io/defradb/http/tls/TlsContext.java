@@ -2,6 +2,7 @@ package io.defradb.http.tls;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.logging.Loggers;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.SslContext;
@@ -19,7 +20,6 @@ import java.util.Collection;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Holds the server's TLS certificate and private key, sets up TLS for new connections with them,
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * ignored and logged once. Safe for use by many threads.
  */
 public final class TlsContext {
-  private static final Logger LOG = LoggerFactory.getLogger("http");
+  private static final Logger LOG = Loggers.get("http");
 
   /** The type number of DNS names in X.509. */
   private static final int DNS_NAME = 2;

@@ -1,16 +1,16 @@
 package io.defradb.engine;
 
+import io.defradb.logging.Loggers;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates named daemon threads that log uncaught exceptions. A lack of memory goes to the process's
  * handler, if it has one: it ends the command line, but not an embedded node.
  */
 public final class DaemonThreads implements ThreadFactory {
-  private static final Logger LOG = LoggerFactory.getLogger("node");
+  private static final Logger LOG = Loggers.get("node");
 
   private final String name;
   private final AtomicInteger count = new AtomicInteger();

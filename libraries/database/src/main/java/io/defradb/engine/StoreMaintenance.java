@@ -5,6 +5,7 @@ import io.defradb.db.feed.ImageRetention;
 import io.defradb.db.merge.DeferredChanges;
 import io.defradb.db.txn.StoreDatabase;
 import io.defradb.error.DefraException;
+import io.defradb.logging.Loggers;
 import io.defradb.storage.KeyValueStore;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -12,14 +13,13 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the database's periodic background tasks on one thread, such as deleting expired change feed
  * data and flushing the store after a burst of writes.
  */
 final class StoreMaintenance implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger("db");
+  private static final Logger LOG = Loggers.get("db");
   private static final Duration SWEEP = Duration.ofMinutes(5);
   private static final Duration QUIET = Duration.ofSeconds(2);
   private static final Duration NEW_FIELDS = Duration.ofSeconds(1);

@@ -19,6 +19,7 @@ import io.defradb.libp2p.transport.tcp.TcpTransport;
 import io.defradb.libp2p.transport.udp.UdpMulticastGroup;
 import io.defradb.libp2p.transport.websocket.WebSocketTls;
 import io.defradb.libp2p.transport.websocket.WebSocketTransport;
+import io.defradb.logging.Loggers;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.InstantSource;
@@ -31,7 +32,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Assembles a libp2p host from the TCP, WebSocket and QUIC transports, TLS, Noise, Yamux and DNS
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * use this class to choose clock, threads and protocols.
  */
 public final class TcpHost implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
 
   /** The IPv4 group and port of multicast DNS (RFC 6762). */
   private static final InetSocketAddress MDNS_GROUP = new InetSocketAddress("224.0.0.251", 5353);

@@ -10,19 +10,19 @@ import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
+import io.defradb.logging.Loggers;
 import io.defradb.replication.Replication;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The HTTP endpoint {@code DELETE /api/v0/collections}, which drops the named collections and views
  * from this node. The response is empty, or has {@code Warnings} if replicators are affected.
  */
 final class DeleteCollectionsEndpoint implements Endpoint {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
 
   private final CollectionEditor editor;
   private final @Nullable Replication replication;

@@ -1,6 +1,7 @@
 package io.defradb.db.backup;
 
 import io.defradb.acp.Principal;
+import io.defradb.logging.Loggers;
 import io.defradb.schema.CollectionVersion;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,14 +11,13 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Collects what an export leaves out, and what an import cannot restore. Each kind becomes one
  * message, which names the collections or fields that it concerns. Not thread-safe.
  */
 public final class BackupWarnings {
-  private static final Logger LOG = LoggerFactory.getLogger("db");
+  private static final Logger LOG = Loggers.get("db");
   private static final int NAMES_MAX = 20;
 
   /** The kinds of warnings, with their messages. */

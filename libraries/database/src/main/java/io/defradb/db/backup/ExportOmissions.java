@@ -5,6 +5,7 @@ import io.defradb.db.DocumentReader;
 import io.defradb.db.Transaction;
 import io.defradb.db.backup.BackupWarnings.Kind;
 import io.defradb.document.Value;
+import io.defradb.logging.Loggers;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,11 +13,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Finds what an export of some collections leaves out, and adds it to warnings. */
 final class ExportOmissions {
-  private static final Logger LOG = LoggerFactory.getLogger("db");
+  private static final Logger LOG = Loggers.get("db");
 
   private final Transaction transaction;
   private final Principal principal;

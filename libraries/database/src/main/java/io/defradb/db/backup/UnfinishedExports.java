@@ -1,5 +1,6 @@
 package io.defradb.db.backup;
 
+import io.defradb.logging.Loggers;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Removes the temporary files of exports that were killed. Such a file can be in any folder, so a
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * @param folder holds the notes; {@code null} = there are none
  */
 public record UnfinishedExports(@Nullable Path folder) {
-  private static final Logger LOG = LoggerFactory.getLogger("db");
+  private static final Logger LOG = Loggers.get("db");
   private static final String NOTE = "unfinished-export-";
   private static final String PART_SUFFIX = "\\.\\d+\\.temp";
   private static final Pattern NOTES = Pattern.compile(NOTE + "\\d+");

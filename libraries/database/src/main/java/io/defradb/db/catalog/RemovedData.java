@@ -3,6 +3,7 @@ package io.defradb.db.catalog;
 import io.defradb.db.LocalState.Space;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
+import io.defradb.logging.Loggers;
 import io.defradb.storage.ColumnFamily;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyRange;
@@ -14,7 +15,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the documents, index entries and node-local state of dropped collections from the
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * it can be deleted later than the collection.
  */
 public final class RemovedData {
-  private static final Logger LOG = LoggerFactory.getLogger("db");
+  private static final Logger LOG = Loggers.get("db");
 
   private RemovedData() {}
 

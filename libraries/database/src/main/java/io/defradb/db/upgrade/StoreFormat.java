@@ -3,6 +3,7 @@ package io.defradb.db.upgrade;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.logging.Loggers;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.KeyValueStore.Durability;
 import io.defradb.storage.Snapshot;
@@ -11,7 +12,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.IntConsumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checks the on-disk format version of the database's key-value store, and upgrades an older store
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 public record StoreFormat(List<FormatStep> steps) {
   public static final StoreFormat CURRENT = new StoreFormat(List.of());
 
-  private static final Logger LOG = LoggerFactory.getLogger(StoreFormat.class);
+  private static final Logger LOG = Loggers.get("db");
   private static final byte[] VERSION_KEY = {'f'};
 
   public StoreFormat {

@@ -2,12 +2,12 @@ package io.defradb.storage.rocksdb;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.logging.Loggers;
 import io.defradb.storage.rocksdb.AcknowledgedWrites.Mark;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.WALRecoveryMode;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checks that a store has all acknowledged writes, before anything in its directory is changed.
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * @param hasLoss whether the store continues although acknowledged writes are or may be missing
  */
 record LogCheck(RocksDbInstance reader, boolean hasLoss) {
-  private static final Logger LOG = LoggerFactory.getLogger("db");
+  private static final Logger LOG = Loggers.get("db");
 
   /**
    * Reads the log of an existing store.

@@ -2,18 +2,18 @@ package io.defradb.storage.rocksdb;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.logging.Loggers;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Remembers the errors that reads and writes of a store have met, for its health check. Damage is
  * remembered until the store is closed, and other errors for a short time. Thread-safe.
  */
 final class StoreFailures {
-  private static final Logger LOG = LoggerFactory.getLogger("db");
+  private static final Logger LOG = Loggers.get("db");
   private static final Duration REMEMBERED = Duration.ofSeconds(15);
 
   private @Nullable DefraException damage;

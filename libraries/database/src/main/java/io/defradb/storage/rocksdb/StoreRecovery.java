@@ -2,6 +2,7 @@ package io.defradb.storage.rocksdb;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.logging.Loggers;
 import io.defradb.storage.KeyValueStore.Durability;
 import io.defradb.storage.WriteBatch;
 import io.defradb.storage.rocksdb.AcknowledgedWrites.Mark;
@@ -17,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WALRecoveryMode;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Owns the current {@link RocksDbInstance} of a store, and replaces it when that lets the store
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe.
  */
 final class StoreRecovery {
-  private static final Logger LOG = LoggerFactory.getLogger("db");
+  private static final Logger LOG = Loggers.get("db");
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
 
   private final RocksDbOpener opener;

@@ -12,6 +12,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.libp2p.transport.Link;
 import io.defradb.libp2p.transport.TransferMeter;
+import io.defradb.logging.Loggers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -21,14 +22,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Implements a libp2p host's connection to one peer: opens and accepts streams on its multiplexer
  * and negotiates the protocol of each. It belongs to a {@link NetworkHost}.
  */
 final class HostConnection implements Connection, Muxer.Listener {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
 
   private final PeerId peer;
   private final Link link;

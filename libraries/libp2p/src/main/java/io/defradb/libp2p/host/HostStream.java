@@ -6,13 +6,13 @@ import io.defradb.libp2p.multistream.Negotiation;
 import io.defradb.libp2p.multistream.Proposal;
 import io.defradb.libp2p.muxer.MuxedStream;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Implements a libp2p stream on top of a multiplexer's stream: negotiates its protocol with
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * it is used on the connection's event loop only.
  */
 final class HostStream implements Stream, MuxedStream.Reader {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
 
   private final HostConnection connection;
   private final MuxedStream muxed;

@@ -2,6 +2,7 @@ package io.defradb.libp2p.host;
 
 import io.defradb.libp2p.address.AddressProtocol;
 import io.defradb.libp2p.address.Multiaddr;
+import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -13,14 +14,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Expands a libp2p host's wildcard listen addresses, {@code 0.0.0.0} and {@code ::}, to the
  * addresses of this machine's network interfaces.
  */
 final class ListenAddresses {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
 
   private ListenAddresses() {}
 

@@ -15,6 +15,7 @@ import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.libp2p.transport.Link;
 import io.defradb.libp2p.transport.Pipe;
 import io.defradb.libp2p.transport.Transport;
+import io.defradb.logging.Loggers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -29,7 +30,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The implementation of the libp2p host: listens and dials over its transports, secures and
@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * connection's.
  */
 public final class NetworkHost implements Host {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
 
   private final PeerId id;
   private final EventLoop loop;

@@ -3,6 +3,7 @@ package io.defradb.libp2p.host;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
+import io.defradb.logging.Loggers;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -13,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a libp2p host connected to the peers that the operator configured, by redialling them with
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * the host's event loop only.
  */
 public final class PersistentPeers implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
   private static final int CONNECTED_WANTED = 4;
   private static final Duration STABLE_DURATION = Duration.ofSeconds(10);
   private static final List<Duration> RETRY_DELAYS =

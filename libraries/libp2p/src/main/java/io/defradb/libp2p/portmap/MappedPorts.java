@@ -1,6 +1,7 @@
 package io.defradb.libp2p.portmap;
 
 import io.defradb.libp2p.address.Multiaddr;
+import io.defradb.logging.Loggers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -10,14 +11,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates, renews and removes the port forwardings on a NAT router that let peers reach this libp2p
  * host's listen ports. Not thread-safe.
  */
 final class MappedPorts {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
 
   /** Time after which the router removes the mappings of a host that was killed. */
   private static final Duration LEASE = Duration.ofMinutes(10);

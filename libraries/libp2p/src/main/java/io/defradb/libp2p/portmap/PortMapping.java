@@ -5,6 +5,7 @@ import io.defradb.libp2p.address.AddressReach;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.host.AddressOrigin;
 import io.defradb.libp2p.host.NetworkHost;
+import io.defradb.logging.Loggers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -20,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Makes the home router forward the ports on which a host listens, by UPnP or NAT-PMP, and
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * after a restart of the router. Thread-safe.
  */
 public final class PortMapping implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
   private static final Duration RENEWAL_PAUSE = Duration.ofSeconds(30);
   private static final Duration RELEASE_LIMIT = Duration.ofSeconds(2);
   private static final int NETWORKS_MAX = 8;

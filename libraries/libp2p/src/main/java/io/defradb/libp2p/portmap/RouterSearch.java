@@ -2,6 +2,7 @@ package io.defradb.libp2p.portmap;
 
 import io.defradb.libp2p.address.AddressReach;
 import io.defradb.libp2p.address.Multiaddr;
+import io.defradb.logging.Loggers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -12,14 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Searches the local networks for a NAT router that has a public IP address and can forward ports
  * to this libp2p host by NAT-PMP or UPnP.
  */
 final class RouterSearch {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
 
   /** The reason why no router was usable so far. */
   private IOException reason =

@@ -1,10 +1,10 @@
 package io.defradb.libp2p.quic;
 
+import io.defradb.logging.Loggers;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A Netty handler that logs the errors of a QUIC transport's UDP socket, such as "port
@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * of their own.
  */
 final class SocketErrors extends ChannelInboundHandlerAdapter {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
 
   private final Consumer<Throwable> listener;
 

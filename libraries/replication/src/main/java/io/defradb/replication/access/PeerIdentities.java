@@ -12,6 +12,7 @@ import io.defradb.ipld.CborWriter;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.Problem;
 import io.defradb.replication.pushlog.CborFields;
@@ -29,7 +30,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Authenticates connected peers for access control by requesting their identity tokens, and proves
@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 public final class PeerIdentities implements ConnectionListener {
   public static final String METHOD = "GetIdentity";
 
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
 
   /** The errors of a token that is not valid at this node's time. */
   private static final Pattern TIME_ERROR = Pattern.compile("\"(exp|iat|nbf)\" not satisfied");

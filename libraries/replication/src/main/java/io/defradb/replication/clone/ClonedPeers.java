@@ -7,6 +7,7 @@ import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.host.RateLimiter;
 import io.defradb.libp2p.host.Stream;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.Problem;
 import java.time.Duration;
@@ -21,7 +22,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds peer IDs under which two processes are connected at the same time. Only one of them gets
@@ -36,7 +36,7 @@ public final class ClonedPeers implements ConnectionListener {
   private static final String TEXT =
       "two nodes use the same peer key, and only one of them receives what is sent to its peer ID. Give one of them a new key by `defradb keyring generate --no-encryption`";
 
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
   private static final int ID_BYTES = 16;
   private static final Duration LIMIT = Duration.ofSeconds(10);
   private static final Duration WARNING_PERIOD = Duration.ofMinutes(1);

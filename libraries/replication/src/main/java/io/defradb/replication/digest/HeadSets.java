@@ -7,6 +7,7 @@ import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Cid;
 import java.util.List;
 import java.util.Set;
@@ -18,7 +19,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Computes the sums of hashes by which two nodes find the documents in which they differ. Each sum
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * a small collection does not wait for a large one. Thread-safe and non-blocking.
  */
 public final class HeadSets implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
 
   private static final int CHAINS_PER_TURN = 10_000;
 

@@ -5,6 +5,7 @@ import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
+import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.replication.topic.CommitTopics;
@@ -24,7 +25,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Pushes to one connected, subscribing peer the commits that the peer has missed. It finds them by
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * runs at a time.
  */
 final class CatchUpTask {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
 
   /** Maximum number of documents in a step, and of unacknowledged ones. */
   private static final int DOCUMENTS_MAX = 1024;

@@ -1,12 +1,12 @@
 package io.defradb.replication.headexchange;
 
 import io.defradb.libp2p.transport.EventLoop;
+import io.defradb.logging.Loggers;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Schedules the periodic reconciliation of collections with one peer: every minute, and sooner
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * event loop only.
  */
 final class ExchangeSchedule {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
   private static final Duration PAUSE = Duration.ofMinutes(1);
   private static final Duration PAUSE_MAX = Duration.ofMinutes(15);
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(10);

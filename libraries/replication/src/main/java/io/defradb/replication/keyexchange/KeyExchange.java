@@ -8,6 +8,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.gossipsub.TopicMessage;
 import io.defradb.libp2p.transport.EventLoop;
+import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.pushlog.KeySource;
@@ -30,7 +31,6 @@ import java.util.concurrent.Semaphore;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Requests the keys of encrypted documents from connected peers, and responds to such requests. A
@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 public final class KeyExchange implements KeySource, AutoCloseable {
   static final String TOPIC = "encryption";
 
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
   private static final int KEYS_PER_REQUEST = 100;
   private static final int OPEN_MAX = 64;
   private static final int WAITING_MAX = 10_000;

@@ -2,6 +2,7 @@ package io.defradb.replication.problem;
 
 import io.defradb.cache.LruMap;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.logging.Loggers;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Problem.Cause;
 import java.time.Duration;
@@ -10,14 +11,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs and counts problems, each one once. Of those with the same peer, cause, collection and
  * field, it logs one per minute. Thread-safe.
  */
 public final class ProblemLog {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
   private static final Duration PAUSE = Duration.ofMinutes(1);
   private static final int PROBLEMS_MAX = 1_000;
 

@@ -5,13 +5,13 @@ import io.defradb.db.merge.PendingCommit;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.logging.Loggers;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Retries the commits that wait for blocks or keys, and the announced commits for which this node
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a commit whose retry fails stays pending
 final class CommitRetries {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
   private static final int PENDING_MAX = 10_000;
 
   private final IncomingCommits incoming;

@@ -4,6 +4,7 @@ import io.defradb.db.MergeOutcome;
 import io.defradb.db.merge.MergeQueue;
 import io.defradb.db.merge.MergeRequest;
 import io.defradb.db.merge.PendingCommit;
+import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Cid;
 import java.util.List;
 import java.util.Set;
@@ -13,7 +14,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Requests the missing keys of encrypted commits from peers, and merges those commits once the keys
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures are retried
 final class EncryptedCommits {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
 
   /** Keys per request; the chain of a collection can need those of a million documents. */
   private static final int KEYS_AT_ONCE = 1_000;

@@ -3,19 +3,19 @@ package io.defradb.replication.pushlog;
 import io.defradb.db.MergeOutcome.Refusal;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.logging.Loggers;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Counts the commits from peers that were rejected because their signers may not change the
  * document, and logs the first ones of each minute. Thread-safe.
  */
 final class UnauthorizedCommits {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
   private static final int LINES_MAX = 10;
   private static final long WINDOW_NANOS = Duration.ofMinutes(1).toNanos();
 

@@ -2,6 +2,7 @@ package io.defradb.replication.replicator;
 
 import io.defradb.error.DefraException;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.logging.Loggers;
 import io.defradb.replication.Problem;
 import io.defradb.replication.problem.PushFailures;
 import java.time.Instant;
@@ -13,14 +14,13 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Records which commits pushed to one replication peer were acknowledged, failed or were rejected,
  * for retries and status reports. Thread-safe.
  */
 final class ReplicatorProgress implements RetryQueue {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
 
   private final PeerId peer;
   private final ReplicatorStore store;

@@ -8,6 +8,7 @@ import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.headexchange.HeadExchange;
 import io.defradb.replication.replicator.Replicators;
@@ -23,7 +24,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Asks the target of each replicator, after every start of the node, for the commits that it has
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures are handled at the end of the chain
 public final class CommitRecovery implements ConnectionListener {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
 
   /** Pause after a pass that could not fetch everything; it doubles each time. */
   private static final Duration PAUSE_MIN = Duration.ofSeconds(20);

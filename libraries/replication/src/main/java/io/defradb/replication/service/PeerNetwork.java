@@ -17,6 +17,7 @@ import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.protocol.kad.KadSettings;
 import io.defradb.libp2p.protocol.kad.Kademlia;
 import io.defradb.libp2p.transport.websocket.WebSocketTls;
+import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.NetworkReach;
 import io.defradb.replication.PeerInfo;
@@ -33,14 +34,13 @@ import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates, starts and closes the node's libp2p host with its general-purpose protocols, such as
  * identify and the DHT. Further protocols are registered between {@link #open} and {@link #listen}.
  */
 public final class PeerNetwork implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
   static final String AGENT = "defradb-jvm@0.2.0";
   private static final int LOOPS_MAX = 4;
 

@@ -8,6 +8,7 @@ import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.bitswap.BitswapStats;
 import io.defradb.libp2p.protocol.gossipsub.GossipStats;
+import io.defradb.logging.Loggers;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Replication;
 import io.defradb.replication.Sharing;
@@ -29,14 +30,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Wires, starts and closes the peer-to-peer half of a node: the libp2p network and all services
  * that replicate the database over it. Users control them through {@link #replication}.
  */
 public final class PeerServices implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
   private static final Duration FIRST_DIAL_TIMEOUT = Duration.ofSeconds(2);
 
   private final PeerContext context;

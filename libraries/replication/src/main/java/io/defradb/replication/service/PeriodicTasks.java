@@ -1,20 +1,20 @@
 package io.defradb.replication.service;
 
 import io.defradb.libp2p.transport.EventLoop;
+import io.defradb.logging.Loggers;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Periodically runs a node's peer-to-peer maintenance tasks, such as retries and DHT announcements,
  * one after the other on a worker thread.
  */
 final class PeriodicTasks implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
   private static final Duration PAUSE = Duration.ofSeconds(30);
 
   private final EventLoop loop;

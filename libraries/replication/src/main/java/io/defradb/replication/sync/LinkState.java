@@ -2,6 +2,7 @@ package io.defradb.replication.sync;
 
 import io.defradb.document.DocId;
 import io.defradb.embedded.sync.SyncProblem;
+import io.defradb.logging.Loggers;
 import io.defradb.replication.Problem;
 import java.time.Duration;
 import java.util.HashSet;
@@ -10,7 +11,6 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The progress of a link, which its thread publishes to the application's threads. The application
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * after the request. Thread-safe.
  */
 final class LinkState {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
 
   /** Wakes the link's thread. */
   final Signal signal = new Signal();

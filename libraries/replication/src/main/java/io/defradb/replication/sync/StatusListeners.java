@@ -4,6 +4,7 @@ import io.defradb.embedded.sync.Sync;
 import io.defradb.embedded.sync.SyncStatus;
 import io.defradb.engine.DaemonThreads;
 import io.defradb.error.DefraException;
+import io.defradb.logging.Loggers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -14,14 +15,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Calls the application's listeners when the status of a sync changes. Its thread starts with the
  * first listener. Thread-safe.
  */
 final class StatusListeners {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
   private static final Duration PAUSE_MIN = Duration.ofMillis(20);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
 

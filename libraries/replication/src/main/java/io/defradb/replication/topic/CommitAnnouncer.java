@@ -9,6 +9,7 @@ import io.defradb.db.log.Origin;
 import io.defradb.event.EventBus;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
+import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.pushlog.BundledBlocks;
@@ -23,7 +24,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Publishes this node's new commits to subscribing peers on the pub/sub topics of their document
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // announcements are best effort
 public final class CommitAnnouncer implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
   private static final int BATCH = 128;
 
   /** Delay before the next attempt if no worker is available or the store could not be read. */

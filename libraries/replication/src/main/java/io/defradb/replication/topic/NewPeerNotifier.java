@@ -7,6 +7,7 @@ import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.gossipsub.PubSub;
+import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.pushlog.PushLog;
@@ -19,7 +20,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Pushes recent commits to subscribing peers that have just connected and so missed their
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class NewPeerNotifier implements PubSub.NewPeerListener {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
 
   /** Time within which two nodes that have just started are connected. */
   private static final Duration CONNECT_TIME = Duration.ofSeconds(2);

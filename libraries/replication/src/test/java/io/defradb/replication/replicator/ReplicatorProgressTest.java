@@ -39,7 +39,7 @@ class ReplicatorProgressTest {
               new ProblemStore(node.replica().database(), PEER), System::nanoTime),
           () -> {});
   private final DocId docId = node.replica().create("User", "{}", EncryptionChoice.NONE);
-  private final Logger log = (Logger) LoggerFactory.getLogger("net");
+  private final Logger log = (Logger) LoggerFactory.getLogger("io.defradb.net");
   private final Level formerLevel = log.getLevel();
   private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
 

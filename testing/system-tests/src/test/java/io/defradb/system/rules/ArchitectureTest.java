@@ -11,8 +11,10 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 import io.defradb.error.DefraException;
+import io.defradb.telemetry.NodeLogging;
 import java.io.File;
 import java.io.PrintStream;
+import java.security.Security;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +22,8 @@ import java.util.Random;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 class ArchitectureTest {
   /** The top packages, from the highest layer down. A package depends only on those after it. */
@@ -46,6 +50,7 @@ class ArchitectureTest {
           "crdt",
           "libp2p",
           "telemetry",
+          "logging",
           "json",
           "document",
           "identity",
@@ -89,7 +94,7 @@ class ArchitectureTest {
 
   /** Other packages of the core are about documents, which a libp2p stack must not know. */
   @Test
-  void thePeerStackUsesOnlyErrorsMultiformatsAndCryptographyOfTheCore() {
+  void thePeerStackUsesOnlyErrorsLoggingMultiformatsAndCryptographyOfTheCore() {
     noClasses()
         .that()
         .resideInAPackage("io.defradb.libp2p..")
@@ -100,6 +105,7 @@ class ArchitectureTest {
                     JavaClass.Predicates.resideOutsideOfPackages(
                         "io.defradb.libp2p..",
                         "io.defradb.error..",
+                        "io.defradb.logging..",
                         "io.defradb.multiformats..",
                         "io.defradb.crypto..")))
         .check(classes);
@@ -262,6 +268,38 @@ class ArchitectureTest {
         .areAssignableTo(Throwable.class)
         .should()
         .beAssignableTo(DefraException.class)
+        .check(classes);
+  }
+
+  @Test
+  void keyValuePairsAreLoggedOnlyByLoggersThatKeepThem() {
+    noClasses()
+        .should()
+        .dependOnClassesThat()
+        .belongToAnyOf(LoggingEventBuilder.class)
+        .andShould()
+        .dependOnClassesThat()
+        .belongToAnyOf(LoggerFactory.class)
+        .because("many log formats omit the pairs; use Loggers.get")
+        .check(classes);
+  }
+
+  @Test
+  void librariesDoNotConfigureTheirProcess() {
+    onlyIn("ch.qos.logback..", "io.defradb.telemetry..");
+    noClasses()
+        .that()
+        .resideOutsideOfPackages(
+            "io.defradb.cli..", "io.defradb.quickstart..", "io.defradb.streams..")
+        .and()
+        .doNotBelongToAnyOf(NodeLogging.class)
+        .should()
+        .callMethod(System.class, "setProperty", String.class, String.class)
+        .orShould()
+        .callMethod(Runtime.class, "addShutdownHook", Thread.class)
+        .orShould()
+        .accessClassesThat()
+        .belongToAnyOf(Security.class, NodeLogging.class)
         .check(classes);
   }
 

@@ -9,6 +9,7 @@ import io.defradb.libp2p.host.NetworkHost;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.identify.ObservedAddresses;
 import io.defradb.libp2p.transport.EventLoop;
+import io.defradb.logging.Loggers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,7 +24,6 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Determines with AutoNAT which addresses of this libp2p host are publicly reachable, by requesting
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * The state is used on the host's event loop only.
  */
 public final class Reachability implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
 
   /** Time in which further peers connect, or report the addresses of a new network. */
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(2);

@@ -12,6 +12,7 @@ import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.identify.ObservedAddresses;
 import io.defradb.libp2p.transport.EventLoop;
+import io.defradb.logging.Loggers;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Implements libp2p's DCUtR protocol, which replaces a relayed connection with a direct one by NAT
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class HolePunching {
   static final String PROTOCOL = "/libp2p/dcutr";
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
   private static final int ATTEMPTS_MAX = 3;
 
   /** Peers to which direct connections are prepared at a time. */

@@ -17,6 +17,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.peer.PeerKeys;
 import io.defradb.libp2p.peer.PeerRecord;
 import io.defradb.libp2p.transport.EventLoop;
+import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,7 +27,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Implements libp2p's identify and identify/push protocols, by which connected peers exchange their
@@ -38,7 +38,7 @@ public final class Identify {
   public static final String PROTOCOL = "/ipfs/id/1.0.0";
   public static final String PUSH_PROTOCOL = "/ipfs/id/push/1.0.0";
 
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
   private static final int SINGLE_PART_BYTES_MAX = 2048;
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration PUSH_DELAY = Duration.ofMillis(200);

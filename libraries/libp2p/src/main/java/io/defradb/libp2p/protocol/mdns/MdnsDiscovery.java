@@ -8,6 +8,7 @@ import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.libp2p.transport.MulticastGroup;
+import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import java.time.Duration;
 import java.util.List;
@@ -17,7 +18,6 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Announces a libp2p host in the local networks by multicast DNS (mDNS) and connects it to the
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * the host's event loop only.
  */
 public final class MdnsDiscovery implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
 
   private static final String NAME_LETTERS = "abcdefghijklmnopqrstuvwxyz0123456789";
   private static final int NAME_LENGTH = 40;

@@ -13,6 +13,7 @@ import io.defradb.libp2p.host.Stream;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
+import io.defradb.logging.Loggers;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
@@ -24,7 +25,6 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Makes and renews this host's reservations at libp2p circuit relays, so that peers can reach it
@@ -35,7 +35,7 @@ public final class RelayReservations implements AutoCloseable {
   /** Maximum number of relays. */
   public static final int RELAYS_MAX = 8;
 
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
   private static final int ADDRESSES_PER_RELAY_MAX = 8;
 
   /** Parts that follow the address of a relay: its ID, the circuit and the ID of this host. */

@@ -11,13 +11,13 @@ import io.defradb.libp2p.transport.Pipe;
 import io.defradb.libp2p.transport.PipeInput;
 import io.defradb.libp2p.transport.PipeReader;
 import io.defradb.libp2p.transport.TransferMeter;
+import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Adapts a stream through a libp2p circuit relay to a raw connection to the remote peer, which can
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * relay would drop the rest, and the responses that are on their way.
  */
 final class RelayedPipe implements Pipe, StreamReader {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
   private static final int UNSENT_BYTES_HIGH = 256 * 1024;
 
   /** Limits how long the last bytes are sent. */

@@ -2,6 +2,7 @@ package io.defradb.libp2p.security.tls;
 
 import io.defradb.error.DefraException;
 import io.defradb.libp2p.transport.LinkException;
+import io.defradb.logging.Loggers;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -16,14 +17,13 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A TLS trust manager that accepts every valid self-signed libp2p certificate, without a
  * certificate authority or host name check. The peer ID is checked after the handshake.
  */
 final class PeerTrustManager extends X509ExtendedTrustManager {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
   private static final Duration WARNING_PAUSE = Duration.ofMinutes(1);
 
   private final InstantSource clock;

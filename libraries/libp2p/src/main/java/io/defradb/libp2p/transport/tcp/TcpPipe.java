@@ -8,6 +8,7 @@ import io.defradb.libp2p.transport.Pipe;
 import io.defradb.libp2p.transport.PipeInput;
 import io.defradb.libp2p.transport.PipeReader;
 import io.defradb.libp2p.transport.TransferMeter;
+import io.defradb.logging.Loggers;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
@@ -19,7 +20,6 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Adapts a Netty TCP channel, plain or with WebSocket handlers, to the raw byte stream of a libp2p
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel
 final class TcpPipe extends ChannelInboundHandlerAdapter implements Pipe {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
 
   /**
    * Limits how long the last bytes are sent: a peer that does not read them would hold the socket

@@ -1,4 +1,4 @@
-package io.defradb.telemetry;
+package io.defradb.logging;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -9,9 +9,9 @@ import java.util.regex.Pattern;
  * Sanitizes untrusted text before it is logged: hides credentials in URLs and truncates long
  * strings. Such text comes from clients, peers and providers.
  */
-final class LogText {
+public final class LogText {
   /** Maximum number of characters logged of a message or value. */
-  static final int CHARS_MAX = 2000;
+  public static final int CHARS_MAX = 2000;
 
   private static final String HIDDEN = "***";
 
@@ -27,7 +27,7 @@ final class LogText {
   private LogText() {}
 
   /** Returns the sanitized text. Control characters are not escaped yet. */
-  static String of(String text) {
+  public static String of(String text) {
     String shown = text.length() > CHARS_MAX ? shortened(text) : text;
     if (shown.indexOf('@') >= 0 && shown.contains("://")) {
       shown = USER.matcher(shown).replaceAll(HIDDEN + "@");
@@ -42,7 +42,7 @@ final class LogText {
    * Returns the first items, as many as fit into one value, followed by the total number if some
    * were omitted.
    */
-  static List<Object> of(Collection<?> items) {
+  public static List<Object> of(Collection<?> items) {
     List<Object> shown = new ArrayList<>();
     int chars = 0;
     for (Object item : items) {
