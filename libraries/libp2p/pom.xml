@@ -28,6 +28,13 @@
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-classes-quic</artifactId>
+      <exclusions>
+        <exclusion>
+          <!-- Netty 4.2 gets it through netty-handler. It would replace classes of an application's Netty 4.1. -->
+          <groupId>io.netty</groupId>
+          <artifactId>netty-codec-base</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>

@@ -3,8 +3,7 @@ package io.defradb.http.scheduling;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +20,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * its own client waits. The {@linkplain #acceptor acceptor} never runs a request, and takes the
  * connections that arrive while all other loops do. Safe for use by many threads.
  */
-public final class EventLoops extends MultiThreadIoEventLoopGroup {
+@SuppressWarnings("deprecation") // Netty 4.1, as in Spring Boot 3, lacks the replacement
+public final class EventLoops extends NioEventLoopGroup {
   /**
    * A loop's load is {@link #CONNECTION} for each connection, plus this while it runs a request.
    */
@@ -39,7 +39,7 @@ public final class EventLoops extends MultiThreadIoEventLoopGroup {
    * @param count loops besides the acceptor. The thread of each starts with its first connection
    */
   public EventLoops(int count, ThreadFactory threads) {
-    super(count + 1, threads, NioIoHandler.newFactory());
+    super(count + 1, threads);
     for (EventExecutor executor : this) {
       loops.add(new Loop((EventLoop) executor, new AtomicInteger(), new AtomicBoolean()));
     }

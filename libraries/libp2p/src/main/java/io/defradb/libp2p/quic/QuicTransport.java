@@ -14,6 +14,7 @@ import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.libp2p.transport.NameLookup;
 import io.defradb.libp2p.transport.Transport;
 import io.defradb.libp2p.transport.tcp.TcpLoops;
+import io.defradb.logging.Loggers;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -24,16 +25,15 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The libp2p QUIC transport: dials and listens on {@code /udp/…/quic-v1} multiaddrs. The native
  * library and the classes that use it are loaded with the first such address, so that hosts without
- * one start as fast as before. On platforms that lack the library, the host cannot listen on QUIC
- * and dials other addresses.
+ * a QUIC address start faster. Without the library, or with Netty 4.1, listening and dialling fail
+ * with that reason, and the host uses the other addresses of its peers.
  */
 public final class QuicTransport implements SecuredTransport {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
 
   private final TcpLoops loops;
   private final Executor blocking;
@@ -43,7 +43,7 @@ public final class QuicTransport implements SecuredTransport {
   private final HostResourceLimits limits;
   private final SecureRandom random;
   private volatile @Nullable QuicSockets sockets;
-  private volatile boolean isMissing;
+  private volatile @Nullable DefraException unavailable;
 
   /**
    * Creates a transport.
@@ -71,7 +71,7 @@ public final class QuicTransport implements SecuredTransport {
 
   @Override
   public boolean serves(Multiaddr address) {
-    return !isMissing && isQuic(address);
+    return isQuic(address);
   }
 
   @Override
@@ -114,7 +114,7 @@ public final class QuicTransport implements SecuredTransport {
 
   @Override
   public Optional<SecuredTransport> withIdentity(Signer identity) {
-    if (isMissing) {
+    if (unavailable != null) {
       return Optional.empty();
     }
     return Optional.of(
@@ -132,6 +132,10 @@ public final class QuicTransport implements SecuredTransport {
     if (open != null) {
       return CompletableFuture.completedStage(open);
     }
+    DefraException reason = unavailable;
+    if (reason != null) {
+      return CompletableFuture.failedStage(reason);
+    }
     try {
       return CompletableFuture.supplyAsync(this::open, blocking);
     } catch (RejectedExecutionException busy) {
@@ -145,19 +149,33 @@ public final class QuicTransport implements SecuredTransport {
     QuicSockets open = sockets;
     if (open == null) {
       try {
+        requireNettyWithQuic();
         open = new QuicSockets(loops, self, tls.credentials(), limits, random);
       } catch (DefraException missing) {
-        if (!isMissing) {
+        if (unavailable == null) {
           LOG.atInfo()
               .addKeyValue("Reason", missing.getMessage())
               .log("QUIC is not available; other transports are used");
         }
-        isMissing = true;
+        unavailable = missing;
         throw missing;
       }
       sockets = open;
     }
     return open;
+  }
+
+  /** Checks the application's Netty before any class that needs version 4.2 is linked. */
+  private static void requireNettyWithQuic() {
+    try {
+      ClassLoader loader = QuicTransport.class.getClassLoader();
+      Class.forName("io.netty.channel.IoEventLoop", false, loader);
+      Class.forName("io.netty.handler.codec.quic.Quic", false, loader);
+    } catch (ClassNotFoundException missing) {
+      throw new DefraException(
+          ErrorCode.UNSUPPORTED,
+          "QUIC needs Netty 4.2 with its QUIC codec, which this application lacks; use a /tcp address");
+    }
   }
 
   @Override

@@ -1,9 +1,9 @@
 package io.defradb.libp2p.transport.tcp;
 
 import io.defradb.libp2p.transport.EventLoop;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -15,15 +15,21 @@ import java.util.concurrent.TimeUnit;
 public final class TcpLoops implements AutoCloseable {
   private static final long END_SECONDS = 5;
 
-  private final IoEventLoopGroup group;
+  private final EventLoopGroup group;
 
+  @SuppressWarnings("deprecation") // Netty 4.1, as in Spring Boot 3, lacks the replacement
   public TcpLoops(int threads, ThreadFactory factory) {
-    this.group = new MultiThreadIoEventLoopGroup(threads, factory, NioIoHandler.newFactory());
+    this.group = new NioEventLoopGroup(threads, factory);
   }
 
   /** Returns Netty's event loops, for transports that share them. */
-  public IoEventLoopGroup group() {
+  public EventLoopGroup executors() {
     return group;
+  }
+
+  /** Returns {@link #executors} with the type that only Netty 4.2 has. */
+  public IoEventLoopGroup group() {
+    return (IoEventLoopGroup) group;
   }
 
   /** Adapts one of Netty's event loops, for transports that share them. */

@@ -141,7 +141,7 @@ public final class TcpSockets {
     var dialled = new CompletableFuture<Pipe>();
     Bootstrap bootstrap =
         new Bootstrap()
-            .group(loops.group())
+            .group(loops.executors())
             .channel(NioSocketChannel.class)
             .option(ChannelOption.TCP_NODELAY, true)
             .option(ChannelOption.AUTO_READ, false) // until the pipe can receive data
@@ -211,7 +211,7 @@ public final class TcpSockets {
     InetAddress ip = NameLookup.ip(tcp);
     ChannelFuture binding =
         new ServerBootstrap()
-            .group(loops.group())
+            .group(loops.executors())
             .channel(NioServerSocketChannel.class)
             .option(ChannelOption.SO_BACKLOG, WAITING_TO_BE_ACCEPTED_MAX)
             .option(ChannelOption.SO_REUSEADDR, true)

@@ -6,6 +6,7 @@ import io.defradb.libp2p.address.AddressReach;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.transport.MulticastGroup;
 import io.defradb.libp2p.transport.tcp.TcpLoops;
+import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBufUtil;
@@ -18,7 +19,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DatagramPacket;
-import io.netty.channel.socket.SocketProtocolFamily;
+import io.netty.channel.socket.InternetProtocolFamily;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import java.net.Inet4Address;
@@ -34,7 +35,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Joins an IPv4 multicast group with a Netty UDP socket and sends and receives its datagrams, for
@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // datagrams may be lost
 public final class UdpMulticastGroup implements MulticastGroup {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
 
   /** Maximum size of a datagram of multicast DNS (RFC 6762, section 17). */
   private static final int DATAGRAM_BYTES_MAX = 9000;
@@ -57,7 +57,7 @@ public final class UdpMulticastGroup implements MulticastGroup {
   private final Predicate<NetworkInterface> isUsed;
 
   /** The socket, and the interfaces on which it has joined the group. Used on the loop only. */
-  private NioDatagramChannel channel = new NioDatagramChannel(SocketProtocolFamily.INET);
+  private NioDatagramChannel channel = newChannel();
 
   private List<Network> joined = List.of();
   private volatile @Nullable Receiver receiver;
@@ -92,7 +92,7 @@ public final class UdpMulticastGroup implements MulticastGroup {
    */
   public static UdpMulticastGroup join(
       TcpLoops loops, InetSocketAddress group, Predicate<NetworkInterface> isUsed) {
-    var member = new UdpMulticastGroup(loops.group().next(), group, isUsed);
+    var member = new UdpMulticastGroup(loops.executors().next(), group, isUsed);
     ChannelFuture binding = member.bind(member.channel).awaitUninterruptibly();
     if (!binding.isSuccess()) {
       throw new DefraException(
@@ -161,7 +161,7 @@ public final class UdpMulticastGroup implements MulticastGroup {
       joinAll(networks);
       return;
     }
-    var next = new NioDatagramChannel(SocketProtocolFamily.INET);
+    var next = newChannel();
     bind(next)
         .addListener(
             binding -> {
@@ -236,5 +236,10 @@ public final class UdpMulticastGroup implements MulticastGroup {
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       LOG.atDebug().setCause(cause).log("Reading a datagram failed");
     }
+  }
+
+  @SuppressWarnings("deprecation") // Netty 4.1, as in Spring Boot 3, lacks the replacement
+  private static NioDatagramChannel newChannel() {
+    return new NioDatagramChannel(InternetProtocolFamily.IPv4);
   }
 }
