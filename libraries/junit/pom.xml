@@ -20,6 +20,13 @@
     <dependency>
       <groupId>io.defradb</groupId>
       <artifactId>defradb-node</artifactId>
+      <exclusions>
+        <exclusion>
+          <!-- Only the command line needs it. Projects choose their own logging backend. -->
+          <groupId>ch.qos.logback</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <!-- Projects bring their own, JUnit 5 or 6. -->

@@ -14,6 +14,7 @@ import io.defradb.http.dispatch.HttpStats;
 import io.defradb.http.endpoint.node.NodeControl;
 import io.defradb.http.tls.TlsSettings;
 import io.defradb.identity.Identity;
+import io.defradb.logging.Loggers;
 import io.defradb.replication.Replication;
 import io.defradb.replication.service.PeerServices;
 import io.defradb.storage.KeyValueStore;
@@ -21,9 +22,12 @@ import io.defradb.storage.rocksdb.StoreFolder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -32,7 +36,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A running DefraDB server, which starts and stops the store, the database, the peer-to-peer
@@ -40,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * each with its own directory. Safe for use by many threads.
  */
 public final class DefraNode implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger("node");
+  private static final Logger LOG = Loggers.get("node");
   private static final int WARM_UP_DELAY_MILLIS = 5_000;
 
   /**
@@ -78,16 +81,27 @@ public final class DefraNode implements AutoCloseable {
     this.peers = openPeerServices();
   }
 
+  /** Returns a builder for a node inside a Java program. */
+  public static DefraNodeBuilder builder() {
+    return new DefraNodeBuilder();
+  }
+
   /**
    * Starts a node; when this returns, it responds to requests. Its address is bound on a second
-   * thread and the store's files are opened on a third, while the keys are opened.
+   * thread and the store's files are opened on a third, while the keys are opened. Unlike {@link
+   * #builder}, it tunes the native memory allocator of the whole process for the store.
    *
    * @throws DefraException with a text for the user: unusable keys, a store in use, an address in
    *     use
    */
   public static DefraNode start(NodeConfig config) {
-    StartChecks.check(config);
     NativeMemory.returnLargeBlocks();
+    return startInApplication(config);
+  }
+
+  /** Starts a node without changing settings of the process. */
+  static DefraNode startInApplication(NodeConfig config) {
+    StartChecks.check(config);
     var stats = new HttpStats();
     var memory = new HeapBudget(HeapLimits.ofProcess().requestBytes());
     var httpServer = new FutureTask<HttpServer>(() -> bind(config, stats, memory));
@@ -223,7 +237,7 @@ public final class DefraNode implements AutoCloseable {
     httpServer.serve(
         databaseServices.httpApi(
             new Control(), authenticator(), replication(peerServices), config.api().hasConsole()));
-    String url = url(httpServer);
+    String url = loggedUrl(httpServer);
     LOG.atInfo()
         .addKeyValue("PlaygroundEnabled", config.api().hasConsole())
         .log("Providing HTTP API at " + url);
@@ -261,7 +275,7 @@ public final class DefraNode implements AutoCloseable {
     }
   }
 
-  private String url(HttpServer listening) {
+  private String loggedUrl(HttpServer listening) {
     String host = config.api().host().isEmpty() ? "0.0.0.0" : config.api().host();
     return (listening.isSecure() ? "https://" : "http://")
         + host
@@ -275,6 +289,28 @@ public final class DefraNode implements AutoCloseable {
       throw new IllegalStateException("the node is not listening");
     }
     return server.address();
+  }
+
+  /** Returns the URL of the HTTP API for clients on this machine. */
+  public URI url() {
+    InetSocketAddress address = httpAddress();
+    String host = address.getAddress().isAnyLocalAddress() ? "localhost" : config.api().host();
+    String scheme = config.api().tls() == null ? "http" : "https";
+    try {
+      return new URI(scheme, null, host, address.getPort(), null, null, null);
+    } catch (URISyntaxException invalid) {
+      throw new IllegalStateException("a URL cannot contain the host name " + host, invalid);
+    }
+  }
+
+  /** Returns the multiaddrs at which peers can dial this node, each with its peer ID. */
+  public List<String> peerAddresses() {
+    Replication replication = replication(peers);
+    if (replication == null) {
+      return List.of();
+    }
+    var info = replication.info();
+    return info.addresses().stream().map(address -> address + "/p2p/" + info.id()).toList();
   }
 
   /** Waits until the node was closed. */

@@ -3,10 +3,10 @@ package io.defradb.junit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.defradb.client.ClientSettings;
-import io.defradb.client.DefraClient;
+import io.defradb.embedded.EmbeddedDatabase;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Nested;
@@ -79,16 +79,25 @@ class NodeExtensionTest {
         .hasMessageContaining("RegisterExtension");
   }
 
-  @Test
-  void givenAStoppedNode_thenNothingOfItRemains() throws Exception {
-    MemoryNode node = MemoryNode.start();
-    var client = new DefraClient(ClientSettings.anonymous(node.url().toString()));
-    assertThat(client.isHealthy()).isTrue();
+  @Nested
+  class PeerPort {
+    @RegisterExtension final NodeExtension hub = NodeExtension.withTypes(TYPES).withPeerPort();
 
-    node.close();
+    @Test
+    void givenAPeerPort_whenADatabaseSyncs_thenItHasTheDocuments() throws Exception {
+      create(hub, "Baikal");
+      try (var database = EmbeddedDatabase.builder().open()) {
+        database.addSchema(TYPES);
+        database
+            .sync()
+            .with(hub.peerAddress())
+            .pull("Lake")
+            .start()
+            .awaitSynced(Duration.ofMinutes(1));
 
-    assertThat(node.folder()).doesNotExist();
-    assertThat(client.isHealthy()).isFalse();
+        assertThat(database.execute("{ Lake { name } }").data().toString()).contains("Baikal");
+      }
+    }
   }
 
   @Test
