@@ -273,16 +273,35 @@
         <groupId>fr.acinq.secp256k1</groupId>
         <artifactId>secp256k1-kmp-jni-common</artifactId>
         <version>${secp256k1.version}</version>
+        <exclusions>
+          <exclusion>
+            <!-- The Kotlin wrapper is not used. It shares this jar's package, which the module path forbids. -->
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>fr.acinq.secp256k1</groupId>
         <artifactId>secp256k1-kmp-jni-jvm-linux</artifactId>
         <version>${secp256k1.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>fr.acinq.secp256k1</groupId>
         <artifactId>secp256k1-kmp-jni-jvm-mingw</artifactId>
         <version>${secp256k1.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson.core</groupId>

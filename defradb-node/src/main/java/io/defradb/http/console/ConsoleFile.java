@@ -11,7 +11,7 @@ import java.util.Map;
  * HTTP response. Only the listed files can be requested.
  */
 final class ConsoleFile {
-  private static final String WEB_JARS = "/META-INF/resources/webjars/";
+  private static final String WEB_JARS = "META-INF/resources/webjars/";
   private static final Map<String, String> RESOURCES =
       Map.ofEntries(
           own("index.html"),
@@ -41,7 +41,7 @@ final class ConsoleFile {
     if (resource == null) {
       return Response.unknownPath();
     }
-    try (InputStream stream = ConsoleFile.class.getResourceAsStream(resource)) {
+    try (InputStream stream = ConsoleFile.class.getClassLoader().getResourceAsStream(resource)) {
       if (stream == null) {
         return Response.unknownPath();
       }
@@ -53,7 +53,7 @@ final class ConsoleFile {
   }
 
   private static Map.Entry<String, String> own(String name) {
-    return Map.entry(name, "/io/defradb/http/console/" + name);
+    return Map.entry(name, "io/defradb/http/console/" + name);
   }
 
   private static String contentType(String name) {

@@ -22,7 +22,8 @@ final class NativeLibrary {
 
   /** Returns false if there is no usable library for this platform. */
   static boolean load() {
-    URL resource = NativeLibrary.class.getResource(resourceName());
+    // On the module path, only the class loader finds the resources of another jar.
+    URL resource = NativeLibrary.class.getClassLoader().getResource(resourceName());
     if (resource == null) {
       return loadInstalled();
     }
@@ -73,7 +74,7 @@ final class NativeLibrary {
           case "aarch64", "arm64" -> "aarch64";
           default -> machine;
         };
-    return "/fr/acinq/secp256k1/jni/native/"
+    return "fr/acinq/secp256k1/jni/native/"
         + (system.contains("linux") ? "linux" : system)
         + "-"
         + architecture

@@ -9,8 +9,10 @@ import org.jspecify.annotations.Nullable;
  * libsecp256k1 if there is a native library for the platform, otherwise Bouncy Castle, which is
  * about ten times slower. Both return the same signatures: nonces as in RFC 6979, low S.
  *
- * <p>This class calls the native functions directly, without their Kotlin wrapper. All threads
- * share one context, which is read-only after its creation.
+ * <p>This class calls the native functions directly, without their Kotlin wrapper, which cannot be
+ * on the module path. They reject an argument by throwing the wrapper's exception, or a {@link
+ * NoClassDefFoundError} if the wrapper is absent. All threads share one context, which is read-only
+ * after its creation.
  */
 final class Secp256k1 {
   private static final int SECRET_BYTES = 32;
@@ -96,7 +98,7 @@ final class Secp256k1 {
       return Secp256k1CFunctions.secp256k1_ecdsa_verify(
               Library.CONTEXT, low, digest, point.unsafeArray())
           == 1;
-    } catch (RuntimeException e) { // r or s is out of range
+    } catch (RuntimeException | NoClassDefFoundError e) { // r or s is out of range
       return false;
     }
   }
@@ -104,7 +106,7 @@ final class Secp256k1 {
   private static byte @Nullable [] nativeParse(byte[] point) {
     try {
       return Secp256k1CFunctions.secp256k1_ec_pubkey_parse(Library.CONTEXT, point);
-    } catch (RuntimeException e) { // the binding throws a Kotlin exception
+    } catch (RuntimeException | NoClassDefFoundError e) { // the point is not on the curve
       return null;
     }
   }

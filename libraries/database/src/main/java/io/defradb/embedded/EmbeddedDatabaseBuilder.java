@@ -10,6 +10,7 @@ import io.defradb.engine.EngineSettings;
 import io.defradb.engine.StoreLocation;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.error.JavaModules;
 import io.defradb.event.EventBus;
 import io.defradb.graphql.GraphqlParser;
 import io.defradb.graphql.execution.GraphqlExecutor;
@@ -37,7 +38,14 @@ public final class EmbeddedDatabaseBuilder {
   private Durability durability = Durability.OS;
   private boolean isLossAccepted;
 
-  EmbeddedDatabaseBuilder() {}
+  EmbeddedDatabaseBuilder() {
+    JavaModules.requireClasses(
+        getClass(),
+        "com.dylibso.chicory.compiler.MachineFactoryCompiler",
+        "com.fasterxml.jackson.databind.JsonNode",
+        "org.slf4j.Logger",
+        "org.yaml.snakeyaml.Yaml");
+  }
 
   /**
    * Stores the database in a folder, which is created if it is missing. Without a folder it is in

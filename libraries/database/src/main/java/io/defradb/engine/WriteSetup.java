@@ -10,6 +10,7 @@ import io.defradb.db.write.StoreWriter.WriteSettings;
 import io.defradb.db.write.WriteRandom;
 import io.defradb.embedding.Embedder;
 import io.defradb.embedding.HttpEmbedder;
+import io.defradb.error.JavaModules;
 import io.defradb.multiformats.Bytes;
 import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
@@ -81,6 +82,11 @@ final class WriteSetup {
 
   /** Creates the embedding client; its HTTP client and threads start with the first vector. */
   private static Embedder embedder() {
+    if (!JavaModules.hasHttpClient()) {
+      return (how, text, waiting) -> {
+        throw JavaModules.missingHttpClient();
+      };
+    }
     var apiKey =
         new HttpEmbedder.ApiKey(environment("OPENAI_API_KEY"), environment("OPENAI_BASE_URL"));
     return new HttpEmbedder(

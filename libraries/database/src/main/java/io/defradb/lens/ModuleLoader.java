@@ -12,6 +12,7 @@ import io.defradb.cache.LruMap;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.error.FileReason;
+import io.defradb.error.JavaModules;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -157,6 +158,9 @@ final class ModuleLoader {
    * Downloads a module. Each download has its own client, as a shared one would keep idle threads.
    */
   private byte[] fetch(URI uri) {
+    if (!JavaModules.hasHttpClient()) {
+      throw JavaModules.missingHttpClient();
+    }
     var module = new ByteArrayOutputStream();
     CompletableFuture<HttpResponse<Void>> fetched =
         HttpClient.newBuilder()
