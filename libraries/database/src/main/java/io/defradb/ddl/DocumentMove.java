@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Creates the documents of replaced collections again in their successors, and updates the links to
@@ -54,7 +55,7 @@ final class DocumentMove {
   }
 
   /** Rejects documents that cannot move. Reading them makes concurrent changes conflict. */
-  void check(boolean isAllowed) {
+  void check(Predicate<CollectionVersion> isAllowed) {
     for (CollectionVersion old : replaced.values()) {
       forEach(transaction, old, document -> counts.merge(old.name(), 1L, Long::sum));
       if (!counts.containsKey(old.name())) {
@@ -63,11 +64,11 @@ final class DocumentMove {
       if (old.policy() != null) {
         throw MovedDocument.immovable("their owners and relationships would be lost", old);
       }
-      if (!isAllowed) {
+      if (!isAllowed.test(old)) {
         throw new DefraException(
             ErrorCode.INVALID_SCHEMA,
             "this collection has documents and another ID than the peer's: pull with --move-documents"
-                + " to give them new DocIDs in the peer's collection, or drop it",
+                + " (in a sync: moveDocuments()) to give them new DocIDs in the peer's collection, or drop it",
             "Name",
             old.name());
       }

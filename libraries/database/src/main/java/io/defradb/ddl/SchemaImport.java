@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,9 +38,15 @@ public record SchemaImport(Database database) {
    *     ID
    * @param principal writes the moved documents
    */
-  public record Request(List<String> collections, boolean movesDocuments, Principal principal) {
+  public record Request(
+      List<String> collections, Predicate<CollectionVersion> movesDocuments, Principal principal) {
     public Request {
       collections = List.copyOf(collections);
+    }
+
+    /** Creates a request that moves the documents of all replaced collections, or of none. */
+    public Request(List<String> collections, boolean movesDocuments, Principal principal) {
+      this(collections, any -> movesDocuments, principal);
     }
   }
 

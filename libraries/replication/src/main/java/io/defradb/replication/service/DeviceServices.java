@@ -1,7 +1,9 @@
 package io.defradb.replication.service;
 
+import io.defradb.acp.Principal;
 import io.defradb.crypto.PrivateKey;
 import io.defradb.db.Database;
+import io.defradb.ddl.SchemaImport;
 import io.defradb.engine.DaemonThreads;
 import io.defradb.event.EventBus;
 import io.defradb.libp2p.TcpHost;
@@ -20,11 +22,15 @@ import io.defradb.replication.headexchange.DocumentFetcher;
 import io.defradb.replication.headexchange.HeadReports;
 import io.defradb.replication.replicator.FilterCompiler;
 import io.defradb.replication.replicator.Replicators;
+import io.defradb.replication.schema.SchemaPuller;
+import io.defradb.schema.CollectionVersion;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /**
  * Wires, starts and closes replication for an embedded database. Unlike a node, it joins no DHT,
@@ -132,6 +138,28 @@ public final class DeviceServices implements AutoCloseable {
         message ->
             ReceivedCollections.check(context, message.data())
                 .thenCompose(accepted -> receiving.receiveAnnounced(message)));
+  }
+
+  /** Imports a type from a connected peer, see {@link SchemaPuller#pull}. */
+  public CompletionStage<SchemaImport.Result> pullType(
+      PeerId peer, String name, Predicate<CollectionVersion> movesDocuments) {
+    String did = context.settings().policy().did();
+    var request =
+        new SchemaImport.Request(
+            List.of(name),
+            movesDocuments,
+            did.isEmpty() ? Principal.ANONYMOUS : new Principal(did));
+    return new SchemaPuller(host(), context.database(), context.workers())
+        .pull(peer, request)
+        .thenApplyAsync(
+            result -> {
+              if (!result.droppedIds().isEmpty()) {
+                pushing.replicators.forget(result.droppedIds());
+                receiving.reports.forget(result.droppedIds());
+              }
+              return result;
+            },
+            context.workers());
   }
 
   public PeerHeads peerHeads() {

@@ -70,7 +70,9 @@ final class NamedPeer implements PeerRole {
 
   @Override
   public Map<String, String> updateTypes(LinkState state) throws InterruptedException {
-    return Map.of();
+    return providesTypes
+        ? new PeerTypes(context, state, Objects.requireNonNull(id)).adopt()
+        : Map.of();
   }
 
   @Override

@@ -1,0 +1,78 @@
+package io.defradb.replication.sync;
+
+import io.defradb.db.Transaction;
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.LogReader;
+import io.defradb.db.log.Origin;
+import io.defradb.ddl.SchemaImport;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.LoggedCollection;
+import io.defradb.schema.CollectionVersion;
+import java.util.HashMap;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Adopts a peer's types with their version history, so that the collection IDs of both sides match.
+ */
+record PeerTypes(SyncContext context, LinkState state, PeerId peer) {
+  private static final Logger LOG = LoggerFactory.getLogger("net");
+
+  /** Adopts each synced type that the peer has, and returns the failures by collection name. */
+  Map<String, String> adopt() throws InterruptedException {
+    Map<String, String> failures = new HashMap<>();
+    for (String name : context.settings().collections()) {
+      try {
+        state
+            .signal
+            .join(context.services().pullType(peer, name, this::mayMove))
+            .collections()
+            .forEach(this::log);
+      } catch (DefraException failure) {
+        if (!context.services().host().isConnected(peer)) {
+          throw failure;
+        }
+        if (failure.code() != ErrorCode.COLLECTION_NOT_FOUND) {
+          failures.put(name, failure.getMessage());
+        }
+      }
+    }
+    return failures;
+  }
+
+  /**
+   * Documents may move unasked if the application names them by key, and no peer has contributed to
+   * them.
+   */
+  private boolean mayMove(CollectionVersion collection) {
+    return context.settings().movesDocuments()
+        || collection.identity().hasKey()
+            && !context.read(transaction -> hasReceivedCommits(transaction, collection));
+  }
+
+  private static boolean hasReceivedCommits(Transaction transaction, CollectionVersion collection) {
+    try (LogReader.Entries entries = transaction.log().after(0)) {
+      for (LogEntry entry = entries.next(); entry != null; entry = entries.next()) {
+        if (entry.origin() instanceof Origin.Remote
+            && LoggedCollection.id(transaction, entry).equals(collection.collectionId())) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private void log(SchemaImport.Change change) {
+    if (change.outcome() != SchemaImport.Outcome.UNCHANGED) {
+      LOG.atInfo()
+          .addKeyValue("Peer", peer)
+          .addKeyValue("Collection", change.name())
+          .addKeyValue("Outcome", change.outcome())
+          .addKeyValue("MovedDocuments", change.movedDocuments())
+          .log("Adopted the type of a peer");
+    }
+  }
+}
