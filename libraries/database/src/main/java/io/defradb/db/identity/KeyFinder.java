@@ -33,14 +33,14 @@ public record KeyFinder(DocumentReader documents, LocalState local) {
    */
   public Found find(CollectionVersion collection, Map<String, Value> key) {
     DocId base = Generations.docId(collection, key, 0);
+    StoredDocument first = documents.get(collection, base, true).orElse(null);
     if (!collection.identity().hasKey()) {
-      return latest(collection, key, base);
+      return latest(collection, key, base, first);
     }
-    StoredDocument first = documents.get(collection, base, false).orElse(null);
-    if (first != null && hasKey(collection, first, key)) {
+    if (first != null && !first.isDeleted() && hasKey(collection, first, key)) {
       return new Found(base, first, 0);
     }
-    Found found = latest(collection, key, base);
+    Found found = latest(collection, key, base, first);
     List<StoredDocument> others =
         found.live() == null ? documents.aliases(collection, base) : List.of();
     if (others.size() > 1) {
@@ -56,12 +56,17 @@ public record KeyFinder(DocumentReader documents, LocalState local) {
   }
 
   /** Searches from the recorded generation upwards, because not every writer records it. */
-  private Found latest(CollectionVersion collection, Map<String, Value> key, DocId base) {
+  private Found latest(
+      CollectionVersion collection,
+      Map<String, Value> key,
+      DocId base,
+      @Nullable StoredDocument first) {
     boolean isCounted = Generations.areCounted(collection);
     long generation = isCounted ? Generations.highest(local, base) : 0;
     while (true) {
       DocId docId = generation == 0 ? base : Generations.docId(collection, key, generation);
-      StoredDocument stored = documents.get(collection, docId, true).orElse(null);
+      StoredDocument stored =
+          generation == 0 ? first : documents.get(collection, docId, true).orElse(null);
       if (stored == null || (!stored.isDeleted() && hasKey(collection, stored, key))) {
         return new Found(docId, stored, generation);
       }

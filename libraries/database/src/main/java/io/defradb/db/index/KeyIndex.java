@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,13 @@ public final class KeyIndex {
   static final int ID = 0x7fff_fffe;
 
   private final IndexKeys keys;
+
+  /**
+   * Whether a collection can have entries in any transaction, by its short ID. Most have none,
+   * which saves each creation a seek. Every change of an entry sets it first, and nothing clears
+   * it.
+   */
+  private final Map<Integer, Boolean> isUsed = new ConcurrentHashMap<>();
 
   KeyIndex(IndexKeys keys) {
     this.keys = keys;
@@ -54,6 +62,7 @@ public final class KeyIndex {
     }
     DocId oldBase = old.isEmpty() ? docId : DeclaredKey.docId(version, old);
     if (!oldBase.equals(docId)) {
+      isUsed.put(collection, true);
       overlay.delete(ColumnFamilies.INDEX, keys.entry(collection, ID, component(oldBase), docId));
     }
     if (now.isEmpty()) {
@@ -62,6 +71,7 @@ public final class KeyIndex {
     DocId base = DeclaredKey.docId(version, now);
     List<DocId> others = aliases(overlay, collection, base, 1);
     if (!base.equals(docId)) {
+      isUsed.put(collection, true);
       if (hasOwnKey(overlay, collection, version, base)) {
         others = List.of(base);
       }
@@ -85,6 +95,9 @@ public final class KeyIndex {
   public List<DocId> aliases(Overlay overlay, int collection, DocId base, int max) {
     List<Bytes> component = component(base);
     overlay.noteRead(ColumnFamilies.INDEX, keys.marker(collection, ID, component));
+    if (!isUsed.computeIfAbsent(collection, any -> hasStoredEntries(overlay, collection))) {
+      return List.of();
+    }
     List<DocId> aliases = new ArrayList<>();
     try (Cursor entries =
         overlay.cursor(ColumnFamilies.INDEX, keys.equal(collection, ID, component))) {
@@ -93,6 +106,13 @@ public final class KeyIndex {
       }
     }
     return aliases;
+  }
+
+  private boolean hasStoredEntries(Overlay overlay, int collection) {
+    try (Cursor entries =
+        overlay.snapshot().cursor(ColumnFamilies.INDEX, keys.all(collection, ID), false)) {
+      return entries.next();
+    }
   }
 
   /** Returns the values of a stored record; {@code null} if it is missing or deleted. */
