@@ -313,4 +313,22 @@ class AccessMatrixTest {
           .isEqualTo(call(administrator, "GET", "/collections?name=Task", "").body());
     }
   }
+
+  @Test
+  void givenProtectedDocumentsWithKeys_thenAStrangerCanNeitherReadNorTakeAKey() throws Exception {
+    call(administrator, "POST", "/schema", "extend type Note @key(fields: [\"text\"]) { n: Int }");
+    Map<String, String> ids = Map.of("secret", protectedId, "newer", create(owner, "newer"));
+
+    for (Map.Entry<String, String> note : ids.entrySet()) {
+      String query = "{Note(filter:{text:{_eq:'" + note.getKey() + "'}}){_docID}}";
+      String upsert = "{\"n\":1,\"text\":\"" + note.getKey() + "\"}";
+      assertThat(call(stranger, "POST", "/collections/Note?upsert=true", upsert).body())
+          .contains("error")
+          .doesNotContain(protectedId);
+      assertThat(call(owner, "POST", "/collections/Note?upsert=true", upsert).statusCode())
+          .isEqualTo(200);
+      assertThat(stranger.graphql(node, query)).contains("[]");
+      assertThat(owner.graphql(node, query)).contains("bae-", note.getValue());
+    }
+  }
 }
