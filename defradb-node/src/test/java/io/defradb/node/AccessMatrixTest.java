@@ -316,15 +316,18 @@ class AccessMatrixTest {
 
   @Test
   void givenProtectedDocumentsWithKeys_thenAStrangerCanNeitherReadNorTakeAKey() throws Exception {
-    call(administrator, "POST", "/schema", "extend type Note @key(fields: [\"text\"]) { n: Int }");
-    Map<String, String> ids = Map.of("secret", protectedId, "newer", create(owner, "newer"));
+    call(administrator, "POST", "/schema", "extend type Note { n: Int }");
+    String created = owner.graphql(node, "mutation{create_Note(input:{text:'older',n:7}){_docID}}");
+    String olderId = JSON.readTree(created).at("/data/create_Note/0/_docID").asText();
+    call(administrator, "POST", "/schema", "extend type Note @key(fields: [\"text\"])");
+    Map<String, String> ids = Map.of("older", olderId, "newer", create(owner, "newer"));
 
     for (Map.Entry<String, String> note : ids.entrySet()) {
       String query = "{Note(filter:{text:{_eq:'" + note.getKey() + "'}}){_docID}}";
       String upsert = "{\"n\":1,\"text\":\"" + note.getKey() + "\"}";
       assertThat(call(stranger, "POST", "/collections/Note?upsert=true", upsert).body())
           .contains("error")
-          .doesNotContain(protectedId);
+          .doesNotContain(olderId);
       assertThat(call(owner, "POST", "/collections/Note?upsert=true", upsert).statusCode())
           .isEqualTo(200);
       assertThat(stranger.graphql(node, query)).contains("[]");

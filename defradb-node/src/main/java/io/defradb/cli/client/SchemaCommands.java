@@ -6,6 +6,7 @@ import io.defradb.cli.command.Command;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.command.Entry;
 import io.defradb.cli.command.Flag;
+import io.defradb.cli.config.Settings;
 import io.defradb.client.oneshot.NodeUrl;
 import io.defradb.client.oneshot.OneShotClient;
 import io.defradb.error.DefraException;
@@ -56,8 +57,7 @@ final class SchemaCommands {
                     .withShorthand('c'),
                 Flag.on(
                     "move-documents",
-                    "Move documents of a type with another ID; they get new DocIDs"),
-                Flag.text("peer-ca", "PEM file with the certificates to trust at the URL")),
+                    "Move documents of a type with another ID; they get new DocIDs")),
         Command.named(
                 "set-active",
                 "Make a schema version the active one",
@@ -138,7 +138,7 @@ final class SchemaCommands {
     if (peer.startsWith("http://") || peer.startsWith("https://")) {
       body.json(
           "Definitions",
-          definitions(OneShotClient.parse(peer), call.text("peer-ca").map(Path::of).orElse(null)));
+          definitions(OneShotClient.parse(peer), Settings.of(call).trustedCertificates()));
     } else {
       body.json("Info", P2pCommands.peer(peer));
     }

@@ -1,12 +1,14 @@
 package io.defradb.ddl;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.RelationCompletion;
 import io.defradb.schema.VersionVerifier;
 import io.defradb.schema.change.DescribedVersions;
+import io.defradb.v019.schema.CollectionJson;
 import io.defradb.v019.schema.DefinitionJson;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -45,6 +47,13 @@ public record SchemaOffer(List<CollectionVersion> versions, List<String> omitted
     List<CollectionVersion> versions = new ArrayList<>();
     definitions.forEach(definition -> versions.add(DefinitionJson.read(definition)));
     return new SchemaOffer(versions, omitted);
+  }
+
+  /** Writes the versions as {@link #read} parses them. */
+  public void writeDefinitions(JsonWriter json) {
+    json.beginArray();
+    versions.forEach(version -> CollectionJson.writeWithSchema(json, version));
+    json.endArray();
   }
 
   /**

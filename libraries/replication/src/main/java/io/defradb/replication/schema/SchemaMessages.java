@@ -7,7 +7,6 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.json.JsonTrees;
 import io.defradb.multiformats.Bytes;
-import io.defradb.v019.schema.CollectionJson;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,9 +41,9 @@ final class SchemaMessages {
   }
 
   static Bytes response(SchemaOffer offer) {
-    var json = new JsonWriter().beginObject().name("Definitions").beginArray();
-    offer.versions().forEach(version -> CollectionJson.writeWithSchema(json, version));
-    json.endArray().name("Omitted").beginArray();
+    var json = new JsonWriter().beginObject().name("Definitions");
+    offer.writeDefinitions(json);
+    json.name("Omitted").beginArray();
     offer.omitted().forEach(json::string);
     return limited(json.endArray().endObject(), RESPONSE_BYTES_MAX);
   }
