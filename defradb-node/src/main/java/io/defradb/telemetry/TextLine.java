@@ -20,18 +20,17 @@ import java.util.TimeZone;
  */
 final class TextLine implements LogLine {
 
-  /**
-   * The formatter has its own month names, because locale data takes a tenth of a start to load.
-   */
+  /** The formatter has its own month names, because loading locale data delays a start. */
   private static final DateTimeFormatter TIME =
       new DateTimeFormatterBuilder()
           .appendText(ChronoField.MONTH_OF_YEAR, monthNames())
           .appendPattern(" ppd HH:mm:ss.")
-          .appendValue(ChronoField.MILLI_OF_SECOND, 3)
           .toFormatter(Locale.ROOT);
 
   private final boolean isColored;
   private final boolean isSourceShown;
+  private long second = Long.MIN_VALUE;
+  private String secondText = "";
 
   TextLine(boolean isColored, boolean isSourceShown) {
     this.isColored = isColored;
@@ -41,7 +40,7 @@ final class TextLine implements LogLine {
   @Override
   public String print(ILoggingEvent event, String loggerName) {
     var line = new StringBuilder(160);
-    TIME.formatTo(localTime(event.getTimeStamp()), line);
+    appendTime(line, event.getTimeStamp());
     line.append(' ');
     appendLevel(line, event.getLevel());
     if (isSourceShown) {
@@ -51,6 +50,17 @@ final class TextLine implements LogLine {
     line.append(' ').append(loggerName).append(' ');
     line.append(KeyValueText.format(event.getFormattedMessage(), event.getKeyValuePairs()));
     return line.toString();
+  }
+
+  /** Appends the time. The formatter runs once per second, because every request logs a line. */
+  private void appendTime(StringBuilder line, long millis) {
+    long current = Math.floorDiv(millis, 1000L);
+    if (current != second) {
+      second = current;
+      secondText = TIME.format(localTime(millis));
+    }
+    int fraction = Math.floorMod(millis, 1000);
+    line.append(secondText).append(fraction / 100).append(fraction / 10 % 10).append(fraction % 10);
   }
 
   private static Map<Long, String> monthNames() {
