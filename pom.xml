@@ -18,6 +18,7 @@
     <module>libraries/bom</module>
     <module>libraries/core</module>
     <module>libraries/libp2p</module>
+    <module>libraries/objects</module>
     <module>libraries/database</module>
     <module>libraries/replication</module>
     <module>libraries/client</module>
@@ -173,6 +174,11 @@
       </dependency>
       <dependency>
         <groupId>io.defradb</groupId>
+        <artifactId>defradb-objects</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.defradb</groupId>
         <artifactId>defradb-client</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -311,6 +317,16 @@
       <dependency>
         <groupId>com.fasterxml.jackson.core</groupId>
         <artifactId>jackson-databind</artifactId>
+        <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.datatype</groupId>
+        <artifactId>jackson-datatype-jdk8</artifactId>
+        <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.datatype</groupId>
+        <artifactId>jackson-datatype-jsr310</artifactId>
         <version>${jackson.version}</version>
       </dependency>
       <dependency>

@@ -34,6 +34,11 @@
       </dependency>
       <dependency>
         <groupId>io.defradb</groupId>
+        <artifactId>defradb-objects</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.defradb</groupId>
         <artifactId>defradb-client</artifactId>
         <version>${project.version}</version>
       </dependency>

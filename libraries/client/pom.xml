@@ -23,6 +23,10 @@
       <artifactId>defradb-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.defradb</groupId>
+      <artifactId>defradb-objects</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>

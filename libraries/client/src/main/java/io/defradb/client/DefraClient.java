@@ -9,6 +9,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.objects.ObjectStore;
+import io.defradb.objects.TypedCollection;
+import io.defradb.objects.collection.MappedStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -20,10 +23,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * the change feed. If the node is unreachable or too slow, it throws {@code UNAVAILABLE}; an error
  * response becomes a {@link NodeRefusal}. Safe for use by many threads; interruptible.
  */
-public final class DefraClient {
+public final class DefraClient implements ObjectStore {
   static final String API = "/api/v0";
   private static final int ERROR_TEXT_MAX = 2000;
 
@@ -69,6 +74,30 @@ public final class DefraClient {
     this.http = builder.build();
   }
 
+  /** Returns an anonymous client of the node at a URL, such as {@code http://localhost:9181}. */
+  public static DefraClient connect(String url) {
+    return new DefraClient(ClientSettings.anonymous(url));
+  }
+
+  @Override
+  public <T> TypedCollection<T> collection(Class<T> type) {
+    return objects().collection(type);
+  }
+
+  @Override
+  public <T> TypedCollection<T> collection(Class<T> type, ObjectMapper mapper) {
+    return objects().collection(type, mapper);
+  }
+
+  @Override
+  public <R extends @Nullable Object> R inTransaction(Function<ObjectStore, R> work) {
+    return objects().inTransaction(work);
+  }
+
+  private ObjectStore objects() {
+    return new MappedStore(new RemoteDocuments(this, ""));
+  }
+
   /**
    * Returns the address of the node without a trailing slash and without the API's path. The user
    * may have copied it with that path, for example the GraphQL endpoint that a node prints at its
@@ -98,14 +127,27 @@ public final class DefraClient {
    */
   public JsonNode call(String method, String path, byte @Nullable [] body)
       throws InterruptedException {
+    return parse(call("", method, path, body));
+  }
+
+  /**
+   * Sends a request and returns the unparsed body. {@code transaction} is an ID, or empty for none.
+   */
+  byte[] call(String transaction, String method, String path, byte @Nullable [] body)
+      throws InterruptedException {
+    HttpRequest request = request(method, API + path, body);
     return receive(
-        request(method, API + path, body),
+        transaction.isEmpty()
+            ? request
+            : HttpRequest.newBuilder(request, (name, value) -> true)
+                .header("x-defradb-tx", transaction)
+                .build(),
         (head, answer) -> {
           byte[] bytes = answer.readAllBytes();
           if (head.statusCode() / 100 != 2) {
             throw refusal(head, bytes);
           }
-          return parse(bytes);
+          return bytes;
         });
   }
 
@@ -134,6 +176,21 @@ public final class DefraClient {
       throw new NodeRefusal(ErrorCode.INVALID_REQUEST, texts.toString(), 200, answer);
     }
     return answer.path("data");
+  }
+
+  /**
+   * Runs a GraphQL request like {@link #graphql}, and returns maps, lists and scalars, which any
+   * JSON library can write.
+   */
+  public Map<String, @Nullable Object> query(String query, Map<String, ?> variables)
+      throws InterruptedException {
+    return json.convertValue(
+        graphql(query, variables),
+        json.getTypeFactory().constructMapType(Map.class, String.class, Object.class));
+  }
+
+  Duration requestTimeout() {
+    return settings.requestTimeout();
   }
 
   public JsonNode addSchema(String sdl) throws InterruptedException {
@@ -415,7 +472,7 @@ public final class DefraClient {
     };
   }
 
-  private JsonNode parse(byte[] body) {
+  JsonNode parse(byte[] body) {
     if (body.length == 0) {
       return json.nullNode();
     }

@@ -1,11 +1,15 @@
 package io.defradb.embedded;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.db.Transaction;
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.graphql.execution.ErrorResponse;
 import io.defradb.graphql.execution.GraphqlRequest;
+import io.defradb.objects.ObjectStore;
+import io.defradb.objects.TypedCollection;
+import io.defradb.objects.collection.MappedStore;
 import io.defradb.schema.CollectionVersion;
 import java.util.BitSet;
 import java.util.List;
@@ -18,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * executes GraphQL requests. Requests run either in a transaction of their own ({@link
  * EmbeddedDatabase}) or together in one ({@link EmbeddedTransaction}).
  */
-public abstract sealed class DatabaseSession permits EmbeddedDatabase, EmbeddedTransaction {
+public abstract sealed class DatabaseSession implements ObjectStore
+    permits EmbeddedDatabase, EmbeddedTransaction {
   private final RequestServices services;
 
   DatabaseSession(RequestServices services) {
@@ -46,6 +51,25 @@ public abstract sealed class DatabaseSession permits EmbeddedDatabase, EmbeddedT
   /** Returns access to the documents of a collection, which need not exist yet. */
   public final DocumentCollection collection(String name) {
     return new DocumentCollection(this, name);
+  }
+
+  @Override
+  public final <T> TypedCollection<T> collection(Class<T> type) {
+    return objects().collection(type);
+  }
+
+  @Override
+  public final <T> TypedCollection<T> collection(Class<T> type, ObjectMapper mapper) {
+    return objects().collection(type, mapper);
+  }
+
+  @Override
+  public final <R extends @Nullable Object> R inTransaction(Function<ObjectStore, R> work) {
+    return objects().inTransaction(work);
+  }
+
+  private ObjectStore objects() {
+    return new MappedStore(new EmbeddedDocuments(this));
   }
 
   /** Runs a GraphQL query or mutation without variables, see {@link #execute(String, Map)}. */

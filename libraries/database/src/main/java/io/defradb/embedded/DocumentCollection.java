@@ -141,7 +141,7 @@ public final class DocumentCollection {
         });
   }
 
-  private <T> T run(boolean isReadOnly, Function<JsonDocuments, T> work) {
+  <T> T run(boolean isReadOnly, Function<JsonDocuments, T> work) {
     return session.run(
         isReadOnly,
         transaction ->

@@ -9,6 +9,7 @@ import io.defradb.db.feed.FeedReader;
 import io.defradb.embedded.sync.SyncBuilder;
 import io.defradb.engine.DatabaseEngine;
 import io.defradb.error.DefraException;
+import io.defradb.objects.spi.ChangeReader;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
@@ -139,6 +140,17 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
           var subscription = new ChangeSubscription(this, feed, reader, open);
           open.add(subscription);
           return subscription;
+        });
+  }
+
+  /** Opens the feed for a listener of a typed collection. */
+  ChangeReader changes(String collection, boolean isOfConflicts) {
+    return open.use(
+        () -> {
+          var reader =
+              new EmbeddedChanges(feed, open, collection, isOfConflicts, services().principal());
+          open.add(reader);
+          return reader;
         });
   }
 

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 final class OpenResources implements AutoCloseable {
   private final ReadWriteLock lock = new ReentrantReadWriteLock();
   private final Set<Resource> resources = ConcurrentHashMap.newKeySet();
-  private boolean isClosed;
+  private volatile boolean isClosed;
 
   /** A transaction or subscription. */
   interface Resource extends AutoCloseable {
@@ -37,6 +37,10 @@ final class OpenResources implements AutoCloseable {
     } finally {
       lock.readLock().unlock();
     }
+  }
+
+  boolean isClosed() {
+    return isClosed;
   }
 
   void add(Resource resource) {

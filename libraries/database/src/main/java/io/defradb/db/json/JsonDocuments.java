@@ -51,9 +51,14 @@ public record JsonDocuments(
   /** Upserts converted values. The encryption applies only if the document is new. */
   public DocId upsert(Map<String, Value> document, EncryptionChoice encryption) {
     JsonFields.requireNoDocId(document);
+    // A new document gets no commit for a null, which could win against a peer's value.
+    Map<String, Value> initial = new LinkedHashMap<>(document);
+    collection.fields().stream()
+        .filter(field -> field.defaultValue() == null)
+        .forEach(field -> initial.remove(field.name(), Value.NULL));
     return transaction
         .writer(principal)
-        .upsert(collection, document, encryption, stored -> differences(stored, document));
+        .upsert(collection, initial, encryption, stored -> differences(stored, document));
   }
 
   /** Returns the document that has the key among these values, like {@link #get}. */

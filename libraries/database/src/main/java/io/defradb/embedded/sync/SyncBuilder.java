@@ -3,7 +3,9 @@ package io.defradb.embedded.sync;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
+import io.defradb.objects.Query;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -70,9 +72,22 @@ public final class SyncBuilder {
     return this;
   }
 
+  /** Sends and receives typed collections, or the objects that queries select. */
+  public SyncBuilder pushAndPull(Query<?>... queries) {
+    return push(queries).pull(queries);
+  }
+
   /** Sends and receives all documents of the collections with these names. */
   public SyncBuilder pushAndPull(String... collections) {
     return push(collections).pull(collections);
+  }
+
+  /** Sends typed collections, or the objects that queries select. */
+  public SyncBuilder push(Query<?>... queries) {
+    Arrays.stream(queries)
+        .map(Query::selection)
+        .forEach(next -> pushWhere(next.collection(), next.filter()));
+    return this;
   }
 
   /** Sends all documents of the collections with these names. */
@@ -80,6 +95,14 @@ public final class SyncBuilder {
     for (String name : collections) {
       pushWhere(name, ALL);
     }
+    return this;
+  }
+
+  /** Receives typed collections, or the objects that queries select. */
+  public SyncBuilder pull(Query<?>... queries) {
+    Arrays.stream(queries)
+        .map(Query::selection)
+        .forEach(next -> pullWhere(next.collection(), next.filter()));
     return this;
   }
 

@@ -8,18 +8,18 @@ import io.defradb.ddl.SchemaImport;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.logging.Loggers;
 import io.defradb.replication.LoggedCollection;
 import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Adopts a peer's types with their version history, so that the collection IDs of both sides match.
  */
 record PeerTypes(SyncContext context, LinkState state, PeerId peer) {
-  private static final Logger LOG = LoggerFactory.getLogger("net");
+  private static final Logger LOG = Loggers.get("net");
 
   /** Adopts each synced type that the peer has, and returns the failures by collection name. */
   Map<String, String> adopt() throws InterruptedException {

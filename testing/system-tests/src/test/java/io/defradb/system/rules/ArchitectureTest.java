@@ -45,6 +45,7 @@ class ArchitectureTest {
           "lens",
           "acp",
           "embedding",
+          "objects",
           "dag",
           "schema",
           "crdt",
@@ -326,6 +327,7 @@ class ArchitectureTest {
             "io.defradb.engine..",
             "io.defradb.cli..",
             "io.defradb.connect..",
+            "io.defradb.objects.collection", // runs the listeners of applications
             "io.defradb.libp2p", // starts the peer stack for programs that use it alone
             "io.defradb.quickstart..",
             "io.defradb.streams..")

@@ -1,0 +1,33 @@
+package io.defradb.objects;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A database that stores objects: an embedded database, the client of a node, or a transaction of
+ * either.
+ */
+public interface ObjectStore {
+  /**
+   * Returns the collection of a record or bean class. It creates the type, or adds the fields and
+   * indexes that the type lacks. The call can be repeated.
+   *
+   * @throws io.defradb.error.DefraException if the class cannot be mapped, or if a field exists
+   *     with another kind
+   */
+  <T> TypedCollection<T> collection(Class<T> type);
+
+  /**
+   * Returns a collection like {@link #collection(Class)}, with the modules and names of the
+   * application's mapper.
+   */
+  <T> TypedCollection<T> collection(Class<T> type, ObjectMapper mapper);
+
+  /**
+   * Runs work in one transaction, and commits it unless the work throws. Only collections of the
+   * work's argument take part. After a conflict with another writer the work runs again, so it
+   * should have no other effects.
+   */
+  <R extends @Nullable Object> R inTransaction(Function<ObjectStore, R> work);
+}

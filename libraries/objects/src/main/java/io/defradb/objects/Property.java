@@ -1,0 +1,27 @@
+package io.defradb.objects;
+
+import java.io.Serializable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A property of a stored class, written as a reference to its accessor: {@code Inspection::status}.
+ */
+@FunctionalInterface
+public interface Property<T, V extends @Nullable Object> extends Serializable {
+  /** Returns the value that an object has. */
+  V get(T object);
+
+  /** Returns the property with a field name, for a class without an accessor. */
+  static <T, V extends @Nullable Object> Property<T, V> named(String field, Property<T, V> getter) {
+    return new Named<>(field, getter);
+  }
+
+  /** The result of {@link #named}. */
+  record Named<T, V extends @Nullable Object>(String field, Property<T, V> getter)
+      implements Property<T, V> {
+    @Override
+    public V get(T object) {
+      return getter.get(object);
+    }
+  }
+}

@@ -1,0 +1,63 @@
+package io.defradb.objects;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * An immutable selection of objects. Every failure throws a {@link
+ * io.defradb.error.DefraException}.
+ */
+public interface Query<T> {
+  /** Adds a condition, see {@link Filters}. */
+  Query<T> where(Filter<T> filter);
+
+  /** Adds a sort key in the property's natural order, with unset values first. */
+  Query<T> orderBy(Property<T, ?> property);
+
+  /** Adds a sort key in the reverse order. */
+  Query<T> orderByDescending(Property<T, ?> property);
+
+  /** Skips the first results. */
+  Query<T> offset(int count);
+
+  /** Limits the number of results. */
+  Query<T> limit(int count);
+
+  /** Returns the results. */
+  List<T> list();
+
+  /** Returns the first result. */
+  Optional<T> first();
+
+  /** Returns the number of results. */
+  long count();
+
+  /**
+   * Calls a listener, on a thread of its own, with the current results and whenever local or remote
+   * changes have altered them. A slow listener skips results in between. Later failures are logged
+   * and retried.
+   */
+  default Watch watch(Consumer<? super List<T>> listener) {
+    return watch(listener, logged -> {});
+  }
+
+  /**
+   * Watches like {@link #watch(Consumer)}, and passes failures to a second listener. After a
+   * failure, the next results are delivered even if they are unchanged.
+   */
+  Watch watch(Consumer<? super List<T>> listener, Consumer<? super RuntimeException> onFailure);
+
+  /**
+   * Returns the selection for a sync. Throws {@code UNSUPPORTED} if it has a limit or an offset, or
+   * a condition that only Java can evaluate.
+   */
+  Selection selection();
+
+  /**
+   * The documents that a query selects.
+   *
+   * @param filter a GraphQL filter as JSON
+   */
+  record Selection(String collection, String filter) {}
+}

@@ -1,0 +1,63 @@
+package io.defradb.objects;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The objects of one class. As a {@link Query}, it selects all of them. Every failure throws a
+ * {@link io.defradb.error.DefraException}. A composite ID is given as a list, in the order of the
+ * properties. Thread-safe.
+ */
+public interface TypedCollection<T> extends Query<T> {
+  /** Returns the name of the collection. */
+  String name();
+
+  /** Returns the type that the class describes, for {@code defradb client schema add}. */
+  String sdl();
+
+  /**
+   * Stores an object. If its ID exists, the fields that differ are written. A counter that differs
+   * is rejected, because the object may have been read before another increment.
+   *
+   * @return the object with its ID; a copy if it is immutable and the ID was generated
+   */
+  T save(T object);
+
+  /** Stores all objects like {@link #save}, or none. */
+  List<T> saveAll(Collection<? extends T> objects);
+
+  /** Returns the object with an ID. */
+  Optional<T> get(Object id);
+
+  /**
+   * Reads an object, applies a function and writes the changed fields, in one transaction. The
+   * function can run more than once. Throws {@code DOCUMENT_NOT_FOUND} for an unknown ID.
+   *
+   * @return the result of the function
+   */
+  T update(Object id, UnaryOperator<T> change);
+
+  /** Adds an amount to a {@link Counter}. Throws {@code DOCUMENT_NOT_FOUND} for an unknown ID. */
+  void increment(Object id, Property<T, ? extends @Nullable Number> counter, Number amount);
+
+  /** Deletes the object with an ID, and returns whether it existed. */
+  boolean delete(Object id);
+
+  /**
+   * Calls a listener, on a thread of its own, for each conflict that is merged from now on.
+   * Failures are logged and retried.
+   */
+  default Watch onConflict(Consumer<? super Conflict<T>> listener) {
+    return onConflict(listener, logged -> {});
+  }
+
+  /**
+   * Reports conflicts like {@link #onConflict(Consumer)}, and passes failures to a second listener.
+   */
+  Watch onConflict(
+      Consumer<? super Conflict<T>> listener, Consumer<? super RuntimeException> onFailure);
+}

@@ -1,0 +1,11 @@
+package io.defradb.objects;
+
+/**
+ * A running listener of a query or of conflicts. It ends when it or its embedded database is
+ * closed.
+ */
+public interface Watch extends AutoCloseable {
+  /** Stops the listener, without waiting for a call that has begun. Idempotent. */
+  @Override
+  void close();
+}

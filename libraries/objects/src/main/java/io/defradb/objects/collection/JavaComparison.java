@@ -1,0 +1,78 @@
+package io.defradb.objects.collection;
+
+import io.defradb.document.FieldKind;
+import io.defradb.document.Utf8Order;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.objects.mapping.MappedField;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
+import java.time.temporal.TemporalAccessor;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the values of properties in Java, with the results that the database has for the kinds
+ * that it compares.
+ */
+final class JavaComparison {
+  private JavaComparison() {}
+
+  static @Nullable Object unwrap(@Nullable Object value) {
+    return value instanceof Optional<?> optional ? optional.orElse(null) : value;
+  }
+
+  static boolean areEqual(@Nullable Object left, @Nullable Object right) {
+    return hasSeveralForms(left) && right != null
+        ? compare(left, right) == 0
+        : Objects.deepEquals(left, right);
+  }
+
+  /** Returns whether values of this class can be equal although they are written differently. */
+  static boolean hasSeveralForms(@Nullable Object value) {
+    return value instanceof Number
+        || value instanceof OffsetDateTime
+        || value instanceof ZonedDateTime;
+  }
+
+  /** Compares values of one class, or any two numbers. Null comes first. */
+  @SuppressWarnings("unchecked") // see requireOrder
+  static int compare(@Nullable Object left, @Nullable Object right) {
+    if (left == null || right == null) {
+      return Boolean.compare(left != null, right != null);
+    }
+    if (left instanceof Number) {
+      return new BigDecimal(left.toString()).compareTo(new BigDecimal(right.toString()));
+    }
+    if (hasSeveralForms(left)) {
+      return Instant.from((TemporalAccessor) left)
+          .compareTo(Instant.from((TemporalAccessor) right));
+    }
+    return left instanceof String text
+        ? Utf8Order.INSTANCE.compare(text, (String) right)
+        : ((Comparable<Object>) left).compareTo(right);
+  }
+
+  static void requireOrder(MappedField field) {
+    if (!Comparable.class.isAssignableFrom(field.valueClass())) {
+      throw new DefraException(
+          ErrorCode.INVALID_ARGUMENT,
+          "the values of a property have no order",
+          "Field",
+          field.name());
+    }
+  }
+
+  /** Returns whether the stored values are numbers or times, in the order of the Java values. */
+  static boolean isStoredInOrder(MappedField field) {
+    FieldKind kind = field.kind();
+    return !field.isCustomized()
+        && (kind == FieldKind.DATE_TIME
+            || Number.class.isAssignableFrom(field.valueClass())
+                && kind != FieldKind.STRING
+                && kind != FieldKind.JSON);
+  }
+}

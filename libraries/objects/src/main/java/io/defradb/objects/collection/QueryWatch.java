@@ -1,0 +1,58 @@
+package io.defradb.objects.collection;
+
+import io.defradb.objects.spi.Row;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a query again after changes of its collection, and delivers the results that differ. */
+final class QueryWatch<T> extends FeedWatch {
+  private final MappedQuery<T> query;
+  private final Consumer<? super List<T>> listener;
+
+  /** The first results, until they are delivered. */
+  private @Nullable List<MappedQuery.Result<T>> initial;
+
+  /** The delivered results; {@code null} after a failure. */
+  private @Nullable List<Row> delivered;
+
+  /** Runs the query once, so that the caller gets its errors. */
+  QueryWatch(
+      MappedQuery<T> query,
+      Consumer<? super List<T>> listener,
+      Consumer<? super RuntimeException> onFailure) {
+    super(query.mapping.name(), () -> query.store.changes(query.mapping.name(), false), onFailure);
+    this.query = query;
+    this.listener = listener;
+    try {
+      this.initial = query.results();
+    } catch (RuntimeException failure) {
+      close();
+      throw failure;
+    }
+  }
+
+  @Override
+  void step() throws InterruptedException {
+    List<Row> former = delivered;
+    delivered = null;
+    if (former != null && nextEntries().isEmpty()) {
+      delivered = former;
+      return;
+    }
+    long start = System.nanoTime();
+    List<MappedQuery.Result<T>> results = initial;
+    initial = null;
+    if (results == null) {
+      skipEntries();
+      results = query.results();
+    }
+    Duration time = Duration.ofNanos(System.nanoTime() - start);
+    delivered = results.stream().map(MappedQuery.Result::row).toList();
+    if (!delivered.equals(former)) {
+      call(listener, results.stream().map(MappedQuery.Result::object).toList());
+    }
+    pause(time); // leaves half of the time to writers
+  }
+}

@@ -1,0 +1,30 @@
+package io.defradb.objects.collection;
+
+import io.defradb.objects.Property;
+import io.defradb.objects.mapping.MappedField;
+import java.util.Comparator;
+
+/** A sort key of a query. */
+record SortKey<T>(Property<T, ?> property, MappedField field, boolean isDescending)
+    implements Comparator<T> {
+  SortKey {
+    JavaComparison.requireOrder(field);
+  }
+
+  /** Returns whether the database sorts the stored values as Java sorts the objects. */
+  boolean isStoredInOrder() {
+    return JavaComparison.isStoredInOrder(field)
+        || field.valueClass() == String.class && !field.isCustomized();
+  }
+
+  String toGraphql() {
+    return "{" + field.name() + (isDescending ? ": DESC}" : ": ASC}");
+  }
+
+  @Override
+  public int compare(T left, T right) {
+    Object first = JavaComparison.unwrap(property.get(isDescending ? right : left));
+    return JavaComparison.compare(
+        first, JavaComparison.unwrap(property.get(isDescending ? left : right)));
+  }
+}

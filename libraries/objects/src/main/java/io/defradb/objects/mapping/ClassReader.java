@@ -1,0 +1,122 @@
+package io.defradb.objects.mapping;
+
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
+import com.fasterxml.jackson.databind.deser.ValueInstantiator;
+import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
+import com.fasterxml.jackson.databind.ser.PropertyWriter;
+import io.defradb.document.FieldKind;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.objects.CollectionName;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Finds the properties of a class, and rejects a class whose objects could not be stored and read
+ * back.
+ */
+final class ClassReader {
+  private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_]*");
+  private static final Set<FieldKind> NUMBERS =
+      Set.of(FieldKind.INT, FieldKind.FLOAT64, FieldKind.FLOAT32);
+
+  private ClassReader() {}
+
+  static String name(Class<?> type) {
+    CollectionName given = type.getAnnotation(CollectionName.class);
+    String name = given == null ? type.getSimpleName() : given.value();
+    require(
+        NAME.matcher(name).matches(),
+        type,
+        "the name " + name + " is not a GraphQL name; set another with @CollectionName");
+    return name;
+  }
+
+  static List<MappedField> fields(Class<?> type, ObjectMapper mapper) {
+    List<MappedField> fields = new ArrayList<>();
+    try {
+      SerializerProvider provider = mapper.getSerializerProviderInstance();
+      Iterator<PropertyWriter> properties = provider.findValueSerializer(type, null).properties();
+      while (properties.hasNext()) {
+        var property = (BeanPropertyWriter) properties.next();
+        require(
+            !property.isUnwrapping(), type, "@JsonUnwrapped is supported in nested objects only");
+        fields.add(
+            checked(type, new MappedField(mapper, property, PropertyKinds.of(property, provider))));
+      }
+      require(
+          !fields.isEmpty(), type, "it has no properties; use a record, or a bean with getters");
+      require(
+          provider.findTypeSerializer(mapper.constructType(type)) == null,
+          type,
+          "@JsonTypeInfo is supported in nested objects only");
+      require(
+          canCreate(type, mapper),
+          type,
+          "Jackson cannot create it; use a record, a constructor without parameters, or @JsonCreator");
+    } catch (JsonMappingException | IllegalArgumentException invalid) {
+      throw rejection(type, String.valueOf(invalid.getMessage()));
+    }
+    return List.copyOf(fields);
+  }
+
+  private static MappedField checked(Class<?> type, MappedField field) {
+    String name = field.name();
+    require(
+        NAME.matcher(name).matches() && !name.equals(TypeText.GENERATION),
+        type,
+        "the name " + name + " is reserved or not a GraphQL name; set another with @JsonProperty");
+    require(
+        !field.isCounter() || NUMBERS.contains(field.kind()),
+        type,
+        "the counter " + name + " must be an int, a long, a float or a double");
+    return field;
+  }
+
+  private static boolean canCreate(Class<?> type, ObjectMapper mapper) throws JsonMappingException {
+    var context =
+        ((DefaultDeserializationContext) mapper.getDeserializationContext())
+            .createDummyInstance(mapper.getDeserializationConfig());
+    if (context.findRootValueDeserializer(mapper.constructType(type))
+            instanceof ValueInstantiator.Gettable bean
+        && bean.getValueInstantiator() != null) {
+      ValueInstantiator creator = bean.getValueInstantiator();
+      return creator.canCreateUsingDefault()
+          || creator.canCreateFromObjectWith()
+          || creator.canCreateUsingDelegate();
+    }
+    return !mapper.constructType(type).isAbstract();
+  }
+
+  /** Returns whether Jackson sets the properties of a class after it has created the object. */
+  static boolean hasSettableId(Class<?> type, ObjectMapper mapper) {
+    if (type.isRecord()) {
+      return false;
+    }
+    BeanDescription bean = mapper.getDeserializationConfig().introspect(mapper.constructType(type));
+    return bean.findDefaultConstructor() != null && bean.findPOJOBuilder() == null;
+  }
+
+  private static void require(boolean condition, Class<?> type, String reason) {
+    if (!condition) {
+      throw rejection(type, reason);
+    }
+  }
+
+  private static DefraException rejection(Class<?> type, String reason) {
+    return new DefraException(
+        ErrorCode.INVALID_SCHEMA,
+        "a class cannot be stored",
+        "Class",
+        type.getName(),
+        "Reason",
+        reason);
+  }
+}

@@ -1,0 +1,126 @@
+package io.defradb.objects.mapping;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
+import com.fasterxml.jackson.databind.util.ClassUtil;
+import com.fasterxml.jackson.databind.util.TokenBuffer;
+import io.defradb.document.DateTimes;
+import io.defradb.document.FieldKind;
+import io.defradb.document.Value;
+import io.defradb.document.ValueConverter;
+import io.defradb.objects.Counter;
+import io.defradb.objects.Id;
+import io.defradb.objects.Indexed;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** A property of a class, and the field that stores it. Thread-safe. */
+public final class MappedField {
+  private final ObjectMapper mapper;
+  private final BeanPropertyWriter property;
+  private final FieldKind kind;
+  private final JavaType type;
+  private final boolean isCustomized;
+
+  MappedField(ObjectMapper mapper, BeanPropertyWriter property, FieldKind kind) {
+    this.mapper = mapper;
+    this.property = property;
+    this.kind = kind;
+    this.type = PropertyKinds.valueType(property);
+    this.isCustomized = PropertyKinds.isCustomized(property);
+  }
+
+  public String name() {
+    return property.getName();
+  }
+
+  public FieldKind kind() {
+    return kind;
+  }
+
+  /**
+   * Returns the class of the values; the wrapper for a primitive, and the content for an {@code
+   * Optional}.
+   */
+  public Class<?> valueClass() {
+    return type.isPrimitive() ? ClassUtil.wrapperType(type.getRawClass()) : type.getRawClass();
+  }
+
+  /** Returns the class of the elements of a list or set. */
+  public Class<?> elementClass() {
+    return type.getContentType().getRawClass();
+  }
+
+  /** Returns the value that objects have while the field is unset. */
+  public @Nullable Object unsetValue() {
+    return type.isPrimitive() ? ClassUtil.defaultValue(type.getRawClass()) : null;
+  }
+
+  /** Returns whether annotations change how the values are written. */
+  public boolean isCustomized() {
+    return isCustomized;
+  }
+
+  public boolean isCounter() {
+    return property.getAnnotation(Counter.class) != null;
+  }
+
+  public @Nullable Indexed index() {
+    return property.getAnnotation(Indexed.class);
+  }
+
+  boolean isId() {
+    return property.getAnnotation(Id.class) != null;
+  }
+
+  /** Returns whether a method of the class returns this property. */
+  boolean hasAccessor(String method) {
+    String member = property.getMember().getName();
+    return method.equals(member)
+        || method.equalsIgnoreCase("get" + member)
+        || method.equalsIgnoreCase("is" + member);
+  }
+
+  /**
+   * Writes the field for Jackson to read. If Jackson omits some values, an unset field is omitted,
+   * too.
+   */
+  void write(JsonGenerator tokens, Value value) throws IOException {
+    if (value.isNull() && property.willSuppressNulls()) {
+      return;
+    }
+    tokens.writeFieldName(name());
+    if (value instanceof Value.Text text
+        && kind == FieldKind.DATE_TIME
+        && type.hasRawClass(Instant.class)
+        && property.getAnnotation(JsonDeserialize.class) == null) {
+      tokens.writeEmbeddedObject(DateTimes.instant(text.value())); // faster than Jackson's parser
+    } else {
+      Tokens.write(tokens, kind, value);
+    }
+  }
+
+  /** Converts an ID or an operand. For a list field, it is an element. */
+  public Value encode(Object value) {
+    FieldKind scalar = Objects.requireNonNullElse(kind.element(), kind);
+    try (var tokens = new TokenBuffer(mapper, false)) {
+      SerializerProvider provider = mapper.getSerializerProviderInstance();
+      JsonSerializer<Object> serializer =
+          property.hasSerializer() && property.getType().isTypeOrSuperTypeOf(value.getClass())
+              ? property.getSerializer()
+              : provider.findValueSerializer(value.getClass(), property);
+      serializer.serialize(value, tokens, provider);
+      return ValueConverter.EXACT.field(
+          name(), scalar, Tokens.read(tokens.asParserOnFirstToken(), scalar));
+    } catch (IOException invalid) {
+      throw ClassMapping.failure("a value cannot be written", invalid).with("Field", name());
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package io.defradb.objects.mapping;
+
+import io.defradb.objects.Indexed;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * Writes the SDL of a class. It does not depend on the order of the properties, so equal classes
+ * get equal version IDs.
+ */
+public final class TypeText {
+  /** The field by which the database lets a deleted ID be used again. */
+  static final String GENERATION = "generation";
+
+  private TypeText() {}
+
+  /** Returns the whole type. Without an ID, a generated field keeps equal objects apart. */
+  public static String type(ClassMapping<?> mapping) {
+    String own = mapping.ids().isEmpty() ? "generatedId: String @generated" : GENERATION + ": Int";
+    return "type "
+        + mapping.name()
+        + key(mapping)
+        + " { "
+        + fields(mapping.fields())
+        + " "
+        + own
+        + " }";
+  }
+
+  /** Returns an extension by some fields, which also declares the key. */
+  public static String extension(ClassMapping<?> mapping, List<MappedField> added) {
+    return "extend type "
+        + mapping.name()
+        + key(mapping)
+        + (added.isEmpty() ? "" : " { " + fields(added) + " }");
+  }
+
+  private static String key(ClassMapping<?> mapping) {
+    List<String> names =
+        mapping.ids().stream().map(id -> "\"" + id.name() + "\"").sorted().toList();
+    return names.isEmpty() ? "" : " @key(fields: " + names + ")";
+  }
+
+  private static String fields(List<MappedField> fields) {
+    return fields.stream()
+        .sorted(Comparator.comparing(MappedField::name))
+        .map(TypeText::field)
+        .collect(Collectors.joining(" "));
+  }
+
+  private static String field(MappedField field) {
+    Indexed index = field.index();
+    return field.name()
+        + ": "
+        + field.kind().sdl()
+        + (field.isCounter() ? " @crdt(type: pncounter)" : "")
+        + (index == null ? "" : " @index(unique: " + index.unique() + ")");
+  }
+}
