@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.defradb.client.DefraClient;
 import io.defradb.embedded.EmbeddedDatabase;
 import io.defradb.testing.FreePorts;
 import java.io.IOException;
@@ -24,6 +25,7 @@ final class SyncHub implements AutoCloseable {
 
   private final Path root;
   private final int port = FreePorts.next();
+  private final int httpPort = FreePorts.next();
   private @Nullable DefraNode node;
 
   SyncHub(Path root) throws IOException {
@@ -31,10 +33,14 @@ final class SyncHub implements AutoCloseable {
   }
 
   void start(String... schemaSteps) throws Exception {
-    node = DefraNode.start(TestNodes.networked(root, 0, port, List.of()));
+    node = DefraNode.start(TestNodes.networked(root, httpPort, port, List.of()));
     for (String step : schemaSteps) {
       send("POST", "/schema", step);
     }
+  }
+
+  DefraClient client() {
+    return DefraClient.connect("http://127.0.0.1:" + httpPort);
   }
 
   String address() {

@@ -1,0 +1,113 @@
+package io.defradb.node;
+
+import static io.defradb.node.SyncHub.PATIENCE;
+import static io.defradb.objects.Filters.eq;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.defradb.embedded.EmbeddedDatabase;
+import io.defradb.embedded.sync.Sync;
+import io.defradb.objects.Conflict;
+import io.defradb.objects.Id;
+import io.defradb.objects.Query;
+import io.defradb.objects.TypedCollection;
+import io.defradb.objects.Watch;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Uses one class on an embedded database and on its hub, whose type has another history. */
+class SyncedObjectsTest {
+  record Task(@Id String id, String status, String owner) {}
+
+  private final EmbeddedDatabase device = EmbeddedDatabase.builder().open();
+  private final TypedCollection<Task> local = device.collection(Task.class);
+  private SyncHub hub;
+  private TypedCollection<Task> remote;
+
+  @BeforeEach
+  void start(@TempDir Path root) throws Exception {
+    hub = new SyncHub(root);
+    hub.start("type Task { id: String status: String }");
+    remote = hub.client().collection(Task.class);
+  }
+
+  @AfterEach
+  void close() {
+    device.close();
+    hub.close();
+  }
+
+  private void sync(Query<Task> query) throws InterruptedException {
+    try (Sync sync = device.sync().with(hub.address()).pushAndPull(query).start()) {
+      sync.awaitSynced(PATIENCE);
+    }
+  }
+
+  @Test
+  void givenConcurrentChanges_whenSynced_thenBothSidesReportTheSameConflict() throws Exception {
+    BlockingQueue<Conflict<Task>> here = new LinkedBlockingQueue<>();
+    BlockingQueue<Conflict<Task>> there = new LinkedBlockingQueue<>();
+    try (Watch first = local.onConflict(here::add);
+        Watch second = remote.onConflict(there::add)) {
+      local.save(new Task("a", "open", null));
+      sync(local);
+      local.save(new Task("a", "failed", "Ann"));
+      remote.save(new Task("a", "passed", null));
+      sync(local);
+      var expected =
+          new Conflict<>(
+              new Task("a", "passed", "Ann"),
+              new Task("a", "failed", "Ann"),
+              List.of("status"),
+              false);
+      assertThat(here.poll(1, TimeUnit.MINUTES)).isEqualTo(expected);
+      assertThat(there.poll(1, TimeUnit.MINUTES)).isEqualTo(expected);
+
+      local.save(new Task("a", "x", "Ann"));
+      local.save(new Task("a", "y", "Ann"));
+      remote.save(new Task("a", "b", "Ann"));
+      sync(local);
+      expected =
+          new Conflict<>(
+              new Task("a", "y", "Ann"), new Task("a", "b", "Ann"), List.of("status"), false);
+      assertThat(here.poll(1, TimeUnit.MINUTES)).isEqualTo(expected);
+      assertThat(there.poll(1, TimeUnit.MINUTES)).isEqualTo(expected);
+
+      local.delete("a");
+      Task late = remote.save(new Task("a", "late", "Ann"));
+      sync(local);
+      assertThat(here.poll(1, TimeUnit.MINUTES))
+          .returns(true, Conflict::isDeleted)
+          .returns(late, Conflict::lost);
+    }
+  }
+
+  @Test
+  void givenLiveQueries_whenTheHubRestartsAndTheOtherSideWrites_thenBothGetTheSyncedObjects()
+      throws Exception {
+    var here = new AtomicReference<List<Task>>();
+    var there = new AtomicReference<List<Task>>();
+    var failure = new AtomicReference<RuntimeException>();
+    try (Watch first = local.orderBy(Task::id).watch(here::set);
+        Watch second = remote.orderBy(Task::id).watch(there::set, failure::set)) {
+      hub.close();
+      await().atMost(PATIENCE).until(() -> failure.get() != null);
+      hub.start();
+      Task own = local.save(new Task("a", "open", "Ann"));
+      Task assigned = remote.save(new Task("b", "open", "Ann"));
+      Task foreign = remote.save(new Task("c", "open", "Bob"));
+      sync(local.where(eq(Task::owner, "Ann")));
+
+      await().atMost(PATIENCE).until(here::get, List.of(own, assigned)::equals);
+      await().atMost(PATIENCE).until(there::get, List.of(own, assigned, foreign)::equals);
+    }
+  }
+}
