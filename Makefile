@@ -20,7 +20,7 @@ newer-jdk:
 	  echo "packages need JAVA_HOME to name a JDK 25 or newer, such as that of https://adoptium.net" >&2; \
 	  exit 1; }
 
-# The files of a release, in tools/distribution/target/packages. docs/install.md explains the variables.
+# The files of a release, in tools/distribution/target/packages. docs/contributing.md explains the variables.
 dist: newer-jdk
 	@rm -rf tools/distribution/target/packages
 	@$(MAKE) --no-print-directory packages

@@ -83,8 +83,8 @@ public final class MetricNames {
   private static final Map<String, String> DESCRIPTIONS =
       Map.ofEntries(
           entry(HTTP_REQUESTS, "HTTP requests"),
-          entry(HTTP_FAILURES, "HTTP requests answered with status 400 or above"),
-          entry(HTTP_FAULTS, "HTTP requests answered with status 500 or above"),
+          entry(HTTP_FAILURES, "HTTP responses with status 400 or above"),
+          entry(HTTP_FAULTS, "HTTP responses with status 500 or above"),
           entry(HTTP_REFUSED, "HTTP requests and connections rejected because of overload"),
           entry(HTTP_SECONDS, "Total response time of HTTP requests in seconds"),
           entry(HTTP_CONNECTIONS, "Open HTTP connections"),
@@ -99,7 +99,7 @@ public final class MetricNames {
           entry(HEAP_BYTES, "Used Java heap in bytes"),
           entry(UPTIME, "Seconds since the process started"),
           entry(PEER_CONNECTIONS, "Open connections to peers"),
-          entry(REPLICATOR_LAG, "Unprocessed log entries, plus owed and refused documents"),
+          entry(REPLICATOR_LAG, "Unprocessed log entries, plus owed and rejected documents"),
           entry(REPLICATOR_PENDING, "Documents whose push failed, or that the peer does not show"),
           entry(REPLICATOR_PROBLEMS, "Problems that the status of the replicator lists"),
           entry(PEER_PROBLEMS, "Problems of commits that were received from peers"),

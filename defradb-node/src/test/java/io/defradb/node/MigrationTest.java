@@ -369,7 +369,7 @@ class MigrationTest {
     Path policy = Files.writeString(root.resolve("policy.json"), POLICY);
     String query = "{Note(order:{text:ASC}){text}}";
 
-    assertThat(migrate().err()).contains("Give the texts of the policies with --policy FILE");
+    assertThat(migrate().err()).contains("Give the policies with --policy FILE");
     assertThat(migrate("--policy", policy.toString()).err()).contains("policy creator");
     MigrationRun run = migrate("--policy", policy.toString(), "--identity", ann.key());
 

@@ -158,7 +158,7 @@ final class ConfigFile {
       throw new CommandException(
           "While parsing config: yaml: line "
               + (node.getStartMark().getLine() + 1)
-              + ": expected a text");
+              + ": expected a string");
     }
     String text = scalar.getValue();
     return scalar.getTag().equals(Tag.BOOL)

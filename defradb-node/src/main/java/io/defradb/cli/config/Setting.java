@@ -15,12 +15,12 @@ public enum Setting {
       "acp.document.sourcehub.address",
       "source-hub-address",
       "",
-      "SourceHub account that may act for the user"),
+      "Not supported: SourceHub account that may act for the user"),
   DOCUMENT_ACP_TYPE(
       "acp.document.type",
       "document-acp-type",
       "none",
-      "Access control of documents: none, local, source-hub"),
+      "Access control of documents: none or local; source-hub is not supported"),
   NODE_ACP(
       "acp.node.enable",
       "node-acp-enable",
@@ -99,7 +99,7 @@ public enum Setting {
       "keyring.namespace",
       "keyring-namespace",
       "defradb",
-      "Name of the service in a keyring of the system"),
+      "Not supported: name of the service in a system keyring"),
   KEYRING_PATH("keyring.path", "keyring-path", "keys", "Folder of the keys, relative to the root"),
   KEYRING_SECRET(
       "keyring.secret",

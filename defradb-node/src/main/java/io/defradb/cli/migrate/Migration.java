@@ -23,7 +23,7 @@ final class Migration {
   private static final Map<String, String> ADVICE =
       Map.of(
           "policyID specified does not exist",
-          "Give the texts of the policies with --policy FILE",
+          "Give the policies with --policy FILE",
           "policy creator can not be empty",
           "Give the key of an owner with --identity FILE",
           "without acp",

@@ -250,7 +250,7 @@ class SettingsTest {
         .hasMessage("While parsing config: yaml: the file holds no settings");
     write("api:\n  allowed-origins: [[a]]\n");
     assertThatThrownBy(() -> settings().text(Setting.ADDRESS))
-        .hasMessage("While parsing config: yaml: line 2: expected a text");
+        .hasMessage("While parsing config: yaml: line 2: expected a string");
   }
 
   @Test

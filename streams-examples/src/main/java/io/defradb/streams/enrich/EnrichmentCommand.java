@@ -29,7 +29,7 @@ public final class EnrichmentCommand extends ExampleCommand {
   @Option(
       names = "--reference",
       required = true,
-      description = "The other system's topic: texts as keys, JSON rows, null for deleted ones.")
+      description = "The other system's topic: strings as keys, JSON rows, null for deleted ones.")
   private String reference = "";
 
   @Option(

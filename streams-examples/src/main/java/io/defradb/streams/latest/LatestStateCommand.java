@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
     description = {
       "Maintain a table that equals the collection, with queries over HTTP.",
       "GET /documents/<docID>, /documents?from=&to=&limit=, /count.",
-      "Every instance with the same application ID can answer queries for all."
+      "Every instance with the same application ID can serve queries for all."
     })
 public final class LatestStateCommand extends ExampleCommand {
   @Mixin private final QueryServerOptions asking = new QueryServerOptions(7070);

@@ -213,7 +213,7 @@ final class TableQueries {
         String partitions = answer.headers().firstValue(PartialResult.PARTITIONS).orElse("");
         return PartialResult.of(json.readTree(answer.body()), partitions);
       }
-      throw new InvalidStateStoreException(uri + " answered " + answer.statusCode());
+      throw new InvalidStateStoreException(uri + " responded with " + answer.statusCode());
     } catch (IOException e) {
       throw new InvalidStateStoreException(uri + " cannot be asked: " + e.getMessage(), e);
     } catch (InterruptedException e) {

@@ -69,7 +69,7 @@ final class PutConsumerEndpoint implements Endpoint {
   private static long number(JsonMembers body, String name) {
     if (!body.isSet(name)) {
       throw new DefraException(
-          ErrorCode.INVALID_ARGUMENT, "member must be an integer", "Name", name);
+          ErrorCode.INVALID_ARGUMENT, "field must be an integer", "Name", name);
     }
     return body.longInteger(name);
   }

@@ -1,6 +1,6 @@
 /**
  * HTTP endpoints that serve the node's change feed: its entries, snapshots of documents, and the
- * registration of consumers. See {@code docs/formats/changes.md}.
+ * registration of consumers. See {@code docs/reference/changes.md}.
  */
 @NullMarked
 package io.defradb.http.endpoint.changes;

@@ -345,14 +345,14 @@ final class BatchParser {
 
   private static <T> T required(@Nullable T member, String name) {
     if (member == null) {
-      throw invalid("member is missing", "Name", name);
+      throw invalid("field is missing", "Name", name);
     }
     return member;
   }
 
   private static String nonEmpty(@Nullable String member, String name) {
     if (required(member, name).isEmpty()) {
-      throw invalid("member is empty", "Name", name);
+      throw invalid("field is empty", "Name", name);
     }
     return required(member, name);
   }
@@ -364,7 +364,7 @@ final class BatchParser {
 
   private static DefraException wrongType(String name, String wanted) {
     return new DefraException(
-        ErrorCode.INVALID_ARGUMENT, "member has the wrong type", "Name", name, "Wanted", wanted);
+        ErrorCode.INVALID_ARGUMENT, "field has the wrong type", "Name", name, "Wanted", wanted);
   }
 
   private static DefraException invalid(String text, String name, Object value) {

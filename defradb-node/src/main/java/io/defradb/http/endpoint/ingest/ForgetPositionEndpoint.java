@@ -57,7 +57,7 @@ final class ForgetPositionEndpoint implements Endpoint {
   private static String required(HttpCall call, String name) {
     String text = call.query(name);
     if (text == null || text.isEmpty()) {
-      throw new DefraException(ErrorCode.INVALID_ARGUMENT, "member is missing", "Name", name);
+      throw new DefraException(ErrorCode.INVALID_ARGUMENT, "field is missing", "Name", name);
     }
     return text;
   }

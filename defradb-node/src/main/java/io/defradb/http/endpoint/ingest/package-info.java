@@ -1,6 +1,6 @@
 /**
  * HTTP endpoints that ingest batches of records from external sources such as Kafka exactly once,
- * and manage the offsets stored for them. See {@code docs/formats/ingest.md}.
+ * and manage the offsets stored for them. See {@code docs/reference/ingest.md}.
  */
 @NullMarked
 package io.defradb.http.endpoint.ingest;

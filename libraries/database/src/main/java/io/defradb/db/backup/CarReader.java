@@ -50,7 +50,7 @@ final class CarReader {
             }
           }
           case "version" -> version = header.integer();
-          default -> throw corrupt("the header has an unknown member");
+          default -> throw corrupt("the header has an unknown field");
         }
       }
       if (version != 1) {

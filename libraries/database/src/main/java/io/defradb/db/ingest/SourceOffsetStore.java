@@ -109,7 +109,8 @@ final class SourceOffsetStore {
     try (var out = new DataOutputStream(bytes)) {
       writing.to(out);
     } catch (IOException e) {
-      throw new DefraException(ErrorCode.INVALID_ARGUMENT, "a text of the position is too long", e);
+      throw new DefraException(
+          ErrorCode.INVALID_ARGUMENT, "a string of the position is too long", e);
     }
     return bytes.toByteArray();
   }

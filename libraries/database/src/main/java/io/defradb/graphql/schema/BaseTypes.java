@@ -31,7 +31,7 @@ final class BaseTypes {
     types.add(new TypeDef.ScalarType("Float32", "A number of single precision."));
     types.add(new TypeDef.ScalarType("Float64", "A number of double precision."));
     types.add(new TypeDef.ScalarType("ID", "The identity of something, as text."));
-    types.add(new TypeDef.ScalarType("Int", "A whole number of 64 bits."));
+    types.add(new TypeDef.ScalarType("Int", "A 64-bit integer."));
     types.add(new TypeDef.ScalarType("JSON", "Any JSON value."));
     types.add(new TypeDef.ScalarType("String", "Text."));
     types.add(

@@ -108,7 +108,7 @@ final class MetaTypes {
   private static TypeDef inputValue() {
     return object(
         "__InputValue",
-        "An argument, or a member of an input object.",
+        "An argument, or a field of an input object.",
         field("defaultValue", "Its default, as GraphQL writes it.", named("String")),
         field("deprecationReason", "", named("String")),
         field("description", "", named("String")),

@@ -66,7 +66,7 @@ public sealed interface TypeDef {
       @Nullable String deprecation) {}
 
   /**
-   * An argument, or a member of an input object.
+   * An argument, or a field of an input object.
    *
    * @param defaultValue the default as a GraphQL literal; null for none
    */

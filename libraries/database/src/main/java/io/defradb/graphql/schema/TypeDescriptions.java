@@ -28,7 +28,7 @@ final class TypeDescriptions {
   static final String AND = "All of these conditions hold.";
   static final String OR = "At least one of these conditions holds.";
   static final String NOT = "This condition does not hold.";
-  static final String ALIAS = "Values by their name in the answer.";
+  static final String ALIAS = "Values by their name in the response.";
   static final String LINKS = "The commits that this one is made of or follows.";
 
   static final String NOTHING = "Stands for no field, as this type has none to give.";

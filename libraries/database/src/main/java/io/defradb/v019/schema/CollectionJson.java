@@ -138,7 +138,7 @@ public final class CollectionJson {
   /**
    * Parses a description, possibly a patched one.
    *
-   * @throws DefraException INVALID_PATCH when a member has the wrong type
+   * @throws DefraException INVALID_PATCH when a field has the wrong type
    */
   public static CollectionDescription read(JsonNode tree) {
     JsonMembers members = Shapes.DECODER.read(tree, Shapes.COLLECTION);

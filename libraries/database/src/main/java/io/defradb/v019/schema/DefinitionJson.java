@@ -32,7 +32,7 @@ public final class DefinitionJson {
   /**
    * Parses one definition.
    *
-   * @throws DefraException INVALID_PATCH when a member has the wrong type, INVALID_SCHEMA for a
+   * @throws DefraException INVALID_PATCH when a field has the wrong type, INVALID_SCHEMA for a
    *     field without a kind
    */
   public static CollectionVersion read(JsonNode definition) {

@@ -12,7 +12,7 @@ final class RouterRefusedException extends DefraException {
   RouterRefusedException(String protocol, int routerCode) {
     super(
         ErrorCode.PEER_FAULT,
-        "the router refused the request",
+        "the router rejected the request",
         "Protocol",
         protocol,
         "Code",

@@ -179,7 +179,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements Link {
     return event.isTlsError()
         ? new DefraException(
             ErrorCode.PEER_FAULT,
-            "the peer refused the TLS handshake",
+            "the peer rejected the TLS handshake",
             "Alert",
             QuicConnectionCloseEvent.extractTlsError(event.error()))
         : new DefraException(

@@ -195,7 +195,7 @@ class QuicTransportTest {
                 return null;
               });
       assertThat(closed.get(10, TimeUnit.SECONDS).getMessage())
-          .startsWith("the peer refused the TLS handshake");
+          .startsWith("the peer rejected the TLS handshake");
     }
     assertThat(server.connections()).isEmpty();
   }

@@ -72,7 +72,7 @@ record SyncReply(Map<DocId, List<Cid>> heads, String sender) {
           case "docid" -> docId = in.text();
           case "heads" -> readHeads(in, cids);
           default ->
-              throw new DefraException(ErrorCode.INVALID_CBOR, "unknown member in a sync result");
+              throw new DefraException(ErrorCode.INVALID_CBOR, "unknown field in a sync result");
         }
       }
       read += cids.size();

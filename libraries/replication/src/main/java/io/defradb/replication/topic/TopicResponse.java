@@ -54,7 +54,7 @@ record TopicResponse(String id, String error, Bytes data) {
       }
     }
     if (id == null || error == null || data == null || from == null) {
-      throw new DefraException(ErrorCode.INVALID_CBOR, "the response lacks a member");
+      throw new DefraException(ErrorCode.INVALID_CBOR, "the response lacks a field");
     }
     return new TopicResponse(id, error, data);
   }

@@ -24,7 +24,8 @@ class ReferencePagesTest {
           "access-control.md",
           "concepts.md",
           "guide.md",
-          "peers.md",
+          "production.md",
+          "security.md",
           "query-language.md",
           "schema-changes.md");
 

@@ -186,7 +186,7 @@ public final class RelayReservations implements AutoCloseable {
     if (relay == null || response == null) {
       lost(slot, reason(failure));
     } else if (response.status() != RelayStatus.OK || reservation == null) {
-      lost(slot, "the relay refused: " + response.status());
+      lost(slot, "the relay rejected the reservation: " + response.status());
     } else if (!relay.isOpen()) {
       lost(slot, "the connection to the relay was lost");
     } else {
