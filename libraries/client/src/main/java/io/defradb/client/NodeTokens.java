@@ -4,9 +4,11 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.identity.BearerTokens;
 import io.defradb.identity.Identity;
+import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -56,6 +58,36 @@ public final class NodeTokens implements Supplier<String> {
     this.account = account;
     this.clock = clock;
     this.lookup = lookup;
+  }
+
+  /**
+   * Creates the tokens of an identity for the node at a URL.
+   *
+   * @param anonymous a client of that node without tokens
+   */
+  public static NodeTokens forNode(
+      URI url, DefraClient anonymous, Identity identity, Duration lifetime, InstantSource clock) {
+    return new NodeTokens(
+        identity, audience(url), lifetime, null, clock, () -> nodeIdentity(anonymous));
+  }
+
+  private static NodeAnswer nodeIdentity(DefraClient client) {
+    try {
+      return client.exchange("GET", DefraClient.API + IDENTITY_PATH, null);
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+      throw new DefraException(ErrorCode.UNAVAILABLE, "the request was interrupted", stopped);
+    }
+  }
+
+  /**
+   * Returns the Host header of requests to a node, for which its tokens must be made. Java omits
+   * the standard port, also where the URL names it.
+   */
+  public static String audience(URI url) {
+    int standardPort = "https".equalsIgnoreCase(url.getScheme()) ? 443 : 80;
+    String host = url.getPort() == standardPort ? url.getHost() : url.getRawAuthority();
+    return host.toLowerCase(Locale.ROOT);
   }
 
   /**

@@ -2,18 +2,14 @@ package io.defradb.connect.settings;
 
 import io.defradb.client.ClientSettings;
 import io.defradb.client.DefraClient;
-import io.defradb.client.NodeAnswer;
 import io.defradb.client.NodeTokens;
 import io.defradb.client.TrustedCertificates;
 import io.defradb.crypto.KeyType;
-import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
 import io.defradb.identity.Identity;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -61,14 +57,7 @@ public record NodeConnectionConfig(
     DefraClient anonymous = clientWith(() -> "");
     return identity.isEmpty()
         ? anonymous
-        : clientWith(
-            new NodeTokens(
-                identity.get(),
-                audience(url),
-                tokenLifetime,
-                null,
-                clock,
-                () -> nodeIdentity(anonymous)));
+        : clientWith(NodeTokens.forNode(url, anonymous, identity.get(), tokenLifetime, clock));
   }
 
   private DefraClient clientWith(Supplier<String> tokens) {
@@ -79,24 +68,5 @@ public record NodeConnectionConfig(
             CONNECT_TIMEOUT,
             requestTimeout,
             trusted.map(TrustedCertificates::read).orElse(null)));
-  }
-
-  private static NodeAnswer nodeIdentity(DefraClient client) {
-    try {
-      return client.exchange("GET", "/api/v0" + NodeTokens.IDENTITY_PATH, null);
-    } catch (InterruptedException stopped) {
-      Thread.currentThread().interrupt();
-      throw new DefraException(ErrorCode.UNAVAILABLE, "the request was interrupted", stopped);
-    }
-  }
-
-  /**
-   * Returns the Host header of requests to a node, for which its tokens must be made. Java omits
-   * the standard port, also where the URL names it.
-   */
-  static String audience(URI url) {
-    int standardPort = "https".equalsIgnoreCase(url.getScheme()) ? 443 : 80;
-    String host = url.getPort() == standardPort ? url.getHost() : url.getRawAuthority();
-    return host.toLowerCase(Locale.ROOT);
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.sun.net.httpserver.HttpServer;
+import io.defradb.client.NodeTokens;
 import io.defradb.crypto.KeyType;
 import io.defradb.identity.BearerTokens;
 import io.defradb.identity.Identity;
@@ -117,6 +118,6 @@ class NodeConnectionConfigTest {
     "http://[::1]:9181, [::1]:9181"
   })
   void givenAUrl_thenTokensAreForItsHostHeader(URI url, String host) {
-    assertThat(NodeConnectionConfig.audience(url)).isEqualTo(host);
+    assertThat(NodeTokens.audience(url)).isEqualTo(host);
   }
 }
