@@ -107,13 +107,14 @@ public final class UdpMulticastGroup implements MulticastGroup {
     return member;
   }
 
+  @SuppressWarnings("deprecation") // Netty 4.1, as in Spring Boot 3, lacks the replacement
   private ChannelFuture bind(NioDatagramChannel socket) {
     return new Bootstrap()
         .group(loop)
         .channelFactory(() -> socket)
         .option(ChannelOption.SO_REUSEADDR, true)
         .option(NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT), true)
-        .option(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(DATAGRAM_BYTES_MAX))
+        .option(ChannelOption.RCVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(DATAGRAM_BYTES_MAX))
         .handler(new Inbound())
         .bind(group.getPort());
   }
