@@ -34,7 +34,7 @@ packages: newer-jdk
 # The connectors, and the libraries with their sources and Javadoc.
 libraries:
 	mvn -q -B -ntp -DskipTests -Dquick -Dmaven.javadoc.skip=false -Dcyclonedx.skip=false \
-	  -pl connect-source,connect-sink,libraries/junit -am package
+	  -pl connect-source,connect-sink,libraries/junit,libraries/spring-boot-starter -am package
 	@tools/distribution/src/release/libraries tools/distribution/target/packages
 
 # Container images of the packages' program and of a Connect worker with both connectors, as archives

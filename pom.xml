@@ -24,6 +24,7 @@
     <module>libraries/client</module>
     <module>defradb-node</module>
     <module>libraries/junit</module>
+    <module>libraries/spring-boot-starter</module>
     <module>tools/distribution</module>
     <module>libraries/connect-settings</module>
     <module>connect-source</module>
@@ -63,6 +64,7 @@
     <graphiql.version>2.4.7</graphiql.version>
     <graphql-java.version>26.0</graphql-java.version>
     <jackson.version>2.22.4</jackson.version>
+    <jackson-3.version>3.1.9</jackson-3.version>
     <jna.version>5.19.1</jna.version>
     <jspecify.version>1.0.1</jspecify.version>
     <kafka-rocksdb.version>10.1.3</kafka-rocksdb.version>
@@ -80,6 +82,8 @@
     <jmx-exporter.version>1.0.1</jmx-exporter.version>
     <json-schema-validator.version>1.5.6</json-schema-validator.version>
     <snakeyaml.version>2.6</snakeyaml.version>
+    <spring-boot-3.version>3.5.16</spring-boot-3.version>
+    <spring-boot-4.version>4.2.1</spring-boot-4.version>
 
     <!-- Tests and benchmarks -->
     <archunit.version>1.5.0</archunit.version>

@@ -54,6 +54,11 @@
       </dependency>
       <dependency>
         <groupId>io.defradb</groupId>
+        <artifactId>defradb-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.defradb</groupId>
         <artifactId>connect-settings</artifactId>
         <version>${project.version}</version>
       </dependency>

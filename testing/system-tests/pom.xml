@@ -101,6 +101,18 @@
       </exclusions>
     </dependency>
     <dependency>
+      <groupId>io.defradb</groupId>
+      <artifactId>defradb-spring-boot-starter</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <!-- Builds its class path first; nothing of it comes onto this one. -->
       <groupId>io.defradb</groupId>
       <artifactId>worker-kafka-3.9</artifactId>

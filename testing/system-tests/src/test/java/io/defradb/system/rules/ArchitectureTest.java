@@ -210,6 +210,7 @@ class ArchitectureTest {
         "io.defradb.libp2p.transport.udp..",
         "io.defradb.libp2p.transport.websocket..",
         "io.defradb.replication.rpc..");
+    onlyIn("org.springframework..", "io.defradb.spring..");
     onlyIn("com.dylibso..", "io.defradb.lens..");
     onlyIn("com.sun.jna..", "io.defradb.node..");
     onlyIn("graphql..", "io.defradb.graphql..");
