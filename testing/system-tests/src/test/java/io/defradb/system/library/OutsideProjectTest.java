@@ -1,167 +1,209 @@
 package io.defradb.system.library;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.defradb.junit.NodeExtension;
 import io.defradb.system.guide.Newcomer;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Installs the libraries of this checkout, and uses them in a project that knows nothing of this
- * build but their coordinates.
- */
+/** Uses the libraries of a release in plain, modular, shaded and Spring Boot applications. */
 @Tag("slow")
 class OutsideProjectTest {
-  private static final List<String> LIBRARIES =
-      List.of(
-          "defradb-core",
-          "defradb-libp2p",
-          "defradb-database",
-          "defradb-replication",
-          "defradb-client",
-          "defradb-node");
+  private static final String SOURCES = "testing/system-tests/src/test/resources/outside/";
+  private static final String PACKAGING = "docs/java/packaging.md";
+  private static final String STARTER =
+      "<dependency><groupId>io.defradb</groupId>"
+          + "<artifactId>defradb-spring-boot-starter</artifactId></dependency>";
+  private static final String ALL_MODULES = "--add-modules=ALL-MODULE-PATH";
+  private static final String MAIN = "--module=app/app.Main";
+  private static final boolean IS_PLATFORM_OF_THE_MANUAL =
+      OS.LINUX.isCurrentOs() && System.getProperty("os.arch").equals("amd64");
 
-  private static final Pattern JAVA = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
-  private static final Pattern MODULE = Pattern.compile("<module>(.+?)</module>");
-  private static final Pattern CLASS = Pattern.compile("public class (\\w+)");
+  private static ReleaseWorkspace workspace;
 
-  private static final String PROJECT =
-      """
-      <project xmlns="http://maven.apache.org/POM/4.0.0">
-        <modelVersion>4.0.0</modelVersion>
-        <groupId>com.example</groupId>
-        <artifactId>sample</artifactId>
-        <version>1</version>
-        <properties>
-          <maven.compiler.source>17</maven.compiler.source>
-          <maven.compiler.target>17</maven.compiler.target>
-          <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-        </properties>
-        <dependencyManagement>
-          <dependencies>
-            <dependency>
-              <groupId>io.defradb</groupId>
-              <artifactId>defradb-bom</artifactId>
-              <version>%s</version>
-              <type>pom</type>
-              <scope>import</scope>
-            </dependency>
-          </dependencies>
-        </dependencyManagement>
-        <dependencies>
-          <dependency>
-            <groupId>io.defradb</groupId>
-            <artifactId>%s</artifactId>
-          </dependency>
-        </dependencies>
-      </project>
-      """;
+  @RegisterExtension
+  static final NodeExtension HUB =
+      NodeExtension.withTypes("type Lake { name: String }").withPeerPort();
 
-  @TempDir Path home;
+  @BeforeAll
+  static void build(@TempDir Path home) throws Exception {
+    workspace = new ReleaseWorkspace(home);
+    for (String library : List.of("database", "libp2p")) {
+      String example = example("libraries/" + library + "/README.md", "java", 0);
+      plain(library)
+          .write(
+              "src/main/java/Main.java", example.replaceFirst("public class \\w+", "class Main"));
+    }
+    plain("node").add(SOURCES + "node");
+    plain("replication")
+        .add(SOURCES + "sync")
+        .edit("</plugins>", example(PACKAGING, "xml", 0) + "$0")
+        .edit(
+            "(?m)^  </dependencies>",
+            "<dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId>"
+                + "<version>"
+                + ReleaseWorkspace.pinned("slf4j.version")
+                + "</version></dependency>$0");
+    spring(3, STARTER);
+    spring(4, IS_PLATFORM_OF_THE_MANUAL ? example(PACKAGING, "xml", 1) : STARTER);
+    workspace.build();
+  }
+
+  @AfterAll
+  static void unlink() throws IOException {
+    workspace.unlink();
+  }
+
+  private static OutsideProject plain(String library) throws IOException {
+    return workspace.project(library).add(SOURCES + "plain").edit("LIBRARY", "defradb-" + library);
+  }
+
+  private static void spring(int major, String dependencies) throws IOException {
+    boot(major)
+        .add(SOURCES + "spring")
+        .withSpringBoot(major)
+        .edit("<!-- STARTER -->", dependencies);
+  }
+
+  private static OutsideProject boot(int major) {
+    return workspace.project("boot" + major);
+  }
+
+  private static String example(String page, String language, int index) throws IOException {
+    String text = Files.readString(Newcomer.CHECKOUT.resolve(page));
+    return text.split("```" + language + "\n")[index + 1].split("```")[0];
+  }
+
+  @ParameterizedTest
+  @CsvSource({"database, Baikal", "libp2p, Hello Ada"})
+  void givenALibrary_thenTheExampleOfItsPageRuns(String library, String output) throws Exception {
+    OutsideProject project = workspace.project(library);
+    assertThat(project.run("-cp", "target/classes:" + project.classPath(), "Main"))
+        .contains(output);
+  }
 
   @Test
-  void givenInstalledLibraries_whenAnotherProjectUsesThem_thenTheExamplesOfTheirPagesRun()
+  void givenOnlyTheDatabaseOnTheModulePath_thenItSyncsAndLogsValues() throws Exception {
+    OutsideProject project = workspace.project("replication");
+    Map<Boolean, String> jars =
+        project.dependencies().stream()
+            .map(Path::toString)
+            .collect(
+                Collectors.partitioningBy(
+                    jar -> jar.contains("/defradb-database/"), Collectors.joining(":")));
+
+    assertThat(project.run("-p", "target/classes:" + jars.get(true), "-cp", jars.get(false), MAIN))
+        .contains("Baikal", "io.defradb.net", "Collection=Lake");
+  }
+
+  @Test
+  void givenAllJarsOnTheModulePath_thenTheDatabaseNamesTheOptionWithWhichItSyncs()
       throws Exception {
-    LocalRepository repository = LocalRepository.create(home.resolve("repository"));
-    repository.maven(
-        sources(),
-        "-Dquick",
-        "-DskipTests",
-        "-Dmaven.main.skip", // the classes are copied, too
-        "-Dmaven.javadoc.skip=false",
-        "-Dsourcepath=" + documented(),
-        "-pl",
-        "libraries/bom,defradb-node",
-        "-am",
-        "install");
+    OutsideProject project = workspace.project("replication");
+    String path = "target/classes:" + project.classPath();
 
-    for (String library : LIBRARIES) {
-      Path folder = repository.folderOf(library);
-      String name = library + "-" + folder.getFileName();
-      assertThat(folder.resolve(name + ".jar")).exists();
-      assertThat(folder.resolve(name + "-sources.jar")).exists();
-      assertThat(folder.resolve(name + "-javadoc.jar")).exists();
-    }
-    assertThat(run(repository, "defradb-database")).contains("Baikal");
-    assertThat(run(repository, "defradb-libp2p")).contains("Hello Ada");
+    assertThat(Program.java(project.folder(), "-p", path, MAIN).awaitExit(1))
+        .contains("--add-modules ALL-MODULE-PATH");
+    assertThat(project.run("-p", path, ALL_MODULES, MAIN)).contains("Baikal");
   }
 
-  /**
-   * Copies sources and classes of the libraries, because this checkout is being built right now.
-   */
-  private Path sources() throws IOException {
-    Path copy = Files.createDirectory(home.resolve("sources"));
-    Path checkout = Newcomer.CHECKOUT.toRealPath();
-    Matcher module = MODULE.matcher(Files.readString(checkout.resolve("pom.xml")));
-    List<String> projects = new ArrayList<>(List.of(""));
-    while (module.find()) {
-      projects.add(module.group(1));
-    }
-    for (String project : projects) {
-      Path pom = Path.of(project).resolve("pom.xml");
-      Files.createDirectories(copy.resolve(project));
-      Files.copy(checkout.resolve(pom), copy.resolve(pom));
-    }
-    for (String library : LIBRARIES) {
-      Path source = checkout.resolve(folder(library)).resolve("src");
-      LocalRepository.copy(
-          source, copy.resolve(folder(library)).resolve("src"), source.resolve("test"));
-      Path classes = checkout.resolve(folder(library)).resolve("target/classes");
-      LocalRepository.copy(
-          classes,
-          copy.resolve(folder(library)).resolve("target/classes"),
-          classes.resolve("none"));
-    }
-    for (String folder : List.of("bin", ".mvn")) {
-      Path source = checkout.resolve(folder);
-      LocalRepository.copy(source, copy.resolve(folder), source.resolve("none"));
-    }
-    Files.copy(checkout.resolve("LICENSE"), copy.resolve("LICENSE"));
-    return copy;
+  @Test
+  void givenAllJarsOnTheModulePath_thenANodeServesItsClient() throws Exception {
+    OutsideProject project = workspace.project("node");
+    assertThat(project.run("-p", "target/classes:" + project.classPath(), ALL_MODULES, MAIN))
+        .contains("/metrics 200", "main.js 200", "react.js 200", "Baikal");
   }
 
-  private static String folder(String library) {
-    return library.equals("defradb-node") ? library : library.replace("defradb-", "libraries/");
+  @Test
+  void givenThePackagingOfTheManual_thenJarsAreSmallAndWork() throws Exception {
+    assumeThat(IS_PLATFORM_OF_THE_MANUAL).isTrue();
+    OutsideProject shaded = workspace.project("replication");
+
+    assertThat(shaded.run("-cp", shaded.jar().toString(), "app.Main")).contains("Baikal");
+    assertThat(Files.size(shaded.jar())).isLessThan(40_000_000);
+    assertThat(Files.size(boot(4).jar())).isLessThan(100_000_000);
+    assertThat(example(PACKAGING, "xml", 1)).contains(ReleaseWorkspace.pinned("rocksdb.version"));
   }
 
-  /** Returns sources for small Javadoc archives. The slow tier makes and checks the whole ones. */
-  private Path documented() throws IOException {
-    Path sources = home.resolve("documented");
-    Path sample = Files.createDirectories(sources.resolve("sample"));
-    Files.writeString(
-        sample.resolve("Sample.java"),
-        "package sample;\n/** A class. */\npublic class Sample {}\n");
-    return sources;
+  @ParameterizedTest
+  @ValueSource(ints = {3, 4})
+  void givenASpringBootJarWithWebFlux_thenItSyncsWithHealthMetricsAndLogValues(int major)
+      throws Exception {
+    String output =
+        boot(major)
+            .run(
+                "-jar",
+                boot(major).jar().toString(),
+                "--defradb.directory=data",
+                "--defradb.identity-key=" + "5e".repeat(32),
+                "--defradb.sync.peers=" + HUB.peerAddress(),
+                "--hub=" + HUB.url(),
+                "--lake=Lake" + major,
+                "--defradb.sync.collections=Lake");
+
+    assertThat(output)
+        .contains("\"status\":\"UP\"", "\"pending\":0", "\"value\":1.0", "Collection=Lake");
+    assertThat(output).as("the documents of the hub").contains("{\"name\":\"Lake" + major);
   }
 
-  /** Runs the first Java example on the library's page, in a project of its own. */
-  private String run(LocalRepository repository, String library) throws Exception {
-    String page = Files.readString(Newcomer.CHECKOUT.resolve(folder(library)).resolve("README.md"));
-    Matcher example = JAVA.matcher(page);
-    assertThat(example.find()).isTrue();
-    Matcher name = CLASS.matcher(example.group(1));
-    assertThat(name.find()).isTrue();
+  @ParameterizedTest
+  @ValueSource(ints = {3, 4})
+  void givenSpringBoot_thenTestsWithTheJUnitExtensionPass(int major) {
+    assertThat(boot(major).folder().resolve("target/surefire-reports/app.NodeTest.txt"))
+        .content()
+        .contains("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0");
+  }
 
-    Path project = home.resolve(library);
-    Path java = Files.createDirectories(project.resolve("src/main/java"));
-    Files.writeString(java.resolve(name.group(1) + ".java"), example.group(1));
-    String version = repository.folderOf(library).getFileName().toString();
-    Files.writeString(project.resolve("pom.xml"), PROJECT.formatted(version, library));
-    repository.maven(
-        project,
-        "compile",
-        "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath",
-        "-Dmdep.outputFile=classpath");
-    String libraries = Files.readString(project.resolve("classpath"));
-    return LocalRepository.run(
-        project, List.of("java", "-cp", "target/classes:" + libraries, name.group(1)));
+  @ParameterizedTest
+  @CsvSource({
+    "3, .*(/Boot4|libp2p/quic/).* -> .*|.*/TcpLoops -> .*/IoEventLoopGroup",
+    "4, .*/Boot3Health.* -> .*"
+  })
+  void givenTheVersionsOfSpringBoot_thenOnlyCodeForTheOtherVersionDoesNotLink(
+      int major, String expected) throws Exception {
+    assertThat(Linkage.findMissing(boot(major).dependencies()))
+        .isNotEmpty()
+        .filteredOn(line -> !line.matches(expected))
+        .isEmpty();
+  }
+
+  @Test
+  void givenSpringBoot3_thenNoJarOfANewerNettyReplacesItsClasses() throws Exception {
+    assertThat(boot(3).dependencies())
+        .map(jar -> jar.getFileName().toString())
+        .filteredOn(name -> name.startsWith("netty-") && !name.matches(".*(quic|tcnative).*"))
+        .isNotEmpty()
+        .allMatch(name -> name.contains("-4.1."));
+  }
+
+  @Test
+  void givenTheStarter_thenItDescribesItsPropertiesForIdes() throws Exception {
+    Path starter =
+        boot(3).dependencies().stream()
+            .filter(jar -> jar.toString().contains("/defradb-spring-boot-starter/"))
+            .findFirst()
+            .orElseThrow();
+    try (FileSystem jar = FileSystems.newFileSystem(starter)) {
+      assertThat(Files.readString(jar.getPath("META-INF/spring-configuration-metadata.json")))
+          .contains("defradb.sync.peers", "Directory of the embedded database");
+    }
   }
 }
