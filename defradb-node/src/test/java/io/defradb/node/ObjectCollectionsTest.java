@@ -152,4 +152,36 @@ class ObjectCollectionsTest extends ObjectStoreTests {
                 Thread.getAllStackTraces().keySet().stream()
                     .noneMatch(thread -> thread.getName().equals("defradb-watch-Item")));
   }
+
+  @Test
+  void givenObjectsWithoutAnId_whenAQueryDeletes_thenOnlyItsResultsAreGone() {
+    var sales = store.collection(Sale.class);
+    sales.saveAll(List.of(new Sale("tea"), new Sale("tea"), new Sale("mug")));
+
+    assertThat(sales.where(eq(Sale::item, "tea")).deleteAll()).isEqualTo(2);
+    assertThat(sales.list()).containsExactly(new Sale("mug"));
+  }
+
+  @Test
+  void givenAListenerThatWrites_whenItsStoreIsClosed_thenItEndsWithoutAFailure() throws Exception {
+    var sales = store.collection(Sale.class);
+    var listener = new CompletableFuture<Thread>();
+    var failure = new CompletableFuture<RuntimeException>();
+    sales.watch(
+        list -> {
+          if (list.isEmpty()) {
+            sales.save(new Sale("tea"));
+          } else {
+            listener.complete(Thread.currentThread());
+          }
+        },
+        failure::complete);
+    Thread thread = listener.get(1, TimeUnit.MINUTES);
+
+    ((AutoCloseable) store).close();
+
+    await().until(() -> !thread.isAlive());
+    assertThat(failure).isNotDone();
+    assertThatThrownBy(() -> sales.watch(list -> {})).hasMessageContaining("is closed");
+  }
 }

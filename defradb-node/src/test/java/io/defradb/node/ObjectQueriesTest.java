@@ -49,7 +49,10 @@ class ObjectQueriesTest extends ObjectStoreTests {
       BigDecimal cost,
       DayOfWeek day,
       Instant at,
-      List<String> tags) {}
+      List<String> tags,
+      Part part) {}
+
+  record Part(String word, Long n) {}
 
   private record Condition(Filter<Entry> filter, Predicate<Entry> expected) {}
 
@@ -74,6 +77,8 @@ class ObjectQueriesTest extends ObjectStoreTests {
           days,
           times,
           new Column<>(Entry::word, WORDS),
+          new Column<>(Property.nested(Entry::part, Part::word), WORDS),
+          new Column<>(Property.nested(Entry::part, Part::n), numbers.values),
           new Column<>(Entry::cost, COSTS));
 
   private <V> V any(List<V> values) {
@@ -149,7 +154,9 @@ class ObjectQueriesTest extends ObjectStoreTests {
                             anyOrNull(COSTS),
                             anyOrNull(days.values),
                             anyOrNull(times.values),
-                            anyOrNull(List.of(List.of(), List.of(any(WORDS), any(WORDS))))))
+                            anyOrNull(List.of(List.of(), List.of(any(WORDS), any(WORDS)))),
+                            anyOrNull(
+                                List.of(new Part(anyOrNull(WORDS), anyOrNull(numbers.values))))))
                 .toList());
     for (int i = 0; i < Integer.getInteger("objects.queries", 100); i++) {
       Condition condition = condition(random.nextInt(3));
@@ -178,5 +185,34 @@ class ObjectQueriesTest extends ObjectStoreTests {
     assertThatThrownBy(() -> entries.orderBy(Entry::tags)).hasMessageContaining("no order");
     assertThatThrownBy(() -> entries.where(gt(Entry::cost, BigDecimal.ONE)).selection())
         .hasMessageContaining("runs in Java");
+  }
+
+  record Box(@Id int id, int weight, Part part) {}
+
+  @Test
+  void givenNamesAndPaths_whenQueried_thenTheySelectAndSortLikeAccessors() {
+    var boxes = store.collection(Box.class);
+    boxes.saveAll(
+        List.of(
+            new Box(1, 0, new Part("a", 10L)),
+            new Box(2, 0, new Part("a", 9L)),
+            new Box(3, 5, null)));
+    Query<Box> query = boxes.where(eq(boxes.property("part.word"), "a"));
+
+    assertThat(query.orderBy(boxes.property("part.n")).list()).map(Box::id).containsExactly(2, 1);
+    assertThat(query.selection().filter()).isEqualTo("{\"part\":{\"word\":{\"_eq\":\"a\"}}}");
+    assertThat(boxes.where(gt(boxes.property("weight"), 1)).count()).isOne();
+    assertThatThrownBy(() -> boxes.property("part.wrod")).hasMessageContaining("Property: wrod");
+    assertThatThrownBy(() -> boxes.where(contains(boxes.property("weight"), 1)))
+        .hasMessageContaining("does not apply");
+  }
+
+  @Test
+  void givenAnUnsetPrimitive_whenSorted_thenItCountsAsZero() throws Exception {
+    var boxes = store.collection(Box.class);
+    boxes.saveAll(List.of(new Box(1, -1, null), new Box(2, 1, null)));
+    graphql("mutation { create_Box(input: {id: 3}) { id } }");
+
+    assertThat(boxes.orderBy(Box::weight).limit(2).list()).map(Box::weight).containsExactly(-1, 0);
   }
 }

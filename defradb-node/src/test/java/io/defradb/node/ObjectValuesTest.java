@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import io.defradb.objects.Id;
@@ -14,6 +15,7 @@ import io.defradb.objects.Property;
 import io.defradb.objects.TypedCollection;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.sql.Timestamp;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
@@ -223,5 +225,36 @@ class ObjectValuesTest extends ObjectStoreTests {
         .isOne();
     assertThatThrownBy(() -> customers.where(eq(next -> next.cache, "")))
         .hasMessageContaining("not a stored property");
+  }
+
+  record Loose(@Id int id, Map<String, Object> extras, JsonNode tree) {}
+
+  @Test
+  void givenUntypedProperties_whenSaved_thenNumbersStayNumbersOrAreRejected() throws Exception {
+    var all = store.collection(Loose.class);
+    JsonNode tree = new ObjectMapper().readTree("{\"a\": [1, 2.5, \"3\", null]}");
+    all.save(new Loose(1, Map.of("a", new BigDecimal("1.5"), "b", 1L << 40), tree));
+    assertThat(all.get(1)).contains(new Loose(1, Map.of("a", 1.5, "b", 1L << 40), tree));
+
+    for (Object inexact :
+        List.of(
+            Long.MAX_VALUE,
+            new BigDecimal("3.14159265358979323846"),
+            new ObjectMapper().readTree("[9007199254740993]"))) {
+      assertThatThrownBy(() -> all.save(new Loose(2, Map.of("a", List.of(inexact)), null)))
+          .hasMessageContainingAll("would become", "Field: extras");
+    }
+  }
+
+  record Stamped(@Id int id, Timestamp at) {}
+
+  record Hidden(@Id @JsonIgnore String id, String name) {}
+
+  @Test
+  void givenAClassThatWouldLoseData_whenUsed_thenItIsRejected() {
+    assertThatThrownBy(() -> store.collection(Hidden.class))
+        .hasMessageContaining("@Id id is not stored");
+    assertThatThrownBy(() -> store.collection(Stamped.class).save(new Stamped(1, new Timestamp(0))))
+        .hasMessageContaining("use an Instant");
   }
 }

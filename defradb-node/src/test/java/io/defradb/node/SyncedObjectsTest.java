@@ -3,10 +3,13 @@ package io.defradb.node;
 import static io.defradb.node.SyncHub.PATIENCE;
 import static io.defradb.objects.Filters.eq;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.defradb.embedded.EmbeddedDatabase;
 import io.defradb.embedded.sync.Sync;
+import io.defradb.error.DefraException;
 import io.defradb.objects.Conflict;
 import io.defradb.objects.Id;
 import io.defradb.objects.Query;
@@ -109,5 +112,24 @@ class SyncedObjectsTest {
       await().atMost(PATIENCE).until(here::get, List.of(own, assigned)::equals);
       await().atMost(PATIENCE).until(there::get, List.of(own, assigned, foreign)::equals);
     }
+  }
+
+  @Test
+  void givenARemoteUpdate_whenTheNodeRestartsInBetween_thenItFailsAndWritesNothing() {
+    Task task = remote.save(new Task("a", "open", null));
+
+    assertThatThrownBy(
+            () ->
+                remote.update(
+                    "a",
+                    stored -> {
+                      hub.close();
+                      assertThatCode(hub::start).doesNotThrowAnyException();
+                      return new Task("a", "passed", null);
+                    }))
+        .isInstanceOf(DefraException.class)
+        .hasMessageContaining("transaction");
+
+    assertThat(remote.get("a")).contains(task);
   }
 }

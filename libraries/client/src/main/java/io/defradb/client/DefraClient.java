@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * the change feed. If the node is unreachable or too slow, it throws {@code UNAVAILABLE}; an error
  * response becomes a {@link NodeRefusal}. Safe for use by many threads; interruptible.
  */
-public final class DefraClient implements ObjectStore {
+public final class DefraClient implements ObjectStore, AutoCloseable {
   static final String API = "/api/v0";
   private static final int ERROR_TEXT_MAX = 2000;
 
@@ -60,6 +60,7 @@ public final class DefraClient implements ObjectStore {
   private final ClientSettings settings;
   private final String address;
   private final HttpClient http;
+  private final OpenReaders readers = new OpenReaders();
 
   public DefraClient(ClientSettings settings) {
     this.settings = settings;
@@ -92,6 +93,19 @@ public final class DefraClient implements ObjectStore {
   @Override
   public <R extends @Nullable Object> R inTransaction(Function<ObjectStore, R> work) {
     return objects().inTransaction(work);
+  }
+
+  /**
+   * Ends the live queries and conflict listeners of this client, and rejects new ones. A client
+   * without them need not be closed.
+   */
+  @Override
+  public void close() {
+    readers.close();
+  }
+
+  OpenReaders readers() {
+    return readers;
   }
 
   private ObjectStore objects() {

@@ -72,6 +72,7 @@ final class RemoteChanges implements ChangeReader {
   @Override
   public synchronized void close() {
     isClosed = true;
+    node.client().readers().remove(this);
     if (waiting != null) {
       waiting.interrupt();
     }

@@ -165,7 +165,9 @@ record RemoteDocuments(DefraClient client, String transaction) implements Docume
     if (!transaction.isEmpty()) {
       throw new IllegalStateException("a collection of a transaction cannot have listeners");
     }
-    return new RemoteChanges(this, collection, isOfConflicts);
+    var reader = new RemoteChanges(this, collection, isOfConflicts);
+    client.readers().add(reader);
+    return reader;
   }
 
   byte[] call(String method, String path, byte @Nullable [] body) {

@@ -70,10 +70,7 @@ public final class Filters {
     return compare(property, Filter.Operator.CONTAINS_TEXT, List.of(text));
   }
 
-  /**
-   * Tests objects in Java, for example their nested objects, after the database has applied the
-   * other conditions.
-   */
+  /** Tests objects in Java, after the database has applied the other conditions. */
   public static <T> Filter<T> matching(Predicate<? super T> predicate) {
     return new Filter.Matching<>(predicate);
   }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface Property<T, V extends @Nullable Object> extends Serializable {
   /** Returns the value that an object has. */
-  V get(T object);
+  @Nullable V get(T object);
 
   /** Returns the property with a field name, for a class without an accessor. */
   static <T, V extends @Nullable Object> Property<T, V> named(String field, Property<T, V> getter) {
@@ -20,8 +20,24 @@ public interface Property<T, V extends @Nullable Object> extends Serializable {
   record Named<T, V extends @Nullable Object>(String field, Property<T, V> getter)
       implements Property<T, V> {
     @Override
-    public V get(T object) {
+    public @Nullable V get(T object) {
       return getter.get(object);
+    }
+  }
+
+  /** Returns a property of a nested object. Its value is null if that object is null. */
+  static <T, N, V extends @Nullable Object> Property<T, @Nullable V> nested(
+      Property<T, N> outer, Property<N, V> inner) {
+    return new Nested<>(outer, inner);
+  }
+
+  /** The result of {@link #nested}. */
+  record Nested<T, N, V extends @Nullable Object>(Property<T, N> outer, Property<N, V> inner)
+      implements Property<T, @Nullable V> {
+    @Override
+    public @Nullable V get(T object) {
+      N nested = outer.get(object);
+      return nested == null ? null : inner.get(nested);
     }
   }
 }

@@ -12,7 +12,7 @@ public interface Query<T> {
   /** Adds a condition, see {@link Filters}. */
   Query<T> where(Filter<T> filter);
 
-  /** Adds a sort key in the property's natural order, with unset values first. */
+  /** Adds a sort key in the property's natural order, with nulls first. */
   Query<T> orderBy(Property<T, ?> property);
 
   /** Adds a sort key in the reverse order. */
@@ -32,6 +32,9 @@ public interface Query<T> {
 
   /** Returns the number of results. */
   long count();
+
+  /** Deletes the results in one transaction, and returns their number. */
+  long deleteAll();
 
   /**
    * Calls a listener, on a thread of its own, with the current results and whenever local or remote

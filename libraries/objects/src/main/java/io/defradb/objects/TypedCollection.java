@@ -20,6 +20,12 @@ public interface TypedCollection<T> extends Query<T> {
   String sdl();
 
   /**
+   * Returns the property with a field name, or with a path such as {@code place.city}, for filters
+   * and orders. Throws {@code INVALID_ARGUMENT} if the class does not store it.
+   */
+  <V extends @Nullable Object> Property<T, V> property(String path);
+
+  /**
    * Stores an object. If its ID exists, the fields that differ are written. A counter that differs
    * is rejected, because the object may have been read before another increment.
    *

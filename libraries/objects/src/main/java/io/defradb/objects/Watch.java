@@ -1,8 +1,8 @@
 package io.defradb.objects;
 
 /**
- * A running listener of a query or of conflicts. It ends when it or its embedded database is
- * closed.
+ * A running listener of a query or of conflicts. It ends when it, its embedded database or its
+ * client is closed.
  */
 public interface Watch extends AutoCloseable {
   /** Stops the listener, without waiting for a call that has begun. Idempotent. */

@@ -52,8 +52,7 @@ abstract class FeedWatch implements Watch {
           step();
           delayMillis = 0;
         } catch (RuntimeException failure) {
-          if (delayMillis == 0
-              && !(failure instanceof IllegalStateException && reader.isClosed())) {
+          if (delayMillis == 0 && !reader.isClosed()) {
             report(failure);
           }
           delayMillis = Math.min(Math.max(2 * delayMillis, DELAY_MILLIS_MIN), DELAY_MILLIS_MAX);

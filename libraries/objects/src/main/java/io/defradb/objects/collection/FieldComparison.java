@@ -26,6 +26,7 @@ final class FieldComparison {
   FieldComparison(MappedField field, Filter.Operator operator, List<@Nullable Object> given) {
     this.field = field;
     this.operator = operator;
+    requireApplicable();
     Class<?> expected =
         operator == Filter.Operator.CONTAINS ? field.elementClass() : field.valueClass();
     for (Object wrapped : given) {
@@ -45,6 +46,27 @@ final class FieldComparison {
             "Expected",
             expected.getName());
       }
+    }
+  }
+
+  private void requireApplicable() {
+    switch (operator) {
+      case IN -> {}
+      case GT, GE, LT, LE -> JavaComparison.requireOrder(field);
+      case CONTAINS -> requireValuesOf(Collection.class);
+      case STARTS_WITH, CONTAINS_TEXT -> requireValuesOf(String.class);
+    }
+  }
+
+  private void requireValuesOf(Class<?> expected) {
+    if (!expected.isAssignableFrom(field.valueClass())) {
+      throw new DefraException(
+          ErrorCode.INVALID_ARGUMENT,
+          "a filter does not apply to the type of its property",
+          "Field",
+          field.name(),
+          "Expected",
+          expected.getName());
     }
   }
 
@@ -71,6 +93,9 @@ final class FieldComparison {
    * Returns the filter, or {@code null} if the database would compare the stored form differently.
    */
   @Nullable Map<String, ?> toGraphql() {
+    if (field.isNested() && !isStringEquality()) {
+      return null;
+    }
     Map<String, ?> unset = Map.of(field.name(), Collections.singletonMap("_eq", null));
     boolean matchesUnset = test(field.unsetValue());
     if (operands.isEmpty() && matchesUnset) {
@@ -80,8 +105,19 @@ final class FieldComparison {
     if (operation == null) {
       return null;
     }
-    Map<String, ?> filter = Map.of(field.name(), operation);
+    Map<String, ?> filter = field.filter(operation);
     return matchesUnset ? Map.of("_or", List.of(filter, unset)) : filter;
+  }
+
+  /**
+   * Inside JSON, other comparisons differ: times and long numbers are strings, and a missing path
+   * is not null.
+   */
+  private boolean isStringEquality() {
+    return operator == Filter.Operator.IN
+        && field.kind() == FieldKind.STRING
+        && !hasNull
+        && field.unsetValue() == null;
   }
 
   private @Nullable Map<String, ?> operation() {
@@ -96,12 +132,10 @@ final class FieldComparison {
               : null;
       case STARTS_WITH -> like("");
       case CONTAINS_TEXT -> like("%");
-      case GT, GE, LT, LE -> {
-        JavaComparison.requireOrder(field);
-        yield JavaComparison.isStoredInOrder(field)
-            ? Map.of("_" + operator.name().toLowerCase(Locale.ROOT), stored().get(0))
-            : null;
-      }
+      case GT, GE, LT, LE ->
+          JavaComparison.isStoredInOrder(field)
+              ? Map.of("_" + operator.name().toLowerCase(Locale.ROOT), stored().get(0))
+              : null;
     };
   }
 

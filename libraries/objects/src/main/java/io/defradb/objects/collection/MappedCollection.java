@@ -48,6 +48,13 @@ final class MappedCollection<T> extends MappedQuery<T> implements TypedCollectio
   }
 
   @Override
+  @SuppressWarnings("unchecked") // filters check their operands against the field
+  public <V extends @Nullable Object> Property<T, V> property(String path) {
+    Property<T, @Nullable Object> getter = mapping.field(path)::valueIn;
+    return Property.named(path, (Property<T, V>) getter);
+  }
+
+  @Override
   public T save(T object) {
     return saveAll(List.of(object)).get(0);
   }

@@ -8,8 +8,10 @@ import io.defradb.objects.Property;
 import io.defradb.objects.Query;
 import io.defradb.objects.Watch;
 import io.defradb.objects.mapping.ClassMapping;
+import io.defradb.objects.mapping.MappedField;
 import io.defradb.objects.spi.DocumentStore;
 import io.defradb.objects.spi.Row;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -102,9 +104,11 @@ class MappedQuery<T> implements Query<T> {
 
   List<Result<T>> results() {
     if (limit == 0) {
-      return List.of();
-    } // the database would read it as no limit
-    boolean isSorted = order.stream().allMatch(SortKey::isStoredInOrder);
+      return List.of(); // the database would read 0 as no limit
+    }
+    boolean isSorted =
+        order.stream().allMatch(SortKey::isStoredInOrder)
+            && order.stream().map(SortKey::field).noneMatch(this::hasUnsetPrimitive);
     boolean isPaged = isSorted && isFilteredByDatabase();
     String arguments =
         (isSorted && !order.isEmpty()
@@ -124,6 +128,19 @@ class MappedQuery<T> implements Query<T> {
       results = results.sorted(Comparator.comparing(Result::object, this::compare));
     }
     return (isPaged ? results : results.skip(offset).limit(limit)).toList();
+  }
+
+  /**
+   * Returns whether a document lacks a number that its object reads as 0. The database would sort
+   * it before negative numbers.
+   */
+  private boolean hasUnsetPrimitive(MappedField field) {
+    if (field.unsetValue() == null || field.isId()) {
+      return false;
+    }
+    Map<String, ?> unset = field.filter(Collections.singletonMap("_eq", null));
+    Map<String, ?> selected = filter().isEmpty() ? unset : Map.of("_and", List.of(filter(), unset));
+    return !Row.select(store, mapping.name(), Map.of(), selected, "limit: 1").isEmpty();
   }
 
   private int compare(T left, T right) {
@@ -146,6 +163,18 @@ class MappedQuery<T> implements Query<T> {
         Long.parseLong(
             String.valueOf(store.query(request, Map.of("filter", filter())).get("_count")));
     return Math.min(Math.max(0, all - offset), limit == UNLIMITED ? all : limit);
+  }
+
+  @Override
+  public long deleteAll() {
+    return Retries.transact(
+        store,
+        transaction -> {
+          List<Result<T>> found =
+              new MappedQuery<>(transaction, mapping, conditions, order, offset, limit).results();
+          found.forEach(result -> transaction.delete(mapping.name(), result.row.docId()));
+          return found.size();
+        });
   }
 
   @Override

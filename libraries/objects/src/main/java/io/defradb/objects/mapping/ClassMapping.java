@@ -82,24 +82,14 @@ public final class ClassMapping<T> {
 
   /** Returns the field of a property. Throws INVALID_ARGUMENT if it is not stored. */
   public MappedField field(Property<T, ?> property) {
-    String accessor =
-        property instanceof Property.Named<T, ?> named ? named.field() : Accessors.name(property);
-    return fields.stream()
-        .filter(
-            field ->
-                property instanceof Property.Named
-                    ? field.name().equals(accessor)
-                    : field.hasAccessor(accessor))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new DefraException(
-                    ErrorCode.INVALID_ARGUMENT,
-                    "this is not a stored property; write a reference to its accessor, or use Filters.matching",
-                    "Class",
-                    type.getName(),
-                    "Property",
-                    accessor));
+    return new FieldFinder(type, fields).find(property);
+  }
+
+  /**
+   * Returns the field with a name or a dotted path. Throws INVALID_ARGUMENT if it is not stored.
+   */
+  public MappedField field(String path) {
+    return new FieldFinder(type, fields).find(path);
   }
 
   /** Returns the values of all fields. Throws INVALID_VALUE if one cannot be stored exactly. */

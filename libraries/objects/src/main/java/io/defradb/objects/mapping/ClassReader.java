@@ -6,12 +6,15 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.deser.ValueInstantiator;
+import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.PropertyWriter;
 import io.defradb.document.FieldKind;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.objects.CollectionName;
+import io.defradb.objects.Id;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -64,7 +67,26 @@ final class ClassReader {
     } catch (JsonMappingException | IllegalArgumentException invalid) {
       throw rejection(type, String.valueOf(invalid.getMessage()));
     }
+    requireStoredId(type, mapper, fields);
     return List.copyOf(fields);
+  }
+
+  /** Rejects an ID that Jackson does not write, because every save would then add a document. */
+  private static void requireStoredId(
+      Class<?> type, ObjectMapper mapper, List<MappedField> fields) {
+    AnnotatedClass members =
+        mapper.getSerializationConfig().introspect(mapper.constructType(type)).getClassInfo();
+    boolean isStored = fields.stream().anyMatch(MappedField::isId);
+    for (var group : List.of(members.fields(), members.memberMethods())) {
+      for (AnnotatedMember member : group) {
+        require(
+            isStored || !member.hasAnnotation(Id.class),
+            type,
+            "the @Id "
+                + member.getName()
+                + " is not stored; give it a getter or @JsonProperty, and no @JsonIgnore");
+      }
+    }
   }
 
   private static MappedField checked(Class<?> type, MappedField field) {

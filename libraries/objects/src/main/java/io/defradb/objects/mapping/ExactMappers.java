@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import java.math.BigDecimal;
@@ -19,7 +20,10 @@ final class ExactMappers {
   static ObjectMapper copyOf(ObjectMapper base) {
     ObjectMapper mapper =
         base.copy()
-            .registerModules(new Jdk8Module(), new JavaTimeModule())
+            .registerModules(
+                new Jdk8Module(),
+                new JavaTimeModule(),
+                new SimpleModule().setSerializerModifier(new ExactSerializers()))
             .disable(
                 SerializationFeature.WRITE_DATES_AS_TIMESTAMPS,
                 SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS,

@@ -2,11 +2,13 @@ package io.defradb.objects.mapping;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
+import com.fasterxml.jackson.databind.ser.PropertyWriter;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import com.fasterxml.jackson.databind.util.TokenBuffer;
 import io.defradb.document.DateTimes;
@@ -18,7 +20,12 @@ import io.defradb.objects.Id;
 import io.defradb.objects.Indexed;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A property of a class, and the field that stores it. Thread-safe. */
@@ -29,16 +36,66 @@ public final class MappedField {
   private final JavaType type;
   private final boolean isCustomized;
 
+  /** The property whose object has this property; {@code null} in the collection's own class. */
+  private final @Nullable MappedField outer;
+
   MappedField(ObjectMapper mapper, BeanPropertyWriter property, FieldKind kind) {
+    this(mapper, property, kind, null);
+  }
+
+  private MappedField(
+      ObjectMapper mapper,
+      BeanPropertyWriter property,
+      FieldKind kind,
+      @Nullable MappedField outer) {
+    this.outer = outer;
     this.mapper = mapper;
     this.property = property;
     this.kind = kind;
     this.type = PropertyKinds.valueType(property);
-    this.isCustomized = PropertyKinds.isCustomized(property);
+    this.isCustomized =
+        PropertyKinds.isCustomized(property)
+            || property.isUnwrapping()
+            || property.getTypeSerializer() != null
+            || outer != null && (outer.isCustomized || outer.property.getType().isReferenceType());
   }
 
   public String name() {
     return property.getName();
+  }
+
+  /** Returns whether the property belongs to a nested object, which is stored as JSON. */
+  public boolean isNested() {
+    return outer != null;
+  }
+
+  /** Returns the GraphQL filter that applies a condition to this field. */
+  public Map<String, ?> filter(Map<String, ?> condition) {
+    Map<String, ?> filter = Map.of(name(), condition);
+    return outer == null ? filter : outer.filter(filter);
+  }
+
+  /** Returns the value of this property, given an object of the collection. */
+  public @Nullable Object valueIn(Object object) {
+    Object owner = outer == null ? object : outer.valueIn(object);
+    Object value = owner == null ? null : property.getMember().getValue(owner);
+    return value instanceof Optional<?> optional ? optional.orElse(null) : value;
+  }
+
+  List<MappedField> nestedFields() {
+    List<MappedField> nested = new ArrayList<>();
+    try {
+      SerializerProvider provider = mapper.getSerializerProviderInstance();
+      Iterator<PropertyWriter> properties =
+          provider.findValueSerializer(type, property).properties();
+      while (properties.hasNext()) {
+        var inner = (BeanPropertyWriter) properties.next();
+        nested.add(new MappedField(mapper, inner, PropertyKinds.of(inner, provider), this));
+      }
+    } catch (JsonMappingException invalid) {
+      throw ClassMapping.failure("a nested class cannot be mapped", invalid).with("Field", name());
+    }
+    return nested;
   }
 
   public FieldKind kind() {
@@ -69,14 +126,14 @@ public final class MappedField {
   }
 
   public boolean isCounter() {
-    return property.getAnnotation(Counter.class) != null;
+    return outer == null && property.getAnnotation(Counter.class) != null;
   }
 
   public @Nullable Indexed index() {
     return property.getAnnotation(Indexed.class);
   }
 
-  boolean isId() {
+  public boolean isId() {
     return property.getAnnotation(Id.class) != null;
   }
 
