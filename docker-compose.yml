@@ -1,5 +1,5 @@
 # The whole system in containers: records enter at the edge node, replicate to the hub, leave it for Kafka, and become a lake.
-# An object store, Prometheus with alerts, Grafana with a dashboard. How to start it: docs/operations.md, "In containers".
+# An object store, Prometheus with alerts, Grafana with a dashboard. How to start it: docs/compose.md.
 #
 # Edge 9181, hub 9182, Kafka 9092, Connect 8083, S3 8333, Prometheus 9090, Grafana 3000: on this machine only.
 #

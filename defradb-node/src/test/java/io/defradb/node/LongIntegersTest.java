@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Integers that exceed a double's precision are preserved by every interface. For the command line
- * see {@code docs/reference/cli.md} and {@code config/schema}, whose examples are run by tests.
+ * see {@code config/schema}, whose examples are run by tests.
  */
 class LongIntegersTest {
   private static final long ODD = 9007199254740993L;
