@@ -24,6 +24,9 @@ final class PeerLink {
   private static final Duration IDENTIFY_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
+  /** The streams of a closing connection fail within this time before the host reports its end. */
+  private static final Duration DISCONNECT_TIME = Duration.ofMillis(100);
+
   /** A session that has lasted this long resets the backoff. */
   private static final Duration STABLE = Duration.ofSeconds(10);
 
@@ -63,7 +66,8 @@ final class PeerLink {
     try {
       exchange(role.connect(state));
     } catch (RuntimeException failure) {
-      if (!state.signal.isClosed() && (role.isNamed() || isConnected())) {
+      state.signal.await(() -> !isConnected(), DISCONNECT_TIME);
+      if (role.isNamed() || isConnected()) {
         boolean isConnected = isConnected();
         SyncProblem problem =
             isConnected
