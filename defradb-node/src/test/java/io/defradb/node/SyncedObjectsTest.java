@@ -18,9 +18,12 @@ import io.defradb.objects.Watch;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,6 +55,25 @@ class SyncedObjectsTest {
     try (Sync sync = device.sync().with(hub.address()).pushAndPull(query).start()) {
       sync.awaitSynced(PATIENCE);
     }
+  }
+
+  @Test
+  void givenAWriter_whenTheHubsTypeReplacesItsType_thenEverySavedObjectArrives() throws Exception {
+    var isSynced = new AtomicBoolean();
+    CompletableFuture<Long> writer =
+        CompletableFuture.supplyAsync(
+            () ->
+                IntStream.range(0, 3_000)
+                    .takeWhile(i -> !isSynced.get())
+                    .mapToObj(i -> local.save(new Task(null, "open", null)))
+                    .mapToLong(saved -> 1)
+                    .sum(),
+            task -> new Thread(task).start());
+    sync(local);
+    isSynced.set(true);
+    long saved = writer.join();
+    sync(local);
+    assertThat(remote.count()).isEqualTo(saved);
   }
 
   @Test
@@ -90,6 +112,8 @@ class SyncedObjectsTest {
       assertThat(here.poll(1, TimeUnit.MINUTES))
           .returns(true, Conflict::isDeleted)
           .returns(late, Conflict::lost);
+      assertThat(there.poll(1, TimeUnit.MINUTES))
+          .isEqualTo(new Conflict<>(late, late, List.of("status"), true));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.defradb.objects.collection;
 
+import io.defradb.document.DocIds;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.document.ValueConverter;
@@ -13,15 +14,22 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** Reads the conflicts of a collection from the change feed, and delivers them as objects. */
 final class ConflictWatch<T> extends FeedWatch {
+  private static final int REPORTED_HEADS_MAX = 1024;
+
   private final DocumentStore store;
   private final ClassMapping<T> mapping;
   private final Consumer<? super Conflict<T>> listener;
   private final Queue<Object> unread = new ArrayDeque<>();
+
+  /** CIDs that were reported with a delete, and whose own entries may still follow. */
+  private final Queue<Object> reportedHeads = new ArrayDeque<>();
 
   ConflictWatch(
       DocumentStore store,
@@ -54,21 +62,58 @@ final class ConflictWatch<T> extends FeedWatch {
   }
 
   private void deliver(Map<?, ?> entry) {
-    if (!(entry.get("conflicts") instanceof List<?> conflicts) || conflicts.isEmpty()) {
-      return;
-    }
     String docId = String.valueOf(entry.get("docID"));
-    if (entry.get("after") instanceof Map<?, ?> after && entry.get("deleted") == null) {
-      deliver(new Row(docId, Row.of(after, mapping.kinds()).values()), conflicts, false);
-    } else {
-      Row.select(
-              store,
-              mapping.name(),
-              mapping.kinds(),
-              Map.of("_docID", Map.of("_eq", docId)),
-              "showDeleted: true")
-          .forEach(last -> deliver(last, conflicts, true));
+    if ("delete".equals(entry.get("op"))) {
+      deliverDeleted(docId);
+    } else if (entry.get("conflicts") instanceof List<?> conflicts && !conflicts.isEmpty()) {
+      if (entry.get("after") instanceof Map<?, ?> after && entry.get("deleted") == null) {
+        deliver(new Row(docId, Row.of(after, mapping.kinds()).values()), conflicts, false);
+      } else if (!reportedHeads.contains(entry.get("cid"))) {
+        lastValues(docId).forEach(last -> deliver(last, conflicts, true));
+      }
     }
+  }
+
+  /**
+   * Reports the updates that a peer's delete did not know of. The feed has no conflict for them,
+   * but they remain heads of the document.
+   */
+  private void deliverDeleted(String docId) {
+    Map<?, ?> data =
+        store.query(
+            "query($id: ID!) { latestCommits(docID: $id) { cid links { name } } }",
+            Map.of("id", docId));
+    Set<String> fields = new TreeSet<>();
+    for (Map<?, ?> head : objects(data, "latestCommits")) {
+      objects(head, "links").forEach(link -> fields.add(String.valueOf(link.get("name"))));
+      reportedHeads.add(String.valueOf(head.get("cid")));
+      if (reportedHeads.size() > REPORTED_HEADS_MAX) {
+        reportedHeads.remove();
+      }
+    }
+    fields.retainAll(mapping.kinds().keySet());
+    if (!fields.isEmpty()) {
+      for (Row last : lastValues(docId)) {
+        call(
+            listener,
+            new Conflict<>(mapping.decode(last), mapping.decode(last), List.copyOf(fields), true));
+      }
+    }
+  }
+
+  private static List<Map<?, ?>> objects(Map<?, ?> parent, String name) {
+    return parent.get(name) instanceof List<?> list
+        ? list.stream().<Map<?, ?>>map(Map.class::cast).toList()
+        : List.of();
+  }
+
+  private List<Row> lastValues(String docId) {
+    return Row.select(
+        store,
+        mapping.name(),
+        mapping.kinds(),
+        Map.of(),
+        "showDeleted: true docID: \"" + DocIds.parse(docId) + "\"");
   }
 
   private void deliver(Row kept, List<?> conflicts, boolean isDeleted) {
