@@ -362,6 +362,7 @@ class CommandLineTest {
         "client query | request cannot be empty",
         "client query -v zz {x} | invalid character 'z' looking for beginning of value",
         "client query -v { {x} | unexpected end of JSON input",
+        "client schema add #comment | schema cannot be empty",
         "client schema add | schema cannot be empty",
         "client schema add -f /dev/null | schema cannot be empty",
         "client schema add -f nope | failed to read file nope: open nope: no such file or"

@@ -79,7 +79,7 @@ final class SchemaCommands {
     for (int i = 0; i < call.arguments().size(); i++) {
       sdl.append(call.argument(i).orElseThrow()).append('\n');
     }
-    if (sdl.toString().isBlank()) {
+    if (sdl.toString().lines().allMatch(line -> line.isBlank() || line.strip().startsWith("#"))) {
       throw new CommandException("schema cannot be empty");
     }
     NodeCall node = NodeCall.of(call);
