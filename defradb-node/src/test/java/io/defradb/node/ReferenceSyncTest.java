@@ -10,8 +10,13 @@ import io.defradb.embedded.EmbeddedDatabase;
 import io.defradb.embedded.sync.Sync;
 import io.defradb.embedded.sync.SyncBuilder;
 import io.defradb.embedded.sync.SyncProblem;
+import io.defradb.objects.Id;
+import io.defradb.objects.TypedCollection;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -54,6 +59,25 @@ class ReferenceSyncTest {
           "/p2p/replicators",
           "{\"Info\":{\"ID\":\"" + sync.peerId() + "\"},\"Collections\":[\"User\"]}");
       await().atMost(PATIENCE).until(() -> users.get(missed).isPresent());
+    }
+  }
+
+  record Task(@Id String id, BigDecimal cost, Instant at, List<String> tags) {}
+
+  @Test
+  void givenTheSdlOfAClassOnAGoNode_whenBothSidesWrite_thenTheObjectsAreFoundByTheirIds()
+      throws Exception {
+    try (var fleet = new MixedFleet(root);
+        var device = EmbeddedDatabase.builder().open()) {
+      MixedFleet.Peer hub = fleet.reference();
+      TypedCollection<Task> tasks = device.collection(Task.class);
+      hub.post("/schema", tasks.sdl().replace("@key(fields: [\"id\"])", ""));
+      tasks.save(new Task("a", new BigDecimal("1.50"), Instant.EPOCH, List.of("x")));
+      device.sync().with(hub.address()).pushAndPull(tasks).start().awaitSynced(PATIENCE);
+      assertThat(hub.graphql("query{Task{cost}}").findValuesAsText("cost")).containsExactly("1.50");
+
+      hub.graphql("mutation{create_Task(input:{id:\"b\"}){id}}");
+      await().atMost(PATIENCE).until(() -> tasks.get("b").isPresent());
     }
   }
 
