@@ -67,11 +67,14 @@ class ReachabilityInteropTest {
         JsPeer js = networks.publicJsPeer(JS);
         PeerProcess own = networks.homePeer(1)) {
       assertThat(js.call("addresses", Map.of()).toString()).doesNotContain(PUBLIC);
-      own.call("connect " + PUBLIC + "/p2p/" + js.id());
       await()
           .atMost(PATIENCE)
           .untilAsserted(
-              () -> assertThat(js.call("addresses", Map.of()).toString()).contains(PUBLIC));
+              () -> {
+                // As a server, js-libp2p may close the first connection before it has asked.
+                own.call("connect " + PUBLIC + "/p2p/" + js.id());
+                assertThat(js.call("addresses", Map.of()).toString()).contains(PUBLIC);
+              });
     }
   }
 }
