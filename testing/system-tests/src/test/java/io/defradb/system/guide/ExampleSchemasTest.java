@@ -11,13 +11,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Adds every schema of {@code config/schema} to a node, and runs the writes and queries of its
- * page.
- */
+/** Adds every schema of {@code config/schema} to a node, and runs writes and queries on it. */
 @Tag("slow")
 class ExampleSchemasTest {
   private static final Path FOLDER = Newcomer.CHECKOUT.resolve("config/schema");
+  private static final Path REQUESTS = Path.of("src/test/resources/guide/schema-requests.md");
 
   @TempDir Path home;
 
@@ -28,27 +26,28 @@ class ExampleSchemasTest {
   }
 
   @Test
-  void givenTheExamples_whenTyped_thenEachAnswersAsItsPageSays() throws Exception {
+  void givenTheExamples_whenTyped_thenEachRequestGetsItsResponse() throws Exception {
     Path beside = Files.createDirectories(home.resolve("config/schema"));
     for (Path file : files()) {
       Files.copy(file, beside.resolve(file.getFileName()));
     }
     try (var newcomer = new Newcomer(home)) {
       var reader = new Reader(newcomer);
-      for (Example example : Example.all(Files.readString(FOLDER.resolve("README.md")))) {
+      for (Example example : Example.all(Files.readString(REQUESTS))) {
         reader.type(example);
       }
     }
   }
 
   @Test
-  void givenAnySchemaFile_thenItsPageAddsIt() throws IOException {
+  void givenAnySchemaFile_thenItIsListedAndTested() throws IOException {
     String page = Files.readString(FOLDER.resolve("README.md"));
     assertThat(files()).hasSizeGreaterThan(6);
     for (Path path : files()) {
       String file = path.getFileName().toString();
       if (!file.equals("README.md")) {
-        assertThat(page).contains("schema add -f config/schema/" + file);
+        assertThat(page).contains("(" + file + ")");
+        assertThat(Files.readString(REQUESTS)).contains("schema add -f config/schema/" + file);
       }
     }
   }
