@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record SchemaImport(Database database) {
   /**
-   * What to import.
+   * The collections to import, and the treatment of their existing documents.
    *
    * @param collections names; empty for all
    * @param movesDocuments whether a collection with documents may be replaced by one with another
@@ -50,7 +50,7 @@ public record SchemaImport(Database database) {
     }
   }
 
-  /** What has happened to a collection. */
+  /** The effect of an import on one collection. */
   public enum Outcome {
     ADDED,
     /** The collection got another version, or fields, indexes or declarations. */
