@@ -1,0 +1,3 @@
+package io.defradb.fleet;
+
+public interface Fleet {}
