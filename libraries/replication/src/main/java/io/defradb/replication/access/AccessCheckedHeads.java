@@ -58,11 +58,11 @@ public final class AccessCheckedHeads implements HeadSource {
                         .thenApplyAsync(principal -> find(peer, principal, docIds).heads, workers));
   }
 
-  private boolean isShared(Transaction transaction, String collectionId) {
+  private boolean isShared(Transaction transaction, PeerId peer, String collectionId) {
     return transaction
         .catalog()
         .activeById(collectionId)
-        .map(sharing::includes)
+        .map(collection -> sharing.includes(peer, collection))
         .orElse(sharing == Sharing.ALL);
   }
 
@@ -75,7 +75,7 @@ public final class AccessCheckedHeads implements HeadSource {
         CommitReader.DocumentHeads heads = transaction.commits().heads(docId).orElse(null);
         if (heads == null
             || heads.composite().isEmpty()
-            || !isShared(transaction, heads.collectionId())) {
+            || !isShared(transaction, peer, heads.collectionId())) {
           continue;
         }
         if (access.isVisible(docId)

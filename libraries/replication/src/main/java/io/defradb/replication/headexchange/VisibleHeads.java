@@ -57,7 +57,8 @@ public final class VisibleHeads {
    */
   <T> CompletionStage<T> read(
       PeerId peer, String collectionId, Use use, Function<HeadSet, T> task) {
-    return sets.query(transaction -> isOpen(transaction, peer, compared(transaction, collectionId)))
+    return sets.query(
+            transaction -> isOpen(transaction, peer, compared(transaction, peer, collectionId)))
         .thenCompose(
             isOpen ->
                 isOpen
@@ -70,9 +71,9 @@ public final class VisibleHeads {
   }
 
   /** Returns a collection that is sent unfiltered. Throws COLLECTION_NOT_FOUND for any other. */
-  private CollectionVersion compared(Transaction transaction, String collectionId) {
+  private CollectionVersion compared(Transaction transaction, PeerId peer, String collectionId) {
     CollectionVersion collection = collection(transaction, collectionId);
-    if (sharing.sentFilter(collection).filter(Sharing.UNFILTERED::equals).isEmpty()) {
+    if (sharing.sentFilter(peer, collection).filter(Sharing.UNFILTERED::equals).isEmpty()) {
       throw new DefraException(ErrorCode.COLLECTION_NOT_FOUND, "collection not found");
     }
     return collection;

@@ -136,7 +136,7 @@ public final class DeviceServices implements AutoCloseable {
     gossip.commitTopics.join(
         collectionId,
         message ->
-            ReceivedCollections.check(context, message.data())
+            ReceivedCollections.check(context, message.sender(), message.data())
                 .thenCompose(accepted -> receiving.receiveAnnounced(message)));
   }
 

@@ -58,10 +58,24 @@ public final class PeerServices implements AutoCloseable {
       EventBus events,
       InstantSource clock,
       SecureRandom random) {
+    this(network, config, Sharing.ALL, key, database, events, clock, random);
+  }
+
+  /** Creates services that exchange only what {@code sharing} allows. */
+  public PeerServices(
+      NetworkSettings network,
+      ReplicationSettings config,
+      Sharing sharing,
+      PrivateKey key,
+      Database database,
+      EventBus events,
+      InstantSource clock,
+      SecureRandom random) {
     this(
         PeerNetwork.open(network, key, random, clock),
         PeerContext.newWorkers(),
         config,
+        sharing,
         key,
         database,
         events,
@@ -81,10 +95,24 @@ public final class PeerServices implements AutoCloseable {
       EventBus events,
       InstantSource clock,
       RandomGenerator random) {
+    this(network, workers, config, Sharing.ALL, key, database, events, clock, random);
+  }
+
+  /** Creates services on an existing network that exchange only what {@code sharing} allows. */
+  public PeerServices(
+      PeerNetwork network,
+      ExecutorService workers,
+      ReplicationSettings config,
+      Sharing sharing,
+      PrivateKey key,
+      Database database,
+      EventBus events,
+      InstantSource clock,
+      RandomGenerator random) {
     this.network = network;
     context =
         new PeerContext(
-            network.host(), workers, config, Sharing.ALL, key, database, events, clock, random);
+            network.host(), workers, config, sharing, key, database, events, clock, random);
     gossip = new GossipServices(context);
     blocks = new BlockServices(context, gossip);
     receiving = new ReceivingServices(context, gossip, blocks);

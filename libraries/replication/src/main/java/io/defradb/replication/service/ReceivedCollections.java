@@ -15,21 +15,21 @@ import java.util.concurrent.CompletionStage;
 record ReceivedCollections(PeerContext context, RpcHandler next) implements RpcHandler {
   @Override
   public CompletionStage<Bytes> respond(PeerId caller, Bytes request) {
-    return check(context, request).thenCompose(accepted -> next.respond(caller, request));
+    return check(context, caller, request).thenCompose(accepted -> next.respond(caller, request));
   }
 
   /**
    * Fails with COLLECTION_NOT_FOUND unless the collection of an encoded {@link PushLog} is
    * received.
    */
-  static CompletionStage<Void> check(PeerContext context, Bytes message) {
+  static CompletionStage<Void> check(PeerContext context, PeerId peer, Bytes message) {
     return CompletableFuture.runAsync(
         () -> {
           String collectionId = PushLog.decode(message).collectionId();
           try (Transaction transaction = context.database().begin(true)) {
             if (!context
                 .sharing()
-                .receives(MergeQueue.collection(transaction.catalog(), collectionId))) {
+                .receives(peer, MergeQueue.collection(transaction.catalog(), collectionId))) {
               throw rejection();
             }
           }

@@ -118,7 +118,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
 
   CompletionStage<List<FetchedDocument>> fetch(
       PeerId peer, CollectionVersion collection, List<DocumentHeads> documents) {
-    return sharing.receives(collection)
+    return sharing.receives(peer, collection)
         ? documentSync.fetch(peer, collection, documents, Principal.ANONYMOUS)
         : CompletableFuture.failedFuture(ReceivedCollections.rejection());
   }
