@@ -149,6 +149,11 @@ public final class StoreDatabase implements Database {
     return begin(false, origin);
   }
 
+  @Override
+  public void signWholeCommits(boolean isWhole) {
+    settings().blocks().signWholeCommits(isWhole);
+  }
+
   private Transaction begin(boolean isReadOnly, Origin origin) {
     lock.lock();
     try {

@@ -103,10 +103,11 @@ public final class StoreWriter implements DocumentWriter {
    * Returns the style of an ordinary commit. It signs the first block of each field as the Go node
    * does, because the same mutation must result in the same CIDs on every node. Ingested records
    * get the commit's signature alone, which covers the field blocks by their CIDs ({@code
-   * docs/decisions}, 0019).
+   * docs/decisions}, 0019). Mutations get the same after {@link BlockFactory#signWholeCommits}.
    */
   private CommitStyle style(CollectionVersion collection, boolean isCreate) {
-    boolean signsFields = !(target.origin() instanceof Origin.Ingest);
+    boolean signsFields =
+        tools.blocks().signsFields() && !(target.origin() instanceof Origin.Ingest);
     return new CommitStyle(
         collection.versionId(), true, signsFields, isCreate ? () -> 0 : random::counterNonce);
   }
