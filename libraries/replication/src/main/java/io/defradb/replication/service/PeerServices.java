@@ -47,6 +47,7 @@ public final class PeerServices implements AutoCloseable {
   private final PushingServices pushing;
   private final AnnouncingServices announcing;
   private final Replication replication;
+  private final LinkServices links;
   private final PeriodicTasks periodicTasks;
 
   /** Creates the services; no peer is contacted before {@link #listen}. */
@@ -117,6 +118,7 @@ public final class PeerServices implements AutoCloseable {
     blocks = new BlockServices(context, gossip);
     receiving = new ReceivingServices(context, gossip, blocks);
     pushing = new PushingServices(context, gossip, blocks, receiving);
+    links = new LinkServices(context, receiving, pushing);
     announcing = new AnnouncingServices(context, gossip, blocks, pushing);
     replication = new PeerReplication(network, context, receiving, pushing);
     periodicTasks = new PeriodicTasks(network.host().loop(), workers, maintenanceTasks());
@@ -192,6 +194,11 @@ public final class PeerServices implements AutoCloseable {
   /** Returns the peer-to-peer operations for users. */
   public Replication replication() {
     return replication;
+  }
+
+  /** Returns the services with which a fleet keeps this node in sync with its hubs. */
+  public LinkServices links() {
+    return links;
   }
 
   /** Returns the number of open connections. */

@@ -85,7 +85,7 @@ public final class EmbeddedSyncProvider implements SyncProvider {
                     .activeByName(name)
                     .ifPresent(
                         collection ->
-                            context.services().filters().compile(collection, filter, catalog)));
+                            context.links().filters().compile(collection, filter, catalog)));
       }
     }
   }

@@ -57,7 +57,8 @@ final class Findings {
                             "",
                             typeFailures.getOrDefault(
                                 name,
-                                "this database lacks the type, and the peer does not provide it. Correct the name, or add the type"))));
+                                "this database lacks the type, and the peer does not provide it."
+                                    + " Correct the name, or add the type"))));
       }
     }
   }
@@ -77,7 +78,8 @@ final class Findings {
               "protected_collection",
               collection.name(),
               "",
-              "the collection has a policy: each side receives only the documents that its identity may read"));
+              "the collection has a policy: each side receives only the documents that its identity"
+                  + " may read"));
     }
   }
 
@@ -103,10 +105,11 @@ final class Findings {
     if (part.isAccepted() || part.isListed()) {
       return "the peer does not " + (part.isAccepted() ? "push" : "pull") + " the collection";
     }
-    return "the peer lacks this type, or does not sync it. On a node, run `defradb client schema pull -c "
+    return "the peer lacks this type, or does not sync it. On a node, run `defradb client schema"
+               + " pull -c "
         + name
         + " "
-        + context.services().host().id()
+        + context.links().host().id()
         + "`";
   }
 }

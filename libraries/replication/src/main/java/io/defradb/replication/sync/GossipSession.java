@@ -88,8 +88,10 @@ final class GossipSession implements Session {
               "unlisted_documents",
               collection.name(),
               "",
-              "the peer cannot list its documents: those created while this database was not connected arrive only with their next change, or by a replicator on the peer to "
-                  + context.services().host().id()));
+              "the peer cannot list its documents: those created while this database was not"
+                  + " connected arrive only with their next change, or by a replicator on the peer"
+                  + " to "
+                  + context.links().host().id()));
       return true;
     }
     if (!filter.isEmpty()) {
@@ -98,7 +100,8 @@ final class GossipSession implements Session {
               "invalid_filter",
               collection.name(),
               "",
-              "the peer cannot filter what it sends. Pull without a filter, or use a Java node of version 0.2 or later"));
+              "the peer cannot filter what it sends. Pull without a filter, or use a Java node of"
+                  + " version 0.2 or later"));
     }
     return false;
   }
@@ -130,7 +133,7 @@ final class GossipSession implements Session {
 
   private void pushAgain(CollectionVersion collection, List<DocId> unmerged, Findings findings) {
     context
-        .services()
+        .links()
         .replicators()
         .pushAgain(connection.remotePeer(), unmerged.stream().map(DocId::text).toList());
     findings.problems.add(
@@ -138,6 +141,7 @@ final class GossipSession implements Session {
             Problem.Cause.PUSH_FAILED.label(),
             collection.name(),
             unmerged.get(0).text(),
-            "the peer acknowledges the commits, but does not merge them. It needs the same type with the same history"));
+            "the peer acknowledges the commits, but does not merge them. It needs the same type"
+                + " with the same history"));
   }
 }

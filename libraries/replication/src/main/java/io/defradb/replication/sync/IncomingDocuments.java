@@ -52,7 +52,7 @@ final class IncomingDocuments {
     state.publishReceiving();
     List<DocumentHeads> documents = missing.stream().map(IncomingDocuments::request).toList();
     List<FetchedDocument> results =
-        state.signal.join(context.services().fetcher().fetch(peer, collection, documents));
+        state.signal.join(context.links().fetcher().fetch(peer, collection, documents));
     for (int i = 0; i < results.size(); i++) {
       ChainHeads chain = missing.get(i);
       if (results.get(i).state() != FetchedDocument.State.APPLIED) {
@@ -76,7 +76,8 @@ final class IncomingDocuments {
             Problem.Cause.MISSING_KEY.label(),
             collection.name(),
             result.docId(),
-            "this database lacks the encryption key. It needs exchangeKeys(), and a node needs --kms pubsub")
+            "this database lacks the encryption key. It needs exchangeKeys(), and a node needs"
+                + " --kms pubsub")
         : state.problem("pull_failed", collection.name(), result.docId(), result.error());
   }
 

@@ -41,7 +41,7 @@ final class NamedPeer implements PeerRole {
 
   @Override
   public Connection connect(LinkState state) throws InterruptedException {
-    Host host = context.services().host();
+    Host host = context.links().host();
     PeerId known = id;
     Connection connection =
         state.signal.join(
@@ -50,7 +50,7 @@ final class NamedPeer implements PeerRole {
                 : host.connect(address));
     if (!connection.remotePeer().equals(known)) {
       if (known != null) {
-        context.services().replicators().suspend(known);
+        context.links().replicators().suspend(known);
       }
       context.store().setPeerAt(address, connection.remotePeer());
       id = connection.remotePeer();
@@ -82,11 +82,11 @@ final class NamedPeer implements PeerRole {
       return;
     }
     PeerId peer = Objects.requireNonNull(id);
-    context.services().replicators().removeIf(peer, collectionId -> !ids.contains(collectionId));
+    context.links().replicators().removeIf(peer, collectionId -> !ids.contains(collectionId));
     Map<String, String> filters = new HashMap<>(context.settings().pushed());
     filters.keySet().retainAll(collections.stream().map(CollectionVersion::name).toList());
     if (!filters.isEmpty()) {
-      context.services().push(addresses(peer), filters);
+      context.links().push(addresses(peer), filters);
     }
     pushed = ids;
   }

@@ -111,7 +111,7 @@ final class PeerLink {
 
   boolean isConnected() {
     PeerId id = role.id();
-    return id != null && context.services().host().isConnected(id);
+    return id != null && context.links().host().isConnected(id);
   }
 
   /** Stops the thread, and waits until it has stopped using the database. */

@@ -32,7 +32,7 @@ record PeerTypes(SyncContext context, LinkState state, PeerId peer) {
             .collections()
             .forEach(this::log);
       } catch (DefraException failure) {
-        if (!context.services().host().isConnected(peer)) {
+        if (!context.links().host().isConnected(peer)) {
           throw failure;
         }
         if (failure.code() != ErrorCode.COLLECTION_NOT_FOUND) {

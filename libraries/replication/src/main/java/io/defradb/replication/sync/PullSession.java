@@ -98,7 +98,7 @@ final class PullSession implements Session {
   private void apply(List<CollectionVersion> collections, PullPage page)
       throws InterruptedException {
     if (page.start() == PullPage.Start.NEW_LOG) {
-      context.services().replicators().pushAgain(peer);
+      context.links().replicators().pushAgain(peer);
     }
     role.push(
         IntStream.range(0, collections.size())

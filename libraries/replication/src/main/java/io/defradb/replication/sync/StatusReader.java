@@ -43,7 +43,7 @@ final class StatusReader {
       PeerId peer = link.role.id();
       if (peer != null && link.isConnected()) {
         peers.add(peer.toString());
-        for (Problem problem : context.services().pushProblems(peer)) {
+        for (Problem problem : context.links().pushProblems(peer)) {
           if (problem.cause().effect() == Problem.Effect.WARNING) {
             warnings.add(link.state.problem(problem));
           } else if (!backlog.isEmpty() && problem.cause() != Problem.Cause.UNREACHABLE) {
