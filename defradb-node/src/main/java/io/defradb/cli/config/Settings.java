@@ -56,6 +56,7 @@ public final class Settings {
           Setting.QUERY_TIMEOUT,
           Setting.RELAYS,
           Setting.RELAY_SERVICE,
+          Setting.SIGN_WHOLE_COMMITS,
           Setting.SUBNET,
           Setting.SUBSCRIBE_USED,
           Setting.TLS);

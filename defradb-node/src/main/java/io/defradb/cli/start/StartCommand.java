@@ -69,6 +69,7 @@ public final class StartCommand {
           Setting.RELAYS,
           Setting.RELAY_SERVICE,
           Setting.RETRY_INTERVALS,
+          Setting.SIGN_WHOLE_COMMITS,
           Setting.STORE,
           Setting.SUBNET,
           Setting.SUBSCRIBE_USED,
