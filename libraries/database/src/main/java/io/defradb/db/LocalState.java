@@ -34,7 +34,9 @@ public interface LocalState {
     /** The external tables that are written to each collection, with their keys and columns. */
     INGEST_SOURCE(11),
     /** The peer key of an embedded database, and its positions in the logs of its peers. */
-    SYNC(12);
+    SYNC(12),
+    /** The signed records of the node's fleet, and a hub's members and invitations. */
+    FLEET(13);
 
     private final int number;
 

@@ -69,6 +69,14 @@ public interface Host extends AutoCloseable {
 
   void listen(ConnectionListener listener);
 
+  /**
+   * Makes a gate check every further connection. Open connections stay open. The default
+   * implementation throws {@code UnsupportedOperationException}.
+   */
+  default void guard(ConnectionGate gate) {
+    throw new UnsupportedOperationException("this host cannot check its connections");
+  }
+
   /** Returns a snapshot of the open connections. A peer may have more than one. */
   Collection<Connection> connections();
 

@@ -50,12 +50,13 @@ public final class NetworkHost implements Host {
   private final PeerStore peers = new PeerStore(this::isServed);
   private final HandlerTable handlers = new HandlerTable();
   private final ConnectionTable table = new ConnectionTable();
-  private final InboundConnectionLimiter gate;
+  private final InboundConnectionLimiter inbound;
   private final PeerSearches searches = new PeerSearches();
   private final List<ConnectionListener> listeners = new CopyOnWriteArrayList<>();
   private final List<Predicate<PeerId>> needs = new CopyOnWriteArrayList<>();
   private final OwnAddresses own = new OwnAddresses();
   private volatile @Nullable PeerRouting routing;
+  private volatile @Nullable ConnectionGate gate;
   private volatile boolean isClosed;
 
   /**
@@ -76,7 +77,7 @@ public final class NetworkHost implements Host {
     this.outbound = new OutboundConnections(loop, settings, peers, dialer, this::admit);
     this.muxer = muxer;
     this.settings = settings;
-    this.gate = new InboundConnectionLimiter(settings);
+    this.inbound = new InboundConnectionLimiter(settings);
   }
 
   /**
@@ -221,6 +222,18 @@ public final class NetworkHost implements Host {
    */
   public void keepConnected(Predicate<PeerId> isNeeded) {
     needs.add(isNeeded);
+  }
+
+  @Override
+  public void guard(ConnectionGate checker) {
+    gate = checker;
+    keepConnected(checker::isNeeded);
+  }
+
+  private boolean isFull() {
+    ConnectionGate checker = gate;
+    return table.count()
+        >= Math.max(settings.connectionsMax(), checker == null ? 0 : checker.connectionsMax());
   }
 
   private boolean isNeeded(PeerId peer) {
@@ -484,8 +497,8 @@ public final class NetworkHost implements Host {
 
   /** Returns whether a handshake may begin. If not, the connection is closed. */
   private boolean mayEnter(Link link) {
-    boolean hasRoom = !isClosed && table.count() < settings.connectionsMax();
-    boolean mayEnter = hasRoom && gate.enter(link.remoteAddress(), link.loop().nanoTime());
+    boolean hasRoom = !isClosed && !isFull();
+    boolean mayEnter = hasRoom && inbound.enter(link.remoteAddress(), link.loop().nanoTime());
     if (!mayEnter) {
       link.close();
     }
@@ -495,10 +508,10 @@ public final class NetworkHost implements Host {
   private void enter(Link link, CompletionStage<SecuredConnection> handshake) {
     Multiaddr remote = link.remoteAddress();
     handshake
-        .whenComplete((secured, failure) -> gate.leave(remote))
         .thenCompose(secured -> admit(secured, false))
         .whenComplete(
             (connection, failure) -> {
+              inbound.leave(remote);
               if (failure != null) {
                 LOG.atDebug()
                     .addKeyValue("Address", remote)
@@ -509,8 +522,8 @@ public final class NetworkHost implements Host {
   }
 
   /**
-   * Adds the connection to the table and notifies the listeners. Only then its muxer starts, so
-   * that no handler sees a stream of an unknown connection.
+   * Has the gate check a connection, adds it to the table and notifies the listeners. Only then its
+   * streams are served, so that no handler sees a stream of an unknown connection.
    */
   private CompletionStage<HostConnection> admit(SecuredConnection secured, boolean isOutbound) {
     EventLoop own = secured.link().loop();
@@ -522,17 +535,36 @@ public final class NetworkHost implements Host {
         new HostConnection(
             secured, isOutbound, handlers, settings, closed -> loop.execute(() -> remove(closed)));
     secured.link().onMoved(() -> tellIfOpen(connection, listener -> listener.moved(connection)));
+    ConnectionGate checker = gate;
+    if (checker == null) {
+      return add(connection, secured.link());
+    }
+    return connection
+        .check(checker)
+        .whenComplete(
+            (admitted, failure) -> {
+              if (failure != null) {
+                connection.close();
+              }
+            })
+        .thenCompose(admitted -> add(connection, secured.link()));
+  }
+
+  private CompletionStage<HostConnection> add(HostConnection connection, Link link) {
     var admitted = new CompletableFuture<HostConnection>();
     loop.execute(
         () -> {
           int ofPeer = table.of(connection.remotePeer()).size();
-          boolean isTooMany =
-              table.count() >= settings.connectionsMax()
-                  || ofPeer >= settings.connectionsOfPeerMax();
-          if (isClosed || (isTooMany && !isOutbound)) {
-            secured.link().loop().run(secured.link()::close);
+          boolean isTooMany = isFull() || ofPeer >= settings.connectionsOfPeerMax();
+          if (isClosed || (isTooMany && !connection.isOutbound())) {
+            link.loop().run(link::close);
             admitted.completeExceptionally(
                 new DefraException(ErrorCode.BUSY, "too many connections"));
+            return;
+          }
+          if (!connection.isOpen()) {
+            admitted.completeExceptionally(
+                new DefraException(ErrorCode.PEER_CLOSED, "the connection is closed"));
             return;
           }
           table.add(connection);

@@ -32,6 +32,7 @@ class ArchitectureTest {
           "cli",
           "node",
           "http",
+          "fleet",
           "replication",
           "embedded",
           "ddl",
@@ -164,7 +165,7 @@ class ArchitectureTest {
   @Test
   void thePackagesInsideALayerHaveNoCycles() {
     for (String layer :
-        List.of("query", "db", "http", "graphql", "schema", "libp2p", "replication")) {
+        List.of("query", "db", "http", "graphql", "schema", "libp2p", "replication", "fleet")) {
       SlicesRuleDefinition.slices()
           .matching("io.defradb." + layer + ".(*)..")
           .should()
