@@ -50,6 +50,7 @@ public final class MergeQueue {
   private final InstantSource clock;
   private final int queuedMax;
   private final String self;
+  private final DeliveryCheck deliveries;
   private final Map<String, Queue<Task>> queues = new HashMap<>();
 
   /**
@@ -81,6 +82,18 @@ public final class MergeQueue {
    */
   public MergeQueue(
       Database database, Executor workers, InstantSource clock, int queuedMax, String self) {
+    this(database, workers, clock, queuedMax, self, DeliveryRules.NONE);
+  }
+
+  /** Creates a queue that accepts only the commits that {@code rules} admit. */
+  public MergeQueue(
+      Database database,
+      Executor workers,
+      InstantSource clock,
+      int queuedMax,
+      String self,
+      DeliveryRules rules) {
+    this.deliveries = new DeliveryCheck(rules);
     this.self = self;
     this.database = database;
     this.workers = workers;
@@ -88,10 +101,15 @@ public final class MergeQueue {
     this.queuedMax = queuedMax;
   }
 
+  /** Returns the check that every merged commit passes. */
+  public DeliveryCheck deliveries() {
+    return deliveries;
+  }
+
   /**
    * Queues a merge. The future completes on a worker after the outcome is stored. It fails with a
-   * {@link DefraException}: BUSY, COLLECTION_NOT_FOUND, STORAGE_FULL, or an error of a commit that
-   * is invalid and can never be applied.
+   * {@link DefraException}: BUSY, COLLECTION_NOT_FOUND, NOT_ADMITTED, STORAGE_FULL, or an error of
+   * a commit that is invalid and can never be applied.
    */
   public CompletableFuture<MergeOutcome> submit(MergeRequest request) {
     var task = new Task(request, new CompletableFuture<>());
@@ -234,6 +252,8 @@ public final class MergeQueue {
     } catch (DefraException e) {
       if (e.code() == ErrorCode.COLLECTION_NOT_FOUND) {
         keep(request); // gossip announces it once, and the schema version may come later
+      } else if (e.code() == ErrorCode.NOT_ADMITTED) {
+        refuse(request.cid(), request.collectionId()); // the peer still has its blocks
       }
       throw e;
     } finally {
@@ -254,6 +274,8 @@ public final class MergeQueue {
       @Nullable DocumentCommitAuthorizer rights) {
     BlockMerger merger = transaction.merger();
     CollectionVersion collection = collection(transaction.catalog(), request.collectionId());
+    deliveries.requireReceived(request.peerId(), collection);
+    deliveries.guard(merger, request.peerId());
     MergeOutcome outcome =
         rights == null
             ? merger.merge(collection, tip, request.fetched(), COMMITS_PER_TRANSACTION)

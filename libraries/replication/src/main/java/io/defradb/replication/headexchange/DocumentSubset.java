@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class DocumentSubset {
   static final DocumentSubset ALL = new DocumentSubset(null);
 
+  /** Selects all documents of the ranges in which this node has any. */
+  static final DocumentSubset OWN = new DocumentSubset(null);
+
   /** Number of selected documents up to which a range is replaced by one range for each. */
   private static final int SINGLE_MAX = 8;
 

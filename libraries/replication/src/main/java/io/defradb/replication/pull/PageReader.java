@@ -13,11 +13,16 @@ import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.digest.ChainHeads;
 import io.defradb.replication.replicator.FilterCompiler;
+import io.defradb.replication.scope.Scopes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the responses of the pull protocol from the store, each from one snapshot. Thread-safe. */
-public record PageReader(Database database, Sharing sharing, FilterCompiler compiler) {
+public record PageReader(Database database, Scopes scopes, FilterCompiler compiler) {
+  Sharing sharing() {
+    return scopes.sharing();
+  }
+
   /** Returns whether the response depends on the identity of the client. */
   boolean isProtected(PullRequest request) {
     try (Transaction transaction = database.begin(true)) {

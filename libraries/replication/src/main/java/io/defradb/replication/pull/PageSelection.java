@@ -83,6 +83,7 @@ final class PageSelection {
         new ListedCollection(
             transaction,
             collection,
+            reader.scopes().of(transaction, peer, id),
             VisibleHeads.listedTo(transaction, peer, principal, id),
             filters);
     lists.put(id, list);

@@ -171,9 +171,9 @@ public final class PushLogReceiver {
     return incoming.overloadRejections();
   }
 
-  /** Returns the number of commits rejected because their signers may not change the document. */
+  /** Returns the number of commits rejected because their signers or senders lack rights. */
   public long countUnauthorizedCommits() {
-    return unauthorized.count();
+    return unauthorized.count() + merges.deliveries().countRejections();
   }
 
   /** Returns the number of received commits that cannot be applied yet. Reads the store. */

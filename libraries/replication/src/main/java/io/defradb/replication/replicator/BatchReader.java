@@ -75,7 +75,7 @@ final class BatchReader {
     this.peer = peer;
     this.target = target;
     this.isReplicator = replicators != null;
-    this.recipient = new PushAuthorizer(database, peer, replicators);
+    this.recipient = new PushAuthorizer(database, target.scopes(), peer, replicators);
     this.matcher = new DocumentMatcher(filterCompiler);
   }
 
@@ -183,7 +183,7 @@ final class BatchReader {
           count++;
           if (recipient.mayRead(transaction, collectionId, last)
               && selection.selects(collection, next, Occasion.EXISTING)) {
-            items.add(document(last, collection, transaction.commits()));
+            items.add(document(last, collection, transaction));
           }
         }
       }
@@ -309,17 +309,23 @@ final class BatchReader {
                 document(
                     docId,
                     heads.collectionId(),
-                    heads.composite().stream().filter(head -> !peerHeads.contains(head)).toList(),
+                    recipient
+                        .sharedHeads(transaction, heads.collectionId(), docId, heads.composite())
+                        .stream()
+                        .filter(head -> !peerHeads.contains(head))
+                        .toList(),
                     transaction.commits(),
                     isLacking))
         .orElseGet(() -> new PushItem(docId.text(), List.of()));
   }
 
-  private PushItem document(DocId docId, CollectionVersion collection, CommitReader commits) {
+  private PushItem document(DocId docId, CollectionVersion collection, Transaction transaction) {
+    CommitReader commits = transaction.commits();
+    List<Cid> heads = commits.tip(collection, docId).map(CommitReader.Tip::heads).orElse(List.of());
     return document(
         docId,
         collection.collectionId(),
-        commits.tip(collection, docId).map(CommitReader.Tip::heads).orElse(List.of()),
+        recipient.sharedHeads(transaction, collection.collectionId(), docId, heads),
         commits,
         below -> true);
   }

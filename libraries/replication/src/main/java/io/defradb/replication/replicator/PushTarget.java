@@ -6,6 +6,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
 import io.defradb.replication.pushlog.PushLog;
+import io.defradb.replication.scope.Scopes;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -61,6 +62,11 @@ public interface PushTarget {
    * fails.
    */
   CompletionStage<Void> awaitIdentified(PeerId peer);
+
+  /** Returns what each peer may obtain. */
+  default Scopes scopes() {
+    return Scopes.ALL;
+  }
 
   /** Completes when the peer is connected. Fails if it is unreachable. */
   default CompletionStage<?> connect(PeerId peer) {

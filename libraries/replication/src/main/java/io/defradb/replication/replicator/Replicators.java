@@ -17,6 +17,8 @@ import io.defradb.replication.PeerStatus;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Replicator;
 import io.defradb.replication.pushlog.PushLog;
+import io.defradb.replication.scope.Scope;
+import io.defradb.replication.scope.Scopes;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.time.Instant;
@@ -376,6 +378,22 @@ public final class Replicators implements AutoCloseable {
     return null;
   }
 
+  /** Returns which collection of a replicator its peer may not read, {@code null} = none. */
+  private @Nullable String withholding(PeerId peer, ReplicatorState state) {
+    Scopes scopes = setting.target().scopes();
+    if (!scopes.isEnforced()) {
+      return null;
+    }
+    try (Transaction transaction = database.begin(true)) {
+      return state.collectionIds().stream()
+          .filter(id -> scopes.of(transaction, peer, id).equals(Scope.EMPTY))
+          .flatMap(id -> transaction.catalog().activeById(id).stream())
+          .map(collection -> collection.name() + " is not pushed, as the peer may not read it")
+          .findFirst()
+          .orElse(null);
+    }
+  }
+
   /** Returns the progress of each replicator. */
   public List<PeerStatus> status() {
     long lastSeq;
@@ -392,6 +410,9 @@ public final class Replicators implements AutoCloseable {
               ReplicatorTask task = tasks.get(peer);
               List<Problem> problems = task == null ? List.of() : task.problems();
               String failure = pause(state);
+              if (failure == null && connected.contains(peer)) {
+                failure = withholding(peer, state);
+              }
               if (failure == null && task != null) {
                 failure = problems.isEmpty() ? task.lastFailure() : problems.get(0).text();
               }

@@ -71,7 +71,7 @@ public final class DeviceServices implements AutoCloseable {
             random);
     gossip = new GossipServices(context);
     blocks = new BlockServices(context, gossip);
-    receiving = new ReceivingServices(context, gossip, blocks);
+    receiving = new ReceivingServices(context, gossip, blocks, true);
     pushing = new PushingServices(context, gossip, blocks, receiving);
     links = new LinkServices(context, receiving, pushing);
     periodicTasks =

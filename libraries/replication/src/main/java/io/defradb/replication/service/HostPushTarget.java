@@ -16,6 +16,7 @@ import io.defradb.replication.pushlog.PushLog;
 import io.defradb.replication.pushlog.PushLogSender;
 import io.defradb.replication.pushlog.ResumingPushes;
 import io.defradb.replication.replicator.PushTarget;
+import io.defradb.replication.scope.Scopes;
 import io.defradb.replication.subdag.SubDags;
 import java.time.Duration;
 import java.util.Collection;
@@ -33,7 +34,8 @@ record HostPushTarget(
     BlockRequestTracker requestTracker,
     PeerHeads heads,
     PeerIdentities identities,
-    UnshownDocuments unshown)
+    UnshownDocuments unshown,
+    Scopes scopes)
     implements PushTarget {
   @Override
   public CompletionStage<?> connect(PeerId peer) {

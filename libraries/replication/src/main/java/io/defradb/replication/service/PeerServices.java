@@ -116,7 +116,7 @@ public final class PeerServices implements AutoCloseable {
             network.host(), workers, config, sharing, key, database, events, clock, random);
     gossip = new GossipServices(context);
     blocks = new BlockServices(context, gossip);
-    receiving = new ReceivingServices(context, gossip, blocks);
+    receiving = new ReceivingServices(context, gossip, blocks, false);
     pushing = new PushingServices(context, gossip, blocks, receiving);
     links = new LinkServices(context, receiving, pushing);
     announcing = new AnnouncingServices(context, gossip, blocks, pushing);
@@ -128,6 +128,7 @@ public final class PeerServices implements AutoCloseable {
     Host host = network.host();
     Database database = context.database();
     BlockProviders providers = network.providers();
+    var providedHeads = new ProvidedHeads(database, providers, host.loop()::nanoTime);
     var polling =
         new SubscribedDocumentSync(
             database,
@@ -141,7 +142,11 @@ public final class PeerServices implements AutoCloseable {
         network::refreshCertificate,
         receiving.subscriptions::updateDocuments,
         polling::fetchNext,
-        new ProvidedHeads(database, providers, host.loop()::nanoTime)::announce,
+        () -> {
+          if (!context.sharing().isEnforced()) { // every peer can read provider records
+            providedHeads.announce();
+          }
+        },
         new TopicPeers(receiving.subscriptions::topicNames, providers, host)::search,
         new PendingCommitSearch(database, receiving.merges, providers, host, context.clock())
             ::search);

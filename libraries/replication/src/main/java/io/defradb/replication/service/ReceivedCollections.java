@@ -11,7 +11,10 @@ import io.defradb.replication.rpc.RpcHandler;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Rejects the commits of collections that this node does not receive, and passes the others on. */
+/**
+ * Rejects the commits of collections that an embedded database does not pull, and passes the others
+ * on. Enforced rights are checked by the merge queue instead.
+ */
 record ReceivedCollections(PeerContext context, RpcHandler next) implements RpcHandler {
   @Override
   public CompletionStage<Bytes> respond(PeerId caller, Bytes request) {
@@ -25,6 +28,9 @@ record ReceivedCollections(PeerContext context, RpcHandler next) implements RpcH
   static CompletionStage<Void> check(PeerContext context, PeerId peer, Bytes message) {
     return CompletableFuture.runAsync(
         () -> {
+          if (context.sharing().isEnforced()) {
+            return;
+          }
           String collectionId = PushLog.decode(message).collectionId();
           try (Transaction transaction = context.database().begin(true)) {
             if (!context

@@ -49,13 +49,17 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
   private final Sharing sharing;
   private volatile boolean isClosed;
 
-  ReceivingServices(PeerContext context, GossipServices gossip, BlockServices blocks) {
+  /** Creates the services. {@code isSelective} is true if an application names its collections. */
+  ReceivingServices(
+      PeerContext context, GossipServices gossip, BlockServices blocks, boolean isSelective) {
     Host host = context.host();
     Database database = context.database();
     Executor workers = context.workers();
     sharing = context.sharing();
     String did = context.settings().policy().did();
-    merges = new MergeQueue(database, workers, context.clock(), MERGES_MAX, did);
+    merges =
+        new MergeQueue(
+            database, workers, context.clock(), MERGES_MAX, did, new SharedDeliveries(sharing));
     receiver =
         new PushLogReceiver(
             database,
@@ -65,10 +69,13 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             blocks.keySource(),
             blocks.identities::prove,
             workers);
-    unshown = new UnshownDocuments(database, merges, blocks.visibleHeads, blocks.client, workers);
-    sentCommits = new SentCommits(database, blocks.visibleHeads, blocks.client, workers);
+    unshown =
+        new UnshownDocuments(
+            database, merges, blocks.visibleHeads::readCurrent, blocks.client, workers);
+    sentCommits =
+        new SentCommits(database, blocks.visibleHeads::readDelivered, blocks.client, workers);
     var handlers = new HashMap<>(PushLogSender.handlers(receiver, blocks.identities.handler()));
-    if (sharing != Sharing.ALL) {
+    if (isSelective) {
       handlers.computeIfPresent(
           PushLogSender.PUSH_LOG, (method, handler) -> new ReceivedCollections(context, handler));
     }
@@ -102,7 +109,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             database,
             subscriptions,
             headSets,
-            sharing,
+            blocks.scopes,
             blocks.identities::of,
             this::fetch,
             workers);
@@ -118,7 +125,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
 
   CompletionStage<List<FetchedDocument>> fetch(
       PeerId peer, CollectionVersion collection, List<DocumentHeads> documents) {
-    return sharing.receives(peer, collection)
+    return sharing.isEnforced() || sharing.receives(peer, collection)
         ? documentSync.fetch(peer, collection, documents, Principal.ANONYMOUS)
         : CompletableFuture.failedFuture(ReceivedCollections.rejection());
   }
