@@ -14,6 +14,7 @@ import io.defradb.libp2p.security.Security;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.libp2p.transport.Link;
 import io.defradb.libp2p.transport.Pipe;
+import io.defradb.libp2p.transport.Traffic;
 import io.defradb.libp2p.transport.Transport;
 import io.defradb.logging.Loggers;
 import java.time.Duration;
@@ -49,6 +50,7 @@ public final class NetworkHost implements Host {
   private final HostSettings settings;
   private final PeerStore peers = new PeerStore(this::isServed);
   private final HandlerTable handlers = new HandlerTable();
+  private final Traffic traffic = new Traffic();
   private final ConnectionTable table = new ConnectionTable();
   private final InboundConnectionLimiter inbound;
   private final PeerSearches searches = new PeerSearches();
@@ -248,6 +250,11 @@ public final class NetworkHost implements Host {
   @Override
   public List<Connection> connections(PeerId peer) {
     return List.copyOf(table.of(peer));
+  }
+
+  @Override
+  public Traffic traffic() {
+    return traffic;
   }
 
   @Override
@@ -526,6 +533,9 @@ public final class NetworkHost implements Host {
    * streams are served, so that no handler sees a stream of an unknown connection.
    */
   private CompletionStage<HostConnection> admit(SecuredConnection secured, boolean isOutbound) {
+    if (!secured.link().remoteAddress().isRelayed()) { // the relay's connection counts the others
+      secured.link().meter().countIn(traffic);
+    }
     EventLoop own = secured.link().loop();
     if (!own.isInside()) { // actions added to a completed stage run on the thread that adds them
       return CompletableFuture.supplyAsync(() -> admit(secured, isOutbound), own)
