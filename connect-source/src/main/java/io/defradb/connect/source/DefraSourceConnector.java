@@ -3,9 +3,9 @@ package io.defradb.connect.source;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.client.DefraClient;
 import io.defradb.connect.settings.ConfigErrors;
-import io.defradb.connect.settings.NodeSetting;
 import io.defradb.connect.settings.Version;
 import io.defradb.connect.source.settings.Guardrail;
+import io.defradb.connect.source.settings.HubGroups;
 import io.defradb.connect.source.settings.SourceConfigDef;
 import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.connect.source.settings.SourceValidation;
@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
@@ -28,7 +30,6 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.ConnectorTransactionBoundaries;
 import org.apache.kafka.connect.source.ExactlyOnceSupport;
 import org.apache.kafka.connect.source.SourceConnector;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +41,7 @@ public final class DefraSourceConnector extends SourceConnector {
   private static final Logger LOG = LoggerFactory.getLogger(DefraSourceConnector.class);
 
   private Map<String, String> given = Map.of();
-  private @Nullable CollectionWatch watch;
+  private final Map<String, CollectionWatch> watches = new ConcurrentHashMap<>();
 
   @Override
   public String version() {
@@ -50,11 +51,13 @@ public final class DefraSourceConnector extends SourceConnector {
   @Override
   public void start(Map<String, String> settings) {
     given = Map.copyOf(settings);
-    SourceSettings own = SourceSettings.of(given);
-    if (!own.choice().isFixed()) {
-      var begun = new CollectionWatch(own, context()::requestTaskReconfiguration);
-      begun.start();
-      watch = begun;
+    for (Map<String, String> group : HubGroups.of(given).values()) {
+      SourceSettings own = SourceSettings.of(group);
+      if (!own.choice().isFixed()) {
+        var begun = new CollectionWatch(own, context()::requestTaskReconfiguration);
+        begun.start();
+        watches.put(own.group(), begun);
+      }
     }
   }
 
@@ -66,7 +69,12 @@ public final class DefraSourceConnector extends SourceConnector {
   @Override
   public List<Map<String, String>> taskConfigs(int tasksMax) {
     SourceSettings own = SourceSettings.of(given);
-    List<String> collections = withTopics(own, collections(own));
+    Map<String, List<String>> byGroup = new HashMap<>();
+    HubGroups.of(given)
+        .keySet()
+        .forEach(group -> byGroup.put(group, withTopics(own, collections(own, group))));
+    Set<String> collections = new HashSet<>();
+    byGroup.values().forEach(collections::addAll);
     if (collections.isEmpty()) {
       LOG.warn("No matching collection on the node yet: no task is started");
     }
@@ -79,7 +87,7 @@ public final class DefraSourceConnector extends SourceConnector {
       }
       LOG.warn(text);
     }
-    return TaskShards.distribute(given, collections, own.shards(), tasksMax);
+    return TaskShards.distribute(given, byGroup, own.shards(), tasksMax);
   }
 
   /**
@@ -99,8 +107,8 @@ public final class DefraSourceConnector extends SourceConnector {
     return readable;
   }
 
-  private List<String> collections(SourceSettings own) {
-    CollectionWatch looking = watch;
+  private List<String> collections(SourceSettings own, String group) {
+    CollectionWatch looking = watches.get(group);
     try {
       return looking == null ? own.choice().of(List.of()) : looking.refresh();
     } catch (InterruptedException e) {
@@ -111,11 +119,8 @@ public final class DefraSourceConnector extends SourceConnector {
 
   @Override
   public void stop() {
-    CollectionWatch running = watch;
-    watch = null;
-    if (running != null) {
-      running.close();
-    }
+    watches.values().forEach(CollectionWatch::close);
+    watches.clear();
     given = Map.of();
   }
 
@@ -134,9 +139,13 @@ public final class DefraSourceConnector extends SourceConnector {
     settings.values().removeIf(Objects::isNull);
     Config config = super.validate(settings);
     if (SourceValidation.checkKeys(config, settings)) {
-      SourceSettings own = SourceSettings.of(settings);
-      List<String> collections = own.choice().of(probe(config, own));
-      new UnsafeSettings(own, settings).report(config, collections);
+      Set<String> collections = new TreeSet<>();
+      for (Map<String, String> group : HubGroups.of(settings).values()) {
+        SourceSettings own = SourceSettings.of(group);
+        collections.addAll(own.choice().of(probe(config, own)));
+      }
+      new UnsafeSettings(SourceSettings.of(settings), settings)
+          .report(config, List.copyOf(collections));
     }
     return config;
   }
@@ -171,7 +180,8 @@ public final class DefraSourceConnector extends SourceConnector {
       SourceValidation.checkFields(config, settings.filter(), fields);
       checkFilter(config, client, settings.filter().matching());
     } catch (DefraException e) {
-      ConfigErrors.add(config, NodeSetting.URL.key(), "cannot be used: " + e.getMessage());
+      ConfigErrors.add(
+          config, HubGroups.urlKey(settings.group()), "cannot be used: " + e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ConnectException("interrupted", e);
@@ -226,7 +236,7 @@ public final class DefraSourceConnector extends SourceConnector {
   @Override
   public boolean alterOffsets(
       Map<String, String> settings, Map<Map<String, ?>, Map<String, ?>> offsets) {
-    OffsetRequest.check(SourceSettings.of(settings), offsets);
+    OffsetRequest.check(settings, offsets);
     return true;
   }
 }

@@ -29,6 +29,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -96,12 +97,17 @@ final class StartedSource implements AutoCloseable {
     for (int shard : shards) {
       for (String collection : settings.collections()) {
         sourcePartitions.add(
-            new SourcePartition(settings.topicPrefix(), collection, shard, settings.shards()));
+            new SourcePartition(
+                settings.topicPrefix(), collection, shard, settings.shards(), settings.group()));
       }
     }
-    var names = new BeanNames(settings.topicPrefix(), shards.get(0), settings.metricTags());
+    Map<String, String> group =
+        settings.group().isEmpty() ? Map.of() : Map.of("group", settings.group());
+    Map<String, String> tags = new LinkedHashMap<>(settings.metricTags());
+    tags.putAll(group);
+    var names = new BeanNames(settings.topicPrefix(), shards.get(0), tags);
     this.metrics = new SourceMetrics(names, settings.collections(), clock);
-    metrics.showIn(context);
+    metrics.showIn(context, group);
     this.notifications =
         new Notifications(
             settings.notifications(),
@@ -124,7 +130,7 @@ final class StartedSource implements AutoCloseable {
     this.offsets = new StoredOffsets(settings, sourcePartitions, context.offsetStorageReader());
     this.feedRetention =
         new FeedRetention(
-            settings.name() + "-" + shards,
+            settings.readerName(shards),
             client,
             () -> offsets.of(offsets.read(), feed).values(),
             System::nanoTime);

@@ -97,7 +97,8 @@ final class StoredOffsets {
   private void addPartitions(
       String collection, int shards, int count, List<SourcePartition> sourcePartitions) {
     for (int shard = 0; shard < count; shard++) {
-      sourcePartitions.add(new SourcePartition(settings.topicPrefix(), collection, shard, shards));
+      sourcePartitions.add(
+          new SourcePartition(settings.topicPrefix(), collection, shard, shards, settings.group()));
     }
   }
 
