@@ -25,6 +25,9 @@ public interface Database extends AutoCloseable {
     throw new UnsupportedOperationException("this database does not sign commits");
   }
 
+  /** Sets the listener that is told of {@link Transaction#noteRead} in later transactions. */
+  default void onRead(ReadListener listener) {}
+
   @Override
   void close();
 }

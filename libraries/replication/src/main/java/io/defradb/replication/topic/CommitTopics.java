@@ -35,7 +35,7 @@ public final class CommitTopics {
   }
 
   /** Returns the topic of a collection or document in this node's subnet. */
-  String topic(String id) {
+  public String topic(String id) {
     return subnet.isEmpty() ? id : subnet + "/" + id;
   }
 

@@ -85,6 +85,8 @@ final class GossipRouter {
     if (peer != null) {
       meshes.forget(peer);
       announceAll(id);
+      peer.privateTopics()
+          .forEach(topic -> output.announce(id, new SubscriptionChange(topic, true)));
     }
   }
 
@@ -118,7 +120,27 @@ final class GossipRouter {
   }
 
   private void announce(SubscriptionChange change) {
-    peers.keySet().forEach(peer -> output.announce(peer, change));
+    for (GossipPeer peer : peers.values()) {
+      if (!peer.privateTopics().contains(change.topic())) {
+        output.announce(peer.id(), change);
+      }
+    }
+  }
+
+  /** See {@link PubSub#subscribeAt}. */
+  void subscribeAt(PeerId id, Set<String> topics) {
+    GossipPeer peer = peers.get(id);
+    if (peer == null) {
+      return;
+    }
+    Set<String> before = peer.privateTopics();
+    peer.setPrivateTopics(topics);
+    before.stream()
+        .filter(topic -> !topics.contains(topic) && !meshes.isJoined(topic))
+        .forEach(topic -> output.announce(id, new SubscriptionChange(topic, false)));
+    topics.stream()
+        .filter(topic -> !before.contains(topic))
+        .forEach(topic -> output.announce(id, new SubscriptionChange(topic, true)));
   }
 
   /** Handles the subscriptions and control messages of a frame. */

@@ -162,6 +162,13 @@ public final class GossipSub implements PubSub, AutoCloseable {
         });
   }
 
+  @Override
+  public void subscribeAt(PeerId peer, Set<String> names) {
+    names.forEach(GossipSub::requireName);
+    Set<String> copy = Set.copyOf(names);
+    loop.execute(() -> decide(() -> router.subscribeAt(peer, copy)));
+  }
+
   public GossipStats stats() {
     return stats;
   }

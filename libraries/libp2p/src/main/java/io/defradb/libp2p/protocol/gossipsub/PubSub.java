@@ -71,6 +71,13 @@ public interface PubSub {
     return all;
   }
 
+  /**
+   * Tells one connected peer, and no other, that this host is interested in exactly these further
+   * topics, until it disconnects. The topics are not joined, so the peer has to deliver their news
+   * by another protocol. By default it does nothing.
+   */
+  default void subscribeAt(PeerId peer, Set<String> topics) {}
+
   /** Registers a listener for new peers, called on the host's event loop. */
   void listen(NewPeerListener listener);
 
