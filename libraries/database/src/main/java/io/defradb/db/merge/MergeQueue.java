@@ -21,16 +21,13 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
@@ -46,12 +43,16 @@ public final class MergeQueue {
   private static final int REFUSED_MAX = 10_000;
 
   private final Database database;
-  private final Executor workers;
   private final InstantSource clock;
-  private final int queuedMax;
   private final String self;
   private final DeliveryCheck deliveries;
-  private final Map<String, Queue<Task>> queues = new HashMap<>();
+
+  /**
+   * The check of {@link #attemptAll}. A commit that it rejects is submitted again and counted then.
+   */
+  private final DeliveryCheck uncounted;
+
+  private final DocumentQueues queues;
 
   /**
    * Write-locked while pending blocks are deleted, because commits acknowledged meanwhile may need
@@ -61,10 +62,6 @@ public final class MergeQueue {
 
   /** Commits that can never be applied, with the ID of the collection they were received for. */
   private final Map<Cid, String> refused = new ConcurrentHashMap<>();
-
-  private int queued;
-
-  private record Task(MergeRequest request, CompletableFuture<MergeOutcome> answer) {}
 
   /**
    * Creates a queue for a node that signs nothing.
@@ -96,9 +93,9 @@ public final class MergeQueue {
     this.deliveries = new DeliveryCheck(rules);
     this.self = self;
     this.database = database;
-    this.workers = workers;
+    this.uncounted = new DeliveryCheck(rules);
     this.clock = clock;
-    this.queuedMax = queuedMax;
+    this.queues = new DocumentQueues(workers, queuedMax);
   }
 
   /** Returns the check that every merged commit passes. */
@@ -112,91 +109,83 @@ public final class MergeQueue {
    * a commit that is invalid and can never be applied.
    */
   public CompletableFuture<MergeOutcome> submit(MergeRequest request) {
-    var task = new Task(request, new CompletableFuture<>());
     String queueKey;
-    try {
-      queueKey = queueKey(request);
+    try (Transaction transaction = database.begin(true)) {
+      queueKey = queueKey(transaction, request);
     } catch (DefraException e) {
-      task.answer.completeExceptionally(e);
-      return task.answer;
+      return CompletableFuture.failedFuture(e);
     }
-    Queue<Task> opened;
-    synchronized (queues) {
-      if (queued >= queuedMax) {
-        task.answer.completeExceptionally(
-            new DefraException(ErrorCode.BUSY, "too many merges are waiting", "Max", queuedMax));
-        return task.answer;
-      }
-      queued++;
-      Queue<Task> waiting = queues.get(queueKey);
-      if (waiting != null) {
-        waiting.add(task);
-        return task.answer;
-      }
-      opened = new ArrayDeque<>(List.of(task));
-      queues.put(queueKey, opened);
-    }
-    start(queueKey, opened);
-    return task.answer;
+    return queues.submit(queueKey, () -> merge(request));
   }
 
-  private String queueKey(MergeRequest request) {
-    try (Transaction transaction = database.begin(true)) {
-      CollectionVersion collection = collection(transaction.catalog(), request.collectionId());
-      return collection.isBranchable() || request.docId() == null
-          ? collection.collectionId()
-          : request.docId().text();
-    }
+  private static String queueKey(Transaction transaction, MergeRequest request) {
+    CollectionVersion collection = collection(transaction.catalog(), request.collectionId());
+    return collection.isBranchable() || request.docId() == null
+        ? collection.collectionId()
+        : request.docId().text();
   }
 
   /**
-   * Submits a document's queue to the workers. If they reject it, all its tasks fail, because
-   * nothing would start them later.
+   * Queues merges of one peer, which share a transaction where possible, with the checks of {@link
+   * #submit}. Only applied commits and those that wait for keys are stored. An outcome is empty
+   * after an error; {@link #submit} reports it. The future completes after the outcomes are stored.
    */
-  private void start(String queueKey, Queue<Task> waiting) {
-    try {
-      workers.execute(() -> run(queueKey, waiting));
-    } catch (RejectedExecutionException full) {
-      List<Task> refused;
-      synchronized (queues) {
-        refused = List.copyOf(waiting);
-        queued -= refused.size();
-        queues.remove(queueKey);
+  public CompletableFuture<List<Optional<MergeOutcome>>> attemptAll(List<MergeRequest> requests) {
+    List<Map.Entry<String, MergeRequest>> keyed = new ArrayList<>();
+    try (Transaction transaction = database.begin(true)) {
+      for (MergeRequest request : requests) {
+        try {
+          keyed.add(Map.entry(queueKey(transaction, request), request));
+        } catch (DefraException unknownCollection) {
+          keyed.add(Map.entry(request.cid().toString(), request)); // the attempt fails, too
+        }
       }
-      var busy = new DefraException(ErrorCode.BUSY, "too many merges are waiting", full);
-      refused.forEach(task -> task.answer.completeExceptionally(busy));
+    }
+    List<CompletableFuture<Optional<MergeOutcome>>> outcomes =
+        queues.submitAll(
+            keyed,
+            Map.Entry::getKey,
+            group -> attempt(group.stream().map(Map.Entry::getValue).toList()));
+    return CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new))
+        .handle(
+            (done, failure) ->
+                outcomes.stream()
+                    .map(one -> one.exceptionally(busy -> Optional.empty()).join())
+                    .toList());
+  }
+
+  /** Merges commits of one peer together. After an error it halves them to isolate the cause. */
+  private List<Optional<MergeOutcome>> attempt(List<MergeRequest> requests) {
+    try {
+      return attemptOnce(requests);
+    } catch (DefraException failure) {
+      if (requests.size() == 1) {
+        return List.of(Optional.empty());
+      }
+      int half = requests.size() / 2;
+      List<Optional<MergeOutcome>> outcomes = new ArrayList<>(attempt(requests.subList(0, half)));
+      outcomes.addAll(attempt(requests.subList(half, requests.size())));
+      return outcomes;
     }
   }
 
-  /** Runs one merge, then submits the next one as a separate task, so that documents take turns. */
-  private void run(String queueKey, Queue<Task> waiting) {
-    Task task;
-    synchronized (queues) {
-      task = waiting.element();
-    }
-    MergeOutcome outcome = null;
-    Throwable failure = null;
-    try {
-      outcome = merge(task.request);
-    } catch (RuntimeException | Error e) {
-      failure = e;
-    }
-    boolean isMore;
-    synchronized (queues) {
-      queued--;
-      waiting.remove();
-      isMore = !waiting.isEmpty();
-      if (!isMore) {
-        queues.remove(queueKey);
+  private List<Optional<MergeOutcome>> attemptOnce(List<MergeRequest> requests) {
+    List<Optional<MergeOutcome>> outcomes = new ArrayList<>();
+    cleanupLock.readLock().lock();
+    try (Transaction transaction = database.begin(new Origin.Remote(requests.get(0).peerId()))) {
+      for (MergeRequest request : requests) {
+        var rights = new DocumentCommitAuthorizer(transaction.access(), self, request);
+        MergeOutcome outcome = merge(request, request.cid(), transaction, rights, uncounted);
+        if (outcome instanceof MergeOutcome.Applied
+            || outcome instanceof MergeOutcome.MissingKeys) {
+          storeOutcome(request, request.cid(), transaction, outcome);
+        }
+        outcomes.add(Optional.of(outcome));
       }
-    }
-    if (isMore) {
-      start(queueKey, waiting);
-    }
-    if (failure == null) {
-      task.answer.complete(outcome);
-    } else {
-      task.answer.completeExceptionally(failure);
+      transaction.commit();
+      return outcomes;
+    } finally {
+      cleanupLock.readLock().unlock();
     }
   }
 
@@ -246,7 +235,8 @@ public final class MergeQueue {
     cleanupLock.readLock().lock();
     try (Transaction transaction = database.begin(new Origin.Remote(request.peerId()))) {
       var rights = new DocumentCommitAuthorizer(transaction.access(), self, request);
-      MergeOutcome outcome = merge(request, tip, transaction, isFree ? null : rights);
+      MergeOutcome outcome = merge(request, tip, transaction, isFree ? null : rights, deliveries);
+      storeOutcome(request, tip, transaction, outcome);
       transaction.commit();
       return new Step(outcome, rights.isAsked());
     } catch (DefraException e) {
@@ -271,15 +261,21 @@ public final class MergeQueue {
       MergeRequest request,
       Cid tip,
       Transaction transaction,
-      @Nullable DocumentCommitAuthorizer rights) {
+      @Nullable DocumentCommitAuthorizer rights,
+      DeliveryCheck check) {
     BlockMerger merger = transaction.merger();
     CollectionVersion collection = collection(transaction.catalog(), request.collectionId());
-    deliveries.requireReceived(request.peerId(), collection);
-    deliveries.guard(merger, request.peerId());
-    MergeOutcome outcome =
-        rights == null
-            ? merger.merge(collection, tip, request.fetched(), COMMITS_PER_TRANSACTION)
-            : merger.merge(collection, tip, request.fetched(), COMMITS_PER_TRANSACTION, rights);
+    check.requireReceived(request.peerId(), collection);
+    check.guard(merger, request.peerId());
+    return rights == null
+        ? merger.merge(collection, tip, request.fetched(), COMMITS_PER_TRANSACTION)
+        : merger.merge(collection, tip, request.fetched(), COMMITS_PER_TRANSACTION, rights);
+  }
+
+  /** Updates the pending commits after a merge. */
+  private void storeOutcome(
+      MergeRequest request, Cid tip, Transaction transaction, MergeOutcome outcome) {
+    CollectionVersion collection = collection(transaction.catalog(), request.collectionId());
     if (outcome instanceof MergeOutcome.Applied applied) {
       if (applied.isComplete() && tip.equals(request.cid())) {
         for (PendingCommit.Reason reason : PendingCommit.Reason.values()) {
@@ -293,7 +289,6 @@ public final class MergeQueue {
     } else if (outcome instanceof MergeOutcome.Refused) {
       giveUp(request, collection, transaction);
     }
-    return outcome;
   }
 
   /**

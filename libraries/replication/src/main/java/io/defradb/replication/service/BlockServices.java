@@ -11,6 +11,7 @@ import io.defradb.replication.access.AccessCheckedHeads;
 import io.defradb.replication.access.AccessCheckedKeys;
 import io.defradb.replication.access.PeerIdentities;
 import io.defradb.replication.keyexchange.KeyExchange;
+import io.defradb.replication.pacing.FlowPacer;
 import io.defradb.replication.pushlog.BlockRequestTracker;
 import io.defradb.replication.pushlog.KeySource;
 import io.defradb.replication.replicator.FilterCompiler;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class BlockServices implements AutoCloseable {
   final FilterCompiler filters;
   final Scopes scopes;
+  final FlowPacer pacer;
   final RpcClient client;
   final PeerIdentities identities;
   final AccessCheckedHeads visibleHeads;
@@ -46,6 +48,7 @@ final class BlockServices implements AutoCloseable {
     filters =
         (collection, filter, catalog) -> json.compile(collection, JsonBody.parse(filter), catalog);
     scopes = new Scopes(context.sharing(), filters::compile);
+    pacer = new FlowPacer(context.sharing(), host.loop()::nanoTime);
     client = new RpcClient(host);
     identities = new PeerIdentities(client, host.id(), policy.provenIdentity(), context.clock());
     host.listen(identities);
@@ -66,7 +69,7 @@ final class BlockServices implements AutoCloseable {
     var blocks = new AccessCheckedBlocks(database, scopes, identities, workers);
     requestTracker = new BlockRequestTracker(blocks, host.loop());
     bitswap = new Bitswap(host, requestTracker, BitswapSettings.DEFAULT);
-    subDags = new SubDags(host, blocks);
+    subDags = new SubDags(host, blocks, pacer);
     new SchemaServer(database, context.sharing(), identities::of, workers).serve(host);
   }
 

@@ -223,7 +223,8 @@ public final class PeerServices implements AutoCloseable {
 
   /** See {@link PushLogReceiver#countOverloadRejections}. */
   public long refusedLogs() {
-    return receiving.receiver.countOverloadRejections();
+    return receiving.receiver.countOverloadRejections()
+        + receiving.batches.countOverloadRejections();
   }
 
   /** See {@link PushLogReceiver#countUnauthorizedCommits}. */

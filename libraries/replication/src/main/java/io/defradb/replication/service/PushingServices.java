@@ -5,6 +5,7 @@ import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.PeerStatus;
 import io.defradb.replication.access.PeerIdentities;
+import io.defradb.replication.batch.BatchSender;
 import io.defradb.replication.clone.ClonedPeers;
 import io.defradb.replication.pull.PageReader;
 import io.defradb.replication.pull.PullServer;
@@ -54,7 +55,9 @@ final class PushingServices implements AutoCloseable {
             gossip.heads,
             identities,
             receiving.unshown,
-            blocks.scopes);
+            blocks.scopes,
+            new BatchSender(host, blocks.pacer),
+            blocks.pacer);
     filters = blocks.filters;
     replicators =
         new Replicators(

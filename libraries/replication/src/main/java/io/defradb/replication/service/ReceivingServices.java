@@ -12,6 +12,7 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.FetchedDocument;
 import io.defradb.replication.Sharing;
+import io.defradb.replication.batch.BatchServer;
 import io.defradb.replication.digest.HeadSets;
 import io.defradb.replication.docsync.DocumentSync;
 import io.defradb.replication.headexchange.HeadExchange;
@@ -39,6 +40,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
 
   final MergeQueue merges;
   final PushLogReceiver receiver;
+  final BatchServer batches;
   final UnshownDocuments unshown;
   final SentCommits sentCommits;
   final SubscribedTopics subscriptions;
@@ -82,6 +84,10 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
     handlers.put(UnshownDocuments.METHOD, unshown::respond);
     handlers.put(SentCommits.METHOD, sentCommits::respond);
     RpcServer.register(host, handlers);
+    BatchServer.Intake intake = receiver.bundles()::receive;
+    batches =
+        new BatchServer(
+            host, isSelective ? ReceivedCollections.guard(context, intake) : intake, workers);
     rpcMethods = Set.copyOf(handlers.keySet());
 
     subscriptions =
