@@ -51,7 +51,7 @@ final class Findings {
                 collection -> checkLocal(transaction, collection),
                 () ->
                     problems.add(
-                        state.problem(
+                        state.problems.of(
                             MISSING,
                             name,
                             "",
@@ -69,12 +69,13 @@ final class Findings {
         .scanUnshownFields(
             collection,
             field -> {
-              warnings.add(state.problem(new CommitProblems(transaction, collection).of(field)));
+              warnings.add(
+                  state.problems.of(new CommitProblems(transaction, collection).of(field)));
               return false;
             });
     if (collection.policy() != null) {
       warnings.add(
-          state.problem(
+          state.problems.of(
               "protected_collection",
               collection.name(),
               "",
@@ -89,15 +90,15 @@ final class Findings {
     String typeFailure = typeFailures.get(name);
     if (!part.error().isEmpty()) {
       problems.add(
-          state.problem(
+          state.problems.of(
               "invalid_filter", name, "", "the peer cannot use the filter: " + part.error()));
     } else if (context.isPushed(collection) && !part.isAccepted()
         || !context.pullFilter(collection).isEmpty() && !part.isListed()) {
       unshared.add(
-          state.problem(
+          state.problems.of(
               MISSING, name, "", typeFailure == null ? describeUnshared(name, part) : typeFailure));
     } else if (typeFailure != null) {
-      warnings.add(state.problem("types_not_updated", name, "", typeFailure));
+      warnings.add(state.problems.of("types_not_updated", name, "", typeFailure));
     }
   }
 
@@ -106,7 +107,7 @@ final class Findings {
       return "the peer does not " + (part.isAccepted() ? "push" : "pull") + " the collection";
     }
     return "the peer lacks this type, or does not sync it. On a node, run `defradb client schema"
-               + " pull -c "
+        + " pull -c "
         + name
         + " "
         + context.links().host().id()

@@ -11,6 +11,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,10 +72,10 @@ final class NamedPeer implements PeerRole {
   }
 
   @Override
-  public Map<String, String> updateTypes(LinkState state) throws InterruptedException {
+  public CompletionStage<Map<String, String>> updateTypes(Executor steps) {
     return providesTypes
-        ? new PeerTypes(context, state, Objects.requireNonNull(id)).adopt()
-        : Map.of();
+        ? new PeerTypes(context, steps, Objects.requireNonNull(id)).adopt()
+        : CompletableFuture.completedFuture(Map.of());
   }
 
   @Override

@@ -45,9 +45,9 @@ final class StatusReader {
         peers.add(peer.toString());
         for (Problem problem : context.links().pushProblems(peer)) {
           if (problem.cause().effect() == Problem.Effect.WARNING) {
-            warnings.add(link.state.problem(problem));
+            warnings.add(link.state.problems.of(problem));
           } else if (!backlog.isEmpty() && problem.cause() != Problem.Cause.UNREACHABLE) {
-            problems.add(link.state.problem(problem));
+            problems.add(link.state.problems.of(problem));
           }
         }
       }
