@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param connected the hubs to which a link is up
  * @param isCaughtUp whether a link is up, and all known changes of the linked hubs were received
- * @param backlog the documents with changes that no hub has acknowledged
+ * @param backlog the documents with changes that no hub has acknowledged; an estimate above 10,000
  * @param backlogAge how long the oldest of these changes has waited
  * @param rejectedCommits the member's own commits that a hub rejects
  * @param problems the current problems, a sentence each

@@ -93,6 +93,11 @@ public final class LinkServices {
         .toList();
   }
 
+  /** Tells the peers that wait for changes that the decisions of the sharing have changed. */
+  public void sharingChanged() {
+    pushing.pullServer.sharingChanged();
+  }
+
   /** Removes dropped collections from replicators, subscriptions and digests. Writes the store. */
   public void forget(Set<String> droppedCollectionIds) {
     if (!droppedCollectionIds.isEmpty()) {

@@ -31,7 +31,7 @@ final class PushingServices implements AutoCloseable {
   final CommitRecovery recovery;
   final ClonedPeers clones;
   private final PeerIdentities identities;
-  private final PullServer pullServer;
+  final PullServer pullServer;
 
   PushingServices(
       PeerContext context,
