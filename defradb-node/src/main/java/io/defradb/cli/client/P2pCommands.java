@@ -22,9 +22,9 @@ final class P2pCommands {
   private static final int WITHOUT_NETWORK = 400;
 
   private static final String PUBLIC_ON_PEER =
-      "Warning: owners and relationships are not replicated. A protected document is public on the"
-          + " peer, unless it is registered there: every client and every peer of that node can"
-          + " read and change it";
+      "Warning: outside a fleet, owners and relationships are not replicated. A Java node closes a"
+          + " protected document to all its users. On a Go node it is public, unless it is"
+          + " registered there";
   private static final Arguments ONE_LIST = Arguments.exactly(1, "<one[,another...]>");
 
   private P2pCommands() {}

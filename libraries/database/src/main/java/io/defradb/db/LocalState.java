@@ -36,7 +36,9 @@ public interface LocalState {
     /** The peer key of an embedded database, and its positions in the logs of its peers. */
     SYNC(12),
     /** The signed records of the node's fleet, and a hub's members and invitations. */
-    FLEET(13);
+    FLEET(13),
+    /** Positions in the rights of peers, and received changes that may be accepted later. */
+    RIGHTS(14);
 
     private final int number;
 

@@ -7,8 +7,11 @@ import io.defradb.crdt.Delta;
 import io.defradb.db.CommitAuthorizer;
 import io.defradb.document.DocId;
 import io.defradb.schema.CollectionVersion;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class DocumentCommitAuthorizer implements CommitAuthorizer {
   private final DocumentAccess access;
+  private final BiPredicate<CollectionVersion, DocId> isTrusted;
+  private final Map<DocId, Boolean> trusted = new HashMap<>();
   private final String self;
   private final Principal assumedAuthor;
   private final @Nullable DocId fetched;
@@ -32,10 +37,16 @@ final class DocumentCommitAuthorizer implements CommitAuthorizer {
    * Creates the authorizer for one request.
    *
    * @param self this node's DID, whose commits are always accepted; empty if it has none
+   * @param isTrusted see {@link RightsGuard.Check#isTrusted}
    */
-  DocumentCommitAuthorizer(DocumentAccess access, String self, MergeRequest request) {
+  DocumentCommitAuthorizer(
+      DocumentAccess access,
+      String self,
+      MergeRequest request,
+      BiPredicate<CollectionVersion, DocId> isTrusted) {
     boolean isForOwner = request.assumedAuthor().isTrusted();
     this.access = access;
+    this.isTrusted = isTrusted;
     this.self = self;
     this.assumedAuthor = isForOwner ? Principal.ANONYMOUS : request.assumedAuthor();
     this.fetched = isForOwner ? request.docId() : null;
@@ -52,7 +63,9 @@ final class DocumentCommitAuthorizer implements CommitAuthorizer {
     isAsked = true;
     var change =
         new Change(commit.docId(), commit.isDelete() ? Permission.DELETE : Permission.UPDATE);
-    if (commit.docId().equals(fetched) || open.contains(change)) {
+    if (trusted.computeIfAbsent(commit.docId(), docId -> isTrusted.test(owner, docId))
+        || commit.docId().equals(fetched)
+        || open.contains(change)) {
       return true;
     }
     if (isAllowed(Principal.ANONYMOUS, change, owner)) {

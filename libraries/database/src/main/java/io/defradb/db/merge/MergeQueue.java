@@ -30,6 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,7 @@ public final class MergeQueue {
    */
   private final DeliveryCheck uncounted;
 
+  private final RightsGuard guard;
   private final DocumentQueues queues;
 
   /**
@@ -79,7 +81,7 @@ public final class MergeQueue {
    */
   public MergeQueue(
       Database database, Executor workers, InstantSource clock, int queuedMax, String self) {
-    this(database, workers, clock, queuedMax, self, DeliveryRules.NONE);
+    this(database, workers, clock, queuedMax, self, DeliveryRules.NONE, RightsGuard.NONE);
   }
 
   /** Creates a queue that accepts only the commits that {@code rules} admit. */
@@ -90,6 +92,19 @@ public final class MergeQueue {
       int queuedMax,
       String self,
       DeliveryRules rules) {
+    this(database, workers, clock, queuedMax, self, rules, RightsGuard.NONE);
+  }
+
+  /** Creates a queue that obtains the rights of protected documents through {@code guard}. */
+  public MergeQueue(
+      Database database,
+      Executor workers,
+      InstantSource clock,
+      int queuedMax,
+      String self,
+      DeliveryRules rules,
+      RightsGuard guard) {
+    this.guard = guard;
     this.deliveries = new DeliveryCheck(rules);
     this.self = self;
     this.database = database;
@@ -115,7 +130,7 @@ public final class MergeQueue {
     } catch (DefraException e) {
       return CompletableFuture.failedFuture(e);
     }
-    return queues.submit(queueKey, () -> merge(request));
+    return guard.merge(request, check -> queues.submit(queueKey, () -> merge(request, check)));
   }
 
   private static String queueKey(Transaction transaction, MergeRequest request) {
@@ -131,6 +146,11 @@ public final class MergeQueue {
    * after an error; {@link #submit} reports it. The future completes after the outcomes are stored.
    */
   public CompletableFuture<List<Optional<MergeOutcome>>> attemptAll(List<MergeRequest> requests) {
+    return guard.prepare(requests).thenCompose(checks -> attemptAll(requests, checks));
+  }
+
+  private CompletableFuture<List<Optional<MergeOutcome>>> attemptAll(
+      List<MergeRequest> requests, Function<MergeRequest, RightsGuard.Check> checks) {
     List<Map.Entry<String, MergeRequest>> keyed = new ArrayList<>();
     try (Transaction transaction = database.begin(true)) {
       for (MergeRequest request : requests) {
@@ -145,7 +165,7 @@ public final class MergeQueue {
         queues.submitAll(
             keyed,
             Map.Entry::getKey,
-            group -> attempt(group.stream().map(Map.Entry::getValue).toList()));
+            group -> attempt(group.stream().map(Map.Entry::getValue).toList(), checks));
     return CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new))
         .handle(
             (done, failure) ->
@@ -155,27 +175,32 @@ public final class MergeQueue {
   }
 
   /** Merges commits of one peer together. After an error it halves them to isolate the cause. */
-  private List<Optional<MergeOutcome>> attempt(List<MergeRequest> requests) {
+  private List<Optional<MergeOutcome>> attempt(
+      List<MergeRequest> requests, Function<MergeRequest, RightsGuard.Check> checks) {
     try {
-      return attemptOnce(requests);
+      return attemptOnce(requests, checks);
     } catch (DefraException failure) {
       if (requests.size() == 1) {
         return List.of(Optional.empty());
       }
       int half = requests.size() / 2;
-      List<Optional<MergeOutcome>> outcomes = new ArrayList<>(attempt(requests.subList(0, half)));
-      outcomes.addAll(attempt(requests.subList(half, requests.size())));
+      List<Optional<MergeOutcome>> outcomes =
+          new ArrayList<>(attempt(requests.subList(0, half), checks));
+      outcomes.addAll(attempt(requests.subList(half, requests.size()), checks));
       return outcomes;
     }
   }
 
-  private List<Optional<MergeOutcome>> attemptOnce(List<MergeRequest> requests) {
+  private List<Optional<MergeOutcome>> attemptOnce(
+      List<MergeRequest> requests, Function<MergeRequest, RightsGuard.Check> checks) {
     List<Optional<MergeOutcome>> outcomes = new ArrayList<>();
     cleanupLock.readLock().lock();
     try (Transaction transaction = database.begin(new Origin.Remote(requests.get(0).peerId()))) {
       for (MergeRequest request : requests) {
-        var rights = new DocumentCommitAuthorizer(transaction.access(), self, request);
+        RightsGuard.Check check = checks.apply(request);
+        var rights = authorizer(transaction, request, check);
         MergeOutcome outcome = merge(request, request.cid(), transaction, rights, uncounted);
+        check.beforeCommit();
         if (outcome instanceof MergeOutcome.Applied
             || outcome instanceof MergeOutcome.MissingKeys) {
           storeOutcome(request, request.cid(), transaction, outcome);
@@ -189,7 +214,16 @@ public final class MergeQueue {
     }
   }
 
-  private MergeOutcome merge(MergeRequest request) {
+  private DocumentCommitAuthorizer authorizer(
+      Transaction transaction, MergeRequest request, RightsGuard.Check check) {
+    return new DocumentCommitAuthorizer(
+        transaction.access(),
+        self,
+        request,
+        (collection, docId) -> check.isTrusted(transaction, collection, docId));
+  }
+
+  private MergeOutcome merge(MergeRequest request, RightsGuard.Check check) {
     Deque<Cid> left = new ArrayDeque<>(List.of(request.cid()));
     List<Refusal> refusals = new ArrayList<>();
     boolean isAuthorized = false;
@@ -197,7 +231,7 @@ public final class MergeQueue {
     while (true) {
       Cid tip = left.getFirst();
       boolean isFree = isAuthorized;
-      Step step = ConflictRetry.OWN.run(() -> mergeOnce(request, tip, isFree));
+      Step step = ConflictRetry.OWN.run(() -> mergeOnce(request, tip, isFree, check));
       MergeOutcome outcome = step.outcome;
       if (outcome instanceof MergeOutcome.Refused refused) {
         refusals.addAll(refused.refusals());
@@ -231,11 +265,12 @@ public final class MergeQueue {
    *
    * @param isFree whether every commit may be applied
    */
-  private Step mergeOnce(MergeRequest request, Cid tip, boolean isFree) {
+  private Step mergeOnce(MergeRequest request, Cid tip, boolean isFree, RightsGuard.Check check) {
     cleanupLock.readLock().lock();
     try (Transaction transaction = database.begin(new Origin.Remote(request.peerId()))) {
-      var rights = new DocumentCommitAuthorizer(transaction.access(), self, request);
+      var rights = authorizer(transaction, request, check);
       MergeOutcome outcome = merge(request, tip, transaction, isFree ? null : rights, deliveries);
+      check.beforeCommit();
       storeOutcome(request, tip, transaction, outcome);
       transaction.commit();
       return new Step(outcome, rights.isAsked());

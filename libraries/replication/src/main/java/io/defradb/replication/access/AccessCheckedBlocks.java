@@ -77,7 +77,7 @@ public final class AccessCheckedBlocks implements BlockSource {
     List<Optional<Bytes>> blocks = new ArrayList<>();
     int bytes = 0;
     try (Transaction transaction = database.begin(true)) {
-      boolean isGuarded = hasPolicies(transaction);
+      boolean isGuarded = hasPolicies(transaction) && !scopes.sharesRights(peer);
       SharedBlocks shared =
           scopes.isEnforced() ? new SharedBlocks(transaction, scopes, peer) : null;
       for (Cid cid : cids) {

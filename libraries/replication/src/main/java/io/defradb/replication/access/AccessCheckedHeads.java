@@ -113,7 +113,8 @@ public final class AccessCheckedHeads implements HeadSource {
         if (shared.isEmpty()) {
           continue;
         }
-        if (access.isVisible(docId)
+        if (scopes.sharesRights(peer)
+            || access.isVisible(docId)
             || ReplicatorTargets.areTrusted(transaction, peer, heads.collectionId(), docId)) {
           found.put(docId, shared);
         } else {

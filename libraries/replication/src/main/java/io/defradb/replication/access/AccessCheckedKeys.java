@@ -33,6 +33,10 @@ public final class AccessCheckedKeys implements KeyGuard {
 
   @Override
   public CompletionStage<KeyAccess> of(PeerId author) {
+    if (scopes.sharesRights(author)) {
+      return CompletableFuture.completedFuture(
+          (transaction, did, docId) -> isShared(transaction, author, docId));
+    }
     return CompletableFuture.supplyAsync(this::hasPolicies, workers)
         .thenCompose(
             isGuarded ->

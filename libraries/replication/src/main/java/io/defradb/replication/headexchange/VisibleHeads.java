@@ -84,7 +84,11 @@ public final class VisibleHeads {
       PeerId peer, Principal principal, String collectionId, Use use, Function<HeadSet, T> task) {
     return sets.read(
         transaction ->
-            scoped(transaction, peer, use, select(transaction, peer, principal, collectionId, use)),
+            scoped(
+                transaction,
+                peer,
+                use,
+                select(transaction, scopes, peer, principal, collectionId, use)),
         task);
   }
 
@@ -93,7 +97,7 @@ public final class VisibleHeads {
     if (scopes.of(transaction, peer, collectionId).equals(Scope.EMPTY)) {
       return Access.NONE;
     }
-    return isOpen(transaction, peer, collection) ? Access.OPEN : Access.PROTECTED;
+    return isOpen(transaction, scopes, peer, collection) ? Access.OPEN : Access.PROTECTED;
   }
 
   /** Limits a selection to the peer's scope, and to the filter of the replicator that offers it. */
@@ -140,8 +144,12 @@ public final class VisibleHeads {
 
   /** Returns a test for the documents that may be named to a peer that fetches them. */
   public static Predicate<DocId> listedTo(
-      Transaction transaction, PeerId peer, Principal principal, String collectionId) {
-    HeadSelection selection = select(transaction, peer, principal, collectionId, Use.PULL);
+      Transaction transaction,
+      Scopes scopes,
+      PeerId peer,
+      Principal principal,
+      String collectionId) {
+    HeadSelection selection = select(transaction, scopes, peer, principal, collectionId, Use.PULL);
     return selection.isVisible().and(selection.isListed());
   }
 
@@ -155,16 +163,22 @@ public final class VisibleHeads {
   }
 
   private static boolean isOpen(
-      Transaction transaction, PeerId peer, CollectionVersion collection) {
+      Transaction transaction, Scopes scopes, PeerId peer, CollectionVersion collection) {
     return collection.policy() == null
+        || scopes.sharesRights(peer)
         || ReplicatorTargets.areTrusted(
             transaction, peer, collection.collectionId(), ChainHeads.COLLECTION);
   }
 
   private static HeadSelection select(
-      Transaction transaction, PeerId peer, Principal principal, String collectionId, Use use) {
+      Transaction transaction,
+      Scopes scopes,
+      PeerId peer,
+      Principal principal,
+      String collectionId,
+      Use use) {
     CollectionVersion collection = collection(transaction, collectionId);
-    if (isOpen(transaction, peer, collection)) {
+    if (isOpen(transaction, scopes, peer, collection)) {
       return HeadSelection.all(collection);
     }
     Predicate<DocId> isTrusted = ReplicatorTargets.areTrusted(transaction, peer, collectionId);

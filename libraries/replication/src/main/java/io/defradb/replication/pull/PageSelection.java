@@ -84,7 +84,7 @@ final class PageSelection {
             transaction,
             collection,
             reader.scopes().of(transaction, peer, id),
-            VisibleHeads.listedTo(transaction, peer, principal, id),
+            VisibleHeads.listedTo(transaction, reader.scopes(), peer, principal, id),
             filters);
     lists.put(id, list);
     return () -> list.toPart(isAccepted);

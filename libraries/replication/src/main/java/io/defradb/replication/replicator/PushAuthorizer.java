@@ -158,7 +158,7 @@ final class PushAuthorizer {
   /** Applies the collection's policy. */
   private boolean isPermitted(Transaction transaction, String collectionId, @Nullable DocId docId) {
     Known now = known;
-    if (!now.hasPolicies || (now.isTrusted && isExposureLogged)) {
+    if (!now.hasPolicies || scopes.sharesRights(peer) || (now.isTrusted && isExposureLogged)) {
       return true;
     }
     CollectionVersion collection = collection(transaction, collectionId);
@@ -181,8 +181,8 @@ final class PushAuthorizer {
           .addKeyValue("Collection", collection.name())
           .addKeyValue("DocID", docId)
           .log(
-              "Pushing protected documents without their owners. They are public on the peer,"
-                  + " unless they are registered there");
+              "Pushing protected documents outside a fleet. A trusted Java node closes them to its"
+                  + " users; on any other peer they are public");
     }
     if (!mayRead && !isWithholdingLogged && replicators != null) {
       isWithholdingLogged = true;

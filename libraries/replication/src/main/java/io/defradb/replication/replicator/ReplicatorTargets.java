@@ -6,6 +6,7 @@ import io.defradb.db.log.LogReader;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -27,6 +28,23 @@ public final class ReplicatorTargets {
   public static boolean isTrusted(Transaction transaction, PeerId peer) {
     ReplicatorState state = ReplicatorStore.read(transaction.local(), peer);
     return state != null && state.isTrusted();
+  }
+
+  /**
+   * Describes which documents of a collection a trusted replicator pushes, by its filter and its
+   * single documents. Returns empty if the peer is not trusted with any.
+   */
+  public static Optional<String> describeTrust(
+      Transaction transaction, PeerId peer, String collectionId) {
+    ReplicatorState state = ReplicatorStore.read(transaction.local(), peer);
+    if (state == null || !state.isTrusted()) {
+      return Optional.empty();
+    }
+    boolean isCovered = state.covers(collectionId, null);
+    String filter = isCovered ? filter(transaction, peer, collectionId) : "";
+    return isCovered || !state.docIds().isEmpty()
+        ? Optional.of(filter + state.docIds())
+        : Optional.empty();
   }
 
   /** Returns whether the peer is trusted and a replicator pushes the document to it. */

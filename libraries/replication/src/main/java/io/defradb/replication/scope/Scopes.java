@@ -55,6 +55,14 @@ public final class Scopes {
     return sharing.isEnforced();
   }
 
+  /**
+   * Returns whether a peer enforces the policies itself. Then it obtains all protected documents
+   * within its scope, whatever its identity may read.
+   */
+  public boolean sharesRights(PeerId peer) {
+    return isEnforced() && sharing.sharesRights(peer);
+  }
+
   /** Returns a peer's scope. If rights are enforced, it is empty in an inactive collection. */
   public Scope of(Transaction transaction, PeerId peer, String collectionId) {
     if (!isEnforced()) {

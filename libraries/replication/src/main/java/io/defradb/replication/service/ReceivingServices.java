@@ -21,6 +21,7 @@ import io.defradb.replication.headexchange.UnshownDocuments;
 import io.defradb.replication.pushlog.PushLogReceiver;
 import io.defradb.replication.pushlog.PushLogSender;
 import io.defradb.replication.restore.SentCommits;
+import io.defradb.replication.rights.RightsExchange;
 import io.defradb.replication.rpc.RpcServer;
 import io.defradb.replication.topic.SubscribedTopics;
 import io.defradb.schema.CollectionVersion;
@@ -48,6 +49,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
   final HeadReports reports;
   final Set<String> rpcMethods;
   private final HeadExchange headExchange;
+  private final RightsExchange rights;
   private final Sharing sharing;
   private volatile boolean isClosed;
 
@@ -59,9 +61,25 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
     Executor workers = context.workers();
     sharing = context.sharing();
     String did = context.settings().policy().did();
+    rights =
+        new RightsExchange(
+            host,
+            database,
+            context.events(),
+            blocks.scopes,
+            context.settings().policy().rightsAcceptedFrom(),
+            workers,
+            context.clock(),
+            context.random());
     merges =
         new MergeQueue(
-            database, workers, context.clock(), MERGES_MAX, did, new SharedDeliveries(sharing));
+            database,
+            workers,
+            context.clock(),
+            MERGES_MAX,
+            did,
+            new SharedDeliveries(sharing),
+            rights);
     receiver =
         new PushLogReceiver(
             database,
@@ -137,6 +155,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
   }
 
   void start() {
+    rights.start(receiver.fetcher(Principal.ANONYMOUS));
     documentSync.join();
     headExchange.start();
   }
@@ -152,6 +171,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
+    rights.close();
     headExchange.close();
   }
 }
