@@ -5,6 +5,7 @@ import io.defradb.acp.Principal;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.Feed;
+import io.defradb.db.feed.FeedMarks;
 import io.defradb.db.feed.FeedState;
 import io.defradb.db.ingest.Ingest;
 import io.defradb.ddl.CollectionEditor;
@@ -32,6 +33,7 @@ import io.defradb.http.endpoint.documents.DocumentEndpoints;
 import io.defradb.http.endpoint.graphql.FilteredDocuments;
 import io.defradb.http.endpoint.graphql.GraphqlEndpoints;
 import io.defradb.http.endpoint.graphql.GraphqlService;
+import io.defradb.http.endpoint.hub.HubEndpoints;
 import io.defradb.http.endpoint.index.IndexEndpoints;
 import io.defradb.http.endpoint.ingest.IngestEndpoints;
 import io.defradb.http.endpoint.lens.LensEndpoints;
@@ -120,6 +122,8 @@ record HttpApiFactory(
     endpoints.addAll(IndexEndpoints.all(editor));
     endpoints.addAll(TxEndpoints.all(sessions));
     endpoints.addAll(ChangesEndpoints.all(feed(), graphqlParser, clock));
+    endpoints.addAll(
+        HubEndpoints.all(new FeedMarks(database, feedState::feedId, clock), database, replication));
     endpoints.addAll(IngestEndpoints.all(new Ingest(database, feedState::feedId, clock)));
     endpoints.addAll(BackupEndpoints.all(backups, database));
     endpoints.addAll(BlockEndpoints.all());

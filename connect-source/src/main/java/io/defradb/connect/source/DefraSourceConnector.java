@@ -2,6 +2,9 @@ package io.defradb.connect.source;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.client.DefraClient;
+import io.defradb.connect.hubs.Hub;
+import io.defradb.connect.hubs.HubGroup;
+import io.defradb.connect.hubs.ReplicationCheck;
 import io.defradb.connect.settings.ConfigErrors;
 import io.defradb.connect.settings.Version;
 import io.defradb.connect.source.settings.Guardrail;
@@ -140,9 +143,10 @@ public final class DefraSourceConnector extends SourceConnector {
     Config config = super.validate(settings);
     if (SourceValidation.checkKeys(config, settings)) {
       Set<String> collections = new TreeSet<>();
+      Map<String, String> keysByFeed = new HashMap<>();
       for (Map<String, String> group : HubGroups.of(settings).values()) {
         SourceSettings own = SourceSettings.of(group);
-        collections.addAll(own.choice().of(probe(config, own)));
+        collections.addAll(own.choice().of(probe(config, own, keysByFeed)));
       }
       new UnsafeSettings(SourceSettings.of(settings), settings)
           .report(config, List.copyOf(collections));
@@ -151,11 +155,25 @@ public final class DefraSourceConnector extends SourceConnector {
   }
 
   /** Checks the settings against the node; returns its collections, unless all are named. */
-  private static List<String> probe(Config config, SourceSettings settings) {
+  private static List<String> probe(
+      Config config, SourceSettings settings, Map<String, String> keysByFeed) {
     List<String> present = new ArrayList<>();
     try {
-      DefraClient client = settings.node().client(Clock.systemUTC());
+      List<Hub> hubs =
+          settings.node().hasHubs() ? new HubGroup(settings.node()).probeAll() : List.of();
+      DefraClient client =
+          hubs.isEmpty() ? settings.node().client(Clock.systemUTC()) : hubs.get(0).client();
       client.requireFeed();
+      String key = HubGroups.urlKey(settings.group());
+      for (String feed :
+          hubs.isEmpty()
+              ? List.of(client.changesInfo().path("feedId").asText())
+              : hubs.stream().map(Hub::feedId).distinct().toList()) {
+        String other = keysByFeed.putIfAbsent(feed, key);
+        if (other != null) {
+          ConfigErrors.add(config, key, "lists the same node as " + other);
+        }
+      }
       Set<String> fields = new HashSet<>();
       for (String collection : settings.collections()) {
         try {
@@ -179,6 +197,10 @@ public final class DefraSourceConnector extends SourceConnector {
       settings.guardrail().check(config, settings.choice().of(present).size());
       SourceValidation.checkFields(config, settings.filter(), fields);
       checkFilter(config, client, settings.filter().matching());
+      String fault = ReplicationCheck.fault(hubs, settings.choice().of(present));
+      if (fault != null) {
+        ConfigErrors.add(config, key, "cannot be used: " + fault);
+      }
     } catch (DefraException e) {
       ConfigErrors.add(
           config, HubGroups.urlKey(settings.group()), "cannot be used: " + e.getMessage());

@@ -211,7 +211,7 @@ public final class EventMapper {
     headers.addLong(SEQ, entry.seq());
     headers.addString("defradb.cid", entry.cid());
     headers.addString("defradb.schemaVersionID", entry.schemaVersionId());
-    if (settings.isOneOfMany()) {
+    if (settings.isOneOfMany() || offset.isTranslated()) {
       headers.addString(GROUP, settings.group());
     }
     if (settings.eventFormat().areHeadersExtended()) {
