@@ -339,6 +339,27 @@ class TravellingRightsTest {
   }
 
   @Test
+  void givenAClosedDocument_whenAnotherPeerDeliversChanges_thenOnlyItsFirstSignerIsAccepted() {
+    RightsNode edge = outsider("edge");
+    RightsNode relay = outsider("relay");
+    RightsNode hub = outsider("hub");
+    DocId note = edge.create(ANN, "north", "secret");
+    edge.pushTo(relay, true);
+    relay.pushTo(hub, true);
+    settle();
+    part(edge, relay);
+    edge.write(ANN, note, "text", "edited");
+    edge.pushTo(hub, true);
+    RightsNode stranger = outsider("stranger");
+    stranger.create(EVE, "north", "secret");
+    stranger.write(EVE, note, "text", "forged");
+    stranger.write(EVE, note, "text", "forged again");
+    stranger.pushTo(hub, true);
+    settle();
+    assertThat(hub.text(NODE, note)).isEqualTo("edited");
+  }
+
+  @Test
   void givenChangesOfACollectionWithoutPolicy_whenTheyReplicate_thenNoRightsAreRequested() {
     RightsNode device = device("device");
     RightsNode hub = hub("hub");

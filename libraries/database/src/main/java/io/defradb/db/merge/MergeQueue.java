@@ -198,7 +198,7 @@ public final class MergeQueue {
     try (Transaction transaction = database.begin(new Origin.Remote(requests.get(0).peerId()))) {
       for (MergeRequest request : requests) {
         RightsGuard.Check check = checks.apply(request);
-        var rights = authorizer(transaction, request, check);
+        var rights = new DocumentCommitAuthorizer(transaction, self, request, check);
         MergeOutcome outcome = merge(request, request.cid(), transaction, rights, uncounted);
         check.beforeCommit();
         if (outcome instanceof MergeOutcome.Applied
@@ -212,15 +212,6 @@ public final class MergeQueue {
     } finally {
       cleanupLock.readLock().unlock();
     }
-  }
-
-  private DocumentCommitAuthorizer authorizer(
-      Transaction transaction, MergeRequest request, RightsGuard.Check check) {
-    return new DocumentCommitAuthorizer(
-        transaction.access(),
-        self,
-        request,
-        (collection, docId) -> check.isTrusted(transaction, collection, docId));
   }
 
   private MergeOutcome merge(MergeRequest request, RightsGuard.Check check) {
@@ -268,7 +259,7 @@ public final class MergeQueue {
   private Step mergeOnce(MergeRequest request, Cid tip, boolean isFree, RightsGuard.Check check) {
     cleanupLock.readLock().lock();
     try (Transaction transaction = database.begin(new Origin.Remote(request.peerId()))) {
-      var rights = authorizer(transaction, request, check);
+      var rights = new DocumentCommitAuthorizer(transaction, self, request, check);
       MergeOutcome outcome = merge(request, tip, transaction, isFree ? null : rights, deliveries);
       check.beforeCommit();
       storeOutcome(request, tip, transaction, outcome);

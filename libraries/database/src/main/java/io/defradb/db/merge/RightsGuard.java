@@ -7,6 +7,7 @@ import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Surrounds every merge, so that the rights of protected documents can be obtained before their
@@ -44,6 +45,19 @@ public interface RightsGuard {
      * for each document of a collection with a policy, before a commit of it is applied.
      */
     boolean isTrusted(Transaction transaction, CollectionVersion collection, DocId docId);
+
+    /**
+     * Returns whether a commit is accepted although the policy rejects its signer.
+     *
+     * @param signer a DID; {@code null} for an unsigned commit
+     */
+    default boolean admitsSigner(
+        Transaction transaction,
+        CollectionVersion collection,
+        DocId docId,
+        @Nullable String signer) {
+      return false;
+    }
 
     /** Runs before the transaction is committed. */
     default void beforeCommit() {}

@@ -18,6 +18,7 @@ import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -167,6 +168,22 @@ final class GuardedMerge implements RightsGuard.Check {
             && peers.scopes().sharing().sentFilter(peer, collection).isPresent());
   }
 
+  /**
+   * Admits the first signer of a closed document outside a fleet, because its changes can arrive
+   * through several trusted replicators.
+   */
+  @Override
+  public boolean admitsSigner(
+      Transaction transaction, CollectionVersion collection, DocId docId, @Nullable String signer) {
+    RightsStore.Ownership ownership = transaction.rights().ownership(collection, docId);
+    return !context.peers().isFleet()
+        && ownership != null
+        && ownership.isClosed()
+        && KnownRights.firstEntry(transaction, collection, docId)
+            .filter(first -> Objects.equals(first.signer(), signer))
+            .isPresent();
+  }
+
   private boolean needsLookup(
       CollectionVersion collection, RightsStore.@Nullable Ownership ownership, boolean isNew) {
     PeerId peer = peer();
@@ -196,7 +213,7 @@ final class GuardedMerge implements RightsGuard.Check {
               context.peers().isFleet()
                   ? "Received documents without their rights. They are closed until these arrive"
                   : "Received protected documents without their owners. They are closed to all"
-                        + " users; in a fleet their rights would be accepted");
+                      + " users; in a fleet their rights would be accepted");
     }
   }
 

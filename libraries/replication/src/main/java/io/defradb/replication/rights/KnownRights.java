@@ -74,6 +74,12 @@ final class KnownRights {
   /** Returns where the first commit of a document came from; empty if it is not stored. */
   static Optional<Origin> origin(
       Transaction transaction, CollectionVersion collection, DocId docId) {
+    return firstEntry(transaction, collection, docId).map(LogEntry::origin);
+  }
+
+  /** Returns the log entry of a document's first commit; empty if it is not stored. */
+  static Optional<LogEntry> firstEntry(
+      Transaction transaction, CollectionVersion collection, DocId docId) {
     CommitReader commits = transaction.commits();
     List<Cid> parents =
         commits.tip(collection, docId).map(CommitReader.Tip::heads).orElse(List.of());
@@ -82,6 +88,6 @@ final class KnownRights {
       first = commits.entry(parents.get(0));
       parents = first.map(LogEntry::heads).orElse(List.of());
     }
-    return first.map(LogEntry::origin);
+    return first;
   }
 }
