@@ -48,6 +48,9 @@ public interface Transaction extends AutoCloseable {
   /** Returns a reader of the documents that {@code principal} may see. */
   DocumentReader documents(Principal principal);
 
+  /** Records that a document is returned to a user, see {@link Database#onRead}. */
+  default void noteRead(StoredDocument document) {}
+
   /** Returns a writer that makes changes on behalf of {@code principal}. */
   DocumentWriter writer(Principal principal);
 

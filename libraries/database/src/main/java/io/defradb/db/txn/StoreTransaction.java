@@ -10,6 +10,8 @@ import io.defradb.db.CommitReader;
 import io.defradb.db.DocumentReader;
 import io.defradb.db.DocumentWriter;
 import io.defradb.db.LocalState;
+import io.defradb.db.ReadListener;
+import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.Commit;
@@ -59,6 +61,7 @@ final class StoreTransaction implements Transaction {
   private final DocumentAccess access;
   private final ApplyContext target;
   private @Nullable RightsStore rights;
+  private @Nullable TransactionReads reads;
   private long counted;
   private boolean isClosed;
 
@@ -135,6 +138,21 @@ final class StoreTransaction implements Transaction {
   @Override
   public Catalog catalog() {
     return catalog;
+  }
+
+  @Override
+  public void noteRead(StoredDocument document) {
+    if (commitCount() > 0) {
+      return; // the log has the documents that a mutation returns
+    }
+    if (reads == null) {
+      ReadListener listener = database.readListener();
+      if (listener == null || !listener.isListening()) {
+        return;
+      }
+      reads = new TransactionReads(listener, catalog);
+    }
+    reads.add(document);
   }
 
   TransactionCatalog ownCatalog() {
@@ -357,6 +375,9 @@ final class StoreTransaction implements Transaction {
         overlay.close();
       } finally {
         database.ended(this);
+      }
+      if (reads != null) {
+        reads.report();
       }
     }
   }

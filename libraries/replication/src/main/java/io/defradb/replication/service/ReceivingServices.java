@@ -24,6 +24,7 @@ import io.defradb.replication.restore.SentCommits;
 import io.defradb.replication.rights.RightsExchange;
 import io.defradb.replication.rpc.RpcServer;
 import io.defradb.replication.topic.SubscribedTopics;
+import io.defradb.replication.used.UsedDocuments;
 import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
 import java.util.List;
@@ -47,6 +48,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
   final SubscribedTopics subscriptions;
   final DocumentSync documentSync;
   final HeadReports reports;
+  final UsedDocuments used;
   final Set<String> rpcMethods;
   private final HeadExchange headExchange;
   private final RightsExchange rights;
@@ -138,6 +140,19 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             this::fetch,
             workers);
     reports = new HeadReports(headSets, headExchange, unshown);
+    used =
+        new UsedDocuments(
+            new UsedDocuments.Services(
+                database,
+                host,
+                blocks.scopes,
+                gossip.pubSub,
+                gossip.commitTopics,
+                gossip.heads,
+                this::fetch,
+                workers),
+            context.events(),
+            gossip.settings.documentsMax());
     host.listen(this);
   }
 
@@ -158,6 +173,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
     rights.start(receiver.fetcher(Principal.ANONYMOUS));
     documentSync.join();
     headExchange.start();
+    used.start();
   }
 
   /** Retries pending commits, since the peer may have what they wait for. */
@@ -172,6 +188,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
   public void close() {
     isClosed = true;
     rights.close();
+    used.close();
     headExchange.close();
   }
 }

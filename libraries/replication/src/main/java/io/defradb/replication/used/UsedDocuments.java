@@ -40,6 +40,7 @@ import org.slf4j.Logger;
 public final class UsedDocuments
     implements ReadListener, PubSub.NewPeerListener, ConnectionListener, AutoCloseable {
   private static final Logger LOG = Loggers.get("net");
+  private static final Duration PERIOD = Duration.ofSeconds(30);
   private static final Duration PAUSE_MIN = Duration.ofMillis(100);
   private static final Duration PAUSE_PER_DOCUMENT = Duration.ofMillis(50);
 
@@ -123,10 +124,13 @@ public final class UsedDocuments
     }
   }
 
-  /** Applies changed rights and repeats failed fetches. Call it at the start and periodically. */
-  public void refresh() {
-    isPeriodic.set(true);
-    wake();
+  /** Starts the periodic rounds, which apply changed rights and repeat failed fetches. */
+  public void start() {
+    if (!isClosed) {
+      isPeriodic.set(true);
+      wake();
+      services.host.loop().schedule(PERIOD, this::start);
+    }
   }
 
   private void wake() {
