@@ -42,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  * filters agrees with the stored state.
  */
 public final class Replicators implements AutoCloseable {
+  private static final Duration RIGHTS_PAUSE = Duration.ofSeconds(30);
+
   private final Database database;
   private final Host host;
   private final ReplicatorStore store;
@@ -80,6 +82,17 @@ public final class Replicators implements AutoCloseable {
   /** Resumes the stored replicators. */
   public void start() {
     store.all().forEach(this::run);
+    host.loop().schedule(RIGHTS_PAUSE, this::checkRights);
+  }
+
+  /** Lets replicators notice changed rights of their peers, which add nothing to the log. */
+  private void checkRights() {
+    if (!isClosed) {
+      if (setting.target().scopes().isEnforced()) {
+        tasks.values().forEach(ReplicatorTask::wake);
+      }
+      host.loop().schedule(RIGHTS_PAUSE, this::checkRights);
+    }
   }
 
   private void run(PeerId peer, ReplicatorState state) {
