@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param group the hub group that serves the member
  * @param hub the name of the hub that had the last contact; empty if no hub had any
  * @param lastContact by the clock of that hub; now while the member is connected
+ * @param certificateExpiry {@code null} for a hub or a listed peer, which do not expire
  * @param report the last report; {@code null} if the member has never reported
  */
 public record MemberStatus(
@@ -21,7 +22,7 @@ public record MemberStatus(
     State state,
     String hub,
     @Nullable Instant lastContact,
-    Instant certificateExpiry,
+    @Nullable Instant certificateExpiry,
     @Nullable MemberReport report) {
   /** The summary of a member's state. The first constant that applies is reported. */
   public enum State {
