@@ -127,6 +127,7 @@ class ArchitectureTest {
         "io.defradb.ddl..",
         "io.defradb.graphql.execution",
         "io.defradb.graphql.view",
+        "io.defradb.fleet.rollout",
         "io.defradb.replication.service");
   }
 
