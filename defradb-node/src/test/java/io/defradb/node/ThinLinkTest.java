@@ -6,14 +6,21 @@ import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
+import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
 import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.Sharing.Pacing;
 import io.defradb.replication.batch.BatchServer;
+import io.defradb.replication.pull.PullClient;
+import io.defradb.replication.pull.PullPage;
+import io.defradb.replication.pull.PullRequest;
 import io.defradb.replication.subdag.SubDags;
+import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -84,16 +91,87 @@ class ThinLinkTest {
   }
 
   @Test
-  void givenAnOpenLink_whenOneDocumentIsCreatedOrUpdated_thenItStaysInItsBudgetWithAllHeaders() {
+  void givenAnOpenLink_whenOneDocumentIsCreatedOrUpdated_thenItTakesLessThan300Bytes() {
     replicate();
     DocId docId = device.create("Reading");
     await(device::isCaughtUp);
 
-    assertThat(bytesOf(() -> device.create("Reading")) + 2 * HEADER_BYTES).isLessThan(700);
-    assertThat(
-            bytesOf(() -> device.replica.update("Reading", docId, "{\"age\":7}"))
-                + 2 * HEADER_BYTES)
-        .isLessThan(450);
+    assertThat(bytesOf(() -> device.create("Reading"))).isLessThan(300);
+    assertThat(bytesOf(() -> device.replica.update("Reading", docId, "{\"age\":7}")))
+        .isLessThan(300);
+  }
+
+  @Test
+  void givenAQuietLink_whenThePeerGetsACommitWithoutAnnouncingIt_thenASubscriberStillFetchesIt() {
+    hub.services.replication().collections().add(List.of("Alarm"));
+    connect();
+    runFor(Duration.ofMinutes(20));
+    var other = new MeteredNode(network, "other");
+    other.create("Alarm");
+    Cid tip = other.replica.tips().keySet().iterator().next();
+
+    device.replica.merge("Alarm", tip, other.replica.below(tip));
+
+    assertThat(await(() -> hub.count("Alarm") == 1)).isLessThan(Duration.ofSeconds(70));
+  }
+
+  /** Follows the log of the hub, and fetches what it lists. */
+  private void pull(Bytes position) {
+    List<CollectionVersion> all = List.of(device.collection("Reading"), device.collection("Alarm"));
+    var selections =
+        all.stream().map(it -> new PullRequest.Selection(it.collectionId(), "{}")).toList();
+    new PullClient(device.host.connections(hub.host.id()).get(0))
+        .changes(new PullRequest.Changes(selections, position, Duration.ofMinutes(1)))
+        .thenAccept(
+            page ->
+                fetch(all.get(0), page.parts().get(0))
+                    .thenCompose(done -> fetch(all.get(1), page.parts().get(1)))
+                    .thenRun(() -> pull(page.position())));
+  }
+
+  private CompletionStage<?> fetch(CollectionVersion collection, PullPage.Part part) {
+    List<DocumentHeads> heads =
+        part.matching().stream()
+            .map(
+                it ->
+                    new DocumentHeads(
+                        it.docId().text(),
+                        it.heads().stream().map(Cid::toString).toList(),
+                        List.of()))
+            .toList();
+    return device.services.links().fetcher().fetch(hub.host.id(), collection, heads);
+  }
+
+  @Test
+  void givenAPulledBacklog_whenADocumentWithAHigherPriorityFollows_thenItIsInTheFirstPage() {
+    hub.pacing.put("Alarm", new Pacing(1, 0));
+    hub.create("Reading", 800);
+    hub.create("Alarm");
+    connect();
+    pull(Bytes.EMPTY);
+
+    await(() -> device.count("Alarm") == 1);
+    assertThat(device.count("Reading")).isLessThan(300);
+    await(() -> device.count("Reading") == 800);
+  }
+
+  @Test
+  void givenARateLimit_whenItsFlowIsPulled_thenItKeepsTheRateAndOthersPass() {
+    hub.pacing.put("Reading", new Pacing(0, 2_000));
+    hub.create("Reading", 300);
+    connect();
+    long before = network.sentBytes("hub");
+    pull(Bytes.EMPTY);
+    hub.create("Reading", 300);
+    runFor(Duration.ofSeconds(20));
+    // The lists of heads come on top of the limited bytes.
+    assertThat(network.sentBytes("hub") - before).isBetween(35_000L, 70_000L);
+    assertThat(device.count("Reading")).isLessThan(400);
+
+    hub.create("Alarm", 200);
+    assertThat(await(() -> device.count("Alarm") == 200)).isLessThan(Duration.ofSeconds(3));
+    hub.pacing.clear();
+    assertThat(await(() -> device.count("Reading") == 600)).isLessThan(Duration.ofSeconds(4));
   }
 
   @Test
@@ -159,8 +237,7 @@ class ThinLinkTest {
     runFor(Duration.ofHours(4));
 
     long after = bytes() + (long) HEADER_BYTES * (device.writes() + hub.writes());
-    System.out.println("IDLE " + (after - before) / 4 + " " + bytes());
-    assertThat((after - before) / 4).isLessThan(35_000);
+    assertThat((after - before) / 4).isLessThan(25_000);
     network.part("device", "hub");
     assertThat(await(() -> device.host.connections().isEmpty() && hub.host.connections().isEmpty()))
         .isLessThan(Duration.ofSeconds(90));

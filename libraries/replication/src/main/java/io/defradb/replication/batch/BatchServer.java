@@ -1,13 +1,14 @@
 package io.defradb.replication.batch;
 
-import io.defradb.libp2p.host.FairShareLimiter;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.host.Stream;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.pushlog.CommitBundle;
 import io.defradb.replication.pushlog.Receipt;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /** Receives the batches that peers push. Thread-safe and non-blocking. */
@@ -18,7 +19,7 @@ public final class BatchServer {
   private static final int STREAMS_OF_PEER_MAX = 8;
 
   private final BatchQueue queue;
-  private final FairShareLimiter<PeerId> streams = new FairShareLimiter<>(0, STREAMS_OF_PEER_MAX);
+  private final Map<PeerId, Integer> open = new ConcurrentHashMap<>();
 
   /** Merges the commits of a batch. */
   @FunctionalInterface
@@ -38,11 +39,21 @@ public final class BatchServer {
     return queue.countRejected();
   }
 
+  /** Returns whether a peer has a stream of batches open. */
+  public boolean isReceivingFrom(PeerId peer) {
+    return open.containsKey(peer);
+  }
+
+  private void release(PeerId peer) {
+    open.computeIfPresent(peer, (any, count) -> count == 1 ? null : count - 1);
+  }
+
   private void serve(Stream stream) {
     PeerId peer = stream.remotePeer();
-    if (streams.tryAcquire(peer)) {
-      stream.read(new ReceivingStream(stream, queue, () -> streams.release(peer)));
+    if (open.merge(peer, 1, Integer::sum) <= STREAMS_OF_PEER_MAX) {
+      stream.read(new ReceivingStream(stream, queue, () -> release(peer)));
     } else {
+      release(peer);
       stream.reset();
     }
   }

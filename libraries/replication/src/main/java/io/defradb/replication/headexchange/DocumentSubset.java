@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,20 @@ final class DocumentSubset {
 
   static DocumentSubset of(Collection<DocId> documents) {
     return new DocumentSubset(new TreeSet<>(documents));
+  }
+
+  @Override
+  @SuppressWarnings("ReferenceEquality") // the constants differ only in their identity
+  public boolean equals(@Nullable Object other) {
+    return this == other
+        || other instanceof DocumentSubset that
+            && documents != null
+            && documents.equals(that.documents);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hashCode(documents);
   }
 
   boolean isEmpty() {

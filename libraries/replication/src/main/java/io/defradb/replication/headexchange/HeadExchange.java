@@ -55,6 +55,7 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
   private final Scopes scopes;
   private final VisibleHeads heads;
   private final MissingDocuments missing;
+  private final ChangeWatches watches;
   private final ExchangeProtocol protocol;
   private final DocumentCollections documentCollections = new DocumentCollections();
 
@@ -88,6 +89,7 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
     this.scopes = scopes;
     this.missing = new MissingDocuments(database, fetcher, workers, host.loop());
     this.protocol = new ExchangeProtocol(host, this::respond);
+    this.watches = new ChangeWatches(host, sets);
     host.listen(this);
   }
 
@@ -105,7 +107,8 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
       Set<String> offered = ConcurrentHashMap.newKeySet();
       var rounds =
           new CollectionRounds(host.loop(), collection -> exchange(peer, collection, offered));
-      var schedule = new ExchangeSchedule(host.loop(), () -> exchange(peer, rounds));
+      var quiet = new QuietRounds(watches, host.loop(), peer);
+      var schedule = new ExchangeSchedule(host.loop(), () -> exchange(peer, rounds, quiet));
       schedules.put(peer, schedule);
       missing.retryFailed();
       schedule.start();
@@ -169,13 +172,19 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
    * fetch anything. False while this node subscribes to single documents, so that their changes
    * never wait for a longer pause.
    */
-  private CompletionStage<Boolean> exchange(PeerId peer, CollectionRounds rounds) {
-    return sets.query(transaction -> collections(transaction, peer))
+  private CompletionStage<Boolean> exchange(
+      PeerId peer, CollectionRounds rounds, QuietRounds quiet) {
+    return sets.query(
+            transaction ->
+                Map.entry(collections(transaction, peer), transaction.catalog().generation()))
         .thenCompose(
-            collections -> {
+            found -> {
+              List<ExchangedCollection> collections = found.getKey();
               boolean isOfDocuments =
                   collections.stream().anyMatch(next -> next.compared() != DocumentSubset.ALL);
-              return rounds.run(collections).thenApply(isNow -> isNow && !isOfDocuments);
+              return quiet
+                  .run(collections, found.getValue(), () -> rounds.run(collections))
+                  .thenApply(isNow -> isNow && !isOfDocuments);
             });
   }
 

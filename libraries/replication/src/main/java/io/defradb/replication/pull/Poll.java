@@ -9,6 +9,7 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.replication.LogPosition;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.digest.ChainHeads;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +33,9 @@ final class Poll {
    * The result of a read.
    *
    * @param interest {@code null} if the page has news for the client
+   * @param pause time for which only rate limits keep the page empty; otherwise zero
    */
-  record Result(PullPage page, @Nullable Interest interest) {}
+  record Result(PullPage page, @Nullable Interest interest, Duration pause) {}
 
   /**
    * Describes the log entries that could give an idle client a page with news.
@@ -70,7 +72,8 @@ final class Poll {
         position = new PullPosition(last.selection(), log, last.collection(), last.next()).encode();
       }
     }
-    PullPage page = reader.changes(peer(), principal, request.selections(), position);
+    PageReader.Paced paced = reader.changes(peer(), principal, request.selections(), position);
+    PullPage page = paced.page();
     position = page.position();
     List<Boolean> acceptedNow = page.parts().stream().map(PullPage.Part::isAccepted).toList();
     accepted = accepted == null ? acceptedNow : accepted;
@@ -79,11 +82,12 @@ final class Poll {
         page = withoutOwn(page, transaction);
       }
       if (!page.isIdle() || !acceptedNow.equals(accepted)) {
-        return new Result(page, null);
+        return new Result(page, null, paced.pause());
       }
       long seq = LogPosition.seq(decoded().log(), transaction.log());
       Origin omitted = request.omitsOwn() ? client : null;
-      return new Result(page, new Interest(seq, generation, filters(page, transaction), omitted));
+      return new Result(
+          page, new Interest(seq, generation, filters(page, transaction), omitted), Duration.ZERO);
     }
   }
 

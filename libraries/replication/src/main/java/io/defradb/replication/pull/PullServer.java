@@ -17,6 +17,7 @@ import io.defradb.replication.rpc.SingleMessages;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,6 +36,12 @@ public final class PullServer implements AutoCloseable {
 
   private static final int FAIR_REQUESTS = 4;
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
+
+  /** Time for which a request can wait for a rate limit, well below the timeout of clients. */
+  private static final Duration RATE_WAIT_MAX = Duration.ofSeconds(15);
+
+  /** Pause between the reads of such a request, which find the changes of other collections. */
+  private static final Duration RATE_PAUSE_MAX = Duration.ofSeconds(1);
 
   private final EventLoop loop;
   private final PageReader reader;
@@ -99,7 +106,12 @@ public final class PullServer implements AutoCloseable {
       waits.cancel(connection);
       var page = new CompletableFuture<PullPage>();
       long deadlineNanos = loop.nanoTime() + changes.timeout().toNanos();
-      read(new Poll(reader, connection, principal, changes), 0, deadlineNanos, page);
+      read(
+          new Poll(reader, connection, principal, changes),
+          0,
+          loop.nanoTime(),
+          deadlineNanos,
+          page);
       return page.thenApply(PullPage::encode);
     }
     if (request instanceof PullRequest.Check check) {
@@ -123,13 +135,24 @@ public final class PullServer implements AutoCloseable {
 
   /** Reads and waits in turns, until there are news for the client or the deadline has passed. */
   private void read(
-      Poll poll, long skippedSeq, long deadlineNanos, CompletableFuture<PullPage> response) {
+      Poll poll,
+      long skippedSeq,
+      long startNanos,
+      long deadlineNanos,
+      CompletableFuture<PullPage> response) {
     LogWaits.Version version = waits.version();
     var unused =
         CompletableFuture.completedFuture(skippedSeq)
             .thenApplyAsync(poll::read, workers)
             .thenCompose(
                 result -> {
+                  if (!result.pause().isZero()
+                      && loop.nanoTime() - startNanos < RATE_WAIT_MAX.toNanos()) {
+                    loop.schedule(
+                        Collections.min(List.of(result.pause(), RATE_PAUSE_MAX)),
+                        () -> read(poll, 0, startNanos, deadlineNanos, response));
+                    return CompletableFuture.<Void>completedFuture(null);
+                  }
                   Poll.Interest interest = result.interest();
                   Duration left = Duration.ofNanos(deadlineNanos - loop.nanoTime());
                   CompletionStage<Long> wait =
@@ -141,7 +164,7 @@ public final class PullServer implements AutoCloseable {
                         if (seq == LogWait.ENDED) {
                           response.complete(result.page());
                         } else {
-                          read(poll, seq, deadlineNanos, response);
+                          read(poll, seq, startNanos, deadlineNanos, response);
                         }
                       });
                 })

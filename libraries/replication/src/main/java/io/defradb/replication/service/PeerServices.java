@@ -143,7 +143,8 @@ public final class PeerServices implements AutoCloseable {
         receiving.subscriptions::updateDocuments,
         polling::fetchNext,
         () -> {
-          if (!context.sharing().isEnforced()) { // every peer can read provider records
+          // Every peer can read provider records.
+          if (!context.sharing().isEnforced() && !hasOnlyReplicatingPeer()) {
             providedHeads.announce();
           }
         },
@@ -185,6 +186,20 @@ public final class PeerServices implements AutoCloseable {
    */
   public void warmUpForPeers(Executor thread) {
     var unused = network.peersExpected().thenRunAsync(network::warmUp, thread);
+  }
+
+  /** Returns whether only one peer is connected, and batches carry the commits between the two. */
+  private boolean hasOnlyReplicatingPeer() {
+    List<PeerId> peers =
+        network.host().connections().stream()
+            .map(Connection::remotePeer)
+            .distinct()
+            .limit(2)
+            .toList();
+    return peers.size() == 1
+        && (receiving.batches.isReceivingFrom(peers.get(0))
+            || pushing.replicators.peers().contains(peers.get(0))
+                && pushing.target.takesBatches(peers.get(0)));
   }
 
   private List<PeerId> peersWithoutHeadExchange() {

@@ -83,7 +83,7 @@ final class PushingServices implements AutoCloseable {
     pullServer =
         new PullServer(
             host,
-            new PageReader(database, blocks.scopes, filters),
+            new PageReader(database, blocks.scopes, filters, blocks.pacer),
             context.events(),
             identities::prove,
             workers);
