@@ -30,7 +30,6 @@ final class CountingRelay implements AutoCloseable {
   private final List<Socket> sockets = new ArrayList<>();
   private boolean isOpen;
   private long bytes;
-  private long reads;
   private long begin;
   private volatile long delayNanos;
 
@@ -68,11 +67,6 @@ final class CountingRelay implements AutoCloseable {
   /** Returns the number of bytes since the last interruption. */
   synchronized long bytes() {
     return bytes;
-  }
-
-  /** Returns the number of reads. While the link is idle, each of them is one packet. */
-  synchronized long reads() {
-    return reads;
   }
 
   /** Delays each direction by half of a round trip time. */
@@ -115,7 +109,6 @@ final class CountingRelay implements AutoCloseable {
 
   private synchronized void count(int more) {
     bytes += more;
-    reads++;
   }
 
   private void forward(Socket from, Socket to) throws IOException, InterruptedException {

@@ -18,8 +18,7 @@ import java.util.stream.LongStream;
  *
  * <pre>
  * --node COMMAND      starts a node, see {@link NodeCommand}, without --p2paddr
- * --documents 30000   in each backlog
- * --idle 65           seconds of the idle period
+ * --documents 20000   in each backlog
  * --port 19481
  * </pre>
  */
@@ -27,9 +26,6 @@ public final class LinkBenchmark {
   private static final int CREATED_AT_ONCE = 500;
   private static final int SINGLES = 20;
   private static final long LIMIT_SECONDS = 120;
-
-  /** The TCP/IP headers of a packet with timestamps, and of its acknowledgement. */
-  private static final int HEADER_BYTES = 2 * 52;
 
   private final NodeProcess device;
   private final NodeProcess hub;
@@ -58,8 +54,7 @@ public final class LinkBenchmark {
             + " --sign-whole-commits";
     CommandOptions options =
         CommandOptions.parse(
-            arguments,
-            Map.of("--node", node, "--documents", "30000", "--idle", "65", "--port", "19481"));
+            arguments, Map.of("--node", node, "--documents", "20000", "--port", "19481"));
     Path folder = Files.createTempDirectory("link");
     System.out.println("nodes are in " + folder);
     String command = options.text("--node");
@@ -73,8 +68,7 @@ public final class LinkBenchmark {
       NodeProcess device =
           NodeProcess.start(withoutIpv6 + " --p2paddr=", folder.resolve("device"), port + 2);
       try {
-        new LinkBenchmark(device, hub, relay, options.integer("--documents"))
-            .run(options.integer("--idle"));
+        new LinkBenchmark(device, hub, relay, options.integer("--documents")).run();
       } finally {
         device.stop();
       }
@@ -83,7 +77,7 @@ public final class LinkBenchmark {
     }
   }
 
-  private void run(int idleSeconds) throws IOException {
+  private void run() throws IOException {
     create("Cold");
     create("Warming");
     create("Distant");
@@ -96,7 +90,9 @@ public final class LinkBenchmark {
     relay.setRoundTrip(Duration.ZERO);
     print("bytes per new document, in a backlog: %.0f", warm.bytes);
     measureSingles();
-    measureIdle(idleSeconds);
+    print(
+        "idle MB per hour, with TCP/IP headers, on a simulated clock: %.3f",
+        IdleLink.bytesPerHour() / 1e6);
     print("backlog relative to local batch creates, warm: %.2f", warm.rate / local.rate);
     print("backlog relative to local batch creates, after a start: %.2f", cold.rate / local.rate);
     print("backlog over 200 ms relative to loopback: %.2f", distant.rate / warm.rate);
@@ -196,15 +192,6 @@ public final class LinkBenchmark {
       print("bytes for a single document: %.0f", (double) created / SINGLES);
       print("bytes for an update of one field: %.0f", (double) updated / SINGLES);
     }
-  }
-
-  private void measureIdle(int seconds) {
-    long before = relay.bytes() + HEADER_BYTES * relay.reads();
-    NodeProcess.pause(TimeUnit.SECONDS.toMillis(seconds));
-    long bytes = relay.bytes() + HEADER_BYTES * relay.reads() - before;
-    print(
-        "idle MB per hour, with estimated TCP/IP headers, from " + seconds + " s: %.3f",
-        bytes * 3600.0 / seconds / 1e6);
   }
 
   private static void print(String name, Run run) {
