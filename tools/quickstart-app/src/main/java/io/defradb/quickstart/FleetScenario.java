@@ -51,11 +51,11 @@ final class FleetScenario extends Scenario {
     expect(rows, "elevation", "4321", 2 * EDITED);
     expect(rows, "name", "before revocation", EDITED);
     expect(rows, "name", "after revocation", 0);
-    expect(rows, "name", "during the kill", EDITED);
-    expect(rows, "name", "without hub A", EDITED);
+    expect(rows, "name", "before the kill", EDITED);
+    expect(rows, "name", "after the kill", EDITED);
     findings.counted(
         "later changes on the revoked edge",
-        count(stolen.api().rows(), "name", "without hub A"),
+        count(stolen.api().rows(), "name", "after the kill"),
         0);
     for (BridgeNode member : List.of(first, second, hubA, hubB)) {
       findings.equal("rows of lake and " + member.place().name(), rows, member.api().rows());
@@ -91,14 +91,15 @@ final class FleetScenario extends Scenario {
   }
 
   private void killHub() throws InterruptedException {
-    terminal.line("Failover: hub A, which the source reads, is killed while the edges write");
-    edit(first, "name", "during the kill");
+    terminal.line(
+        "Failover: the first hub, which the source reads, is killed while the edges write");
+    edit(first, "name", "before the kill");
     hubA.kill();
-    edit(second, "name", "without hub A");
+    edit(second, "name", "after the kill");
     first.api().delete(next());
     awaitEqual(List.of(first, second, hubB));
     Map<String, Map<String, String>> rows = hubB.api().rows();
-    await("the lake equals hub B", () -> lake.airports().equals(rows));
+    await("the lake equals hub-b", () -> lake.airports().equals(rows));
     hubA.start(true);
     awaitEqual(List.of(first, second, hubA, hubB));
   }

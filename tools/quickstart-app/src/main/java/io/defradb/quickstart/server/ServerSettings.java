@@ -57,7 +57,7 @@ public record ServerSettings(
       String name = edges == 1 ? "edge" : "edge-" + (edge + 1);
       nodes.add(new LocalNode(name, nodePort + edge, p2pPort + edge));
     }
-    for (String hub : isFleet ? List.of("hub-a", "hub-b") : List.of("hub")) {
+    for (String hub : isFleet ? List.of("hub", "hub-b") : List.of("hub")) {
       nodes.add(new LocalNode(hub, nodePort + nodes.size(), p2pPort + nodes.size()));
     }
     return nodes;
