@@ -460,6 +460,11 @@ public final class DefraNode implements AutoCloseable {
     }
 
     @Override
+    public Fleet fleet() {
+      return DefraNode.this.fleet();
+    }
+
+    @Override
     public String metrics() {
       MetricsPage page = metrics;
       if (page == null) { // if two scrapes create one each, either will do
@@ -469,7 +474,8 @@ public final class DefraNode implements AutoCloseable {
                 () -> databaseServices.store(),
                 () -> databaseServices.lastSeq(),
                 () -> databaseServices.consumers(),
-                DefraNode.this::peers);
+                DefraNode.this::peers,
+                () -> fleet().status());
         metrics = page;
       }
       return page.print();

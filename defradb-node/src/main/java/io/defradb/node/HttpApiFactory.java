@@ -30,6 +30,7 @@ import io.defradb.http.endpoint.block.BlockEndpoints;
 import io.defradb.http.endpoint.changes.ChangesEndpoints;
 import io.defradb.http.endpoint.collection.CollectionEndpoints;
 import io.defradb.http.endpoint.documents.DocumentEndpoints;
+import io.defradb.http.endpoint.fleet.FleetEndpoints;
 import io.defradb.http.endpoint.graphql.FilteredDocuments;
 import io.defradb.http.endpoint.graphql.GraphqlEndpoints;
 import io.defradb.http.endpoint.graphql.GraphqlService;
@@ -131,6 +132,7 @@ record HttpApiFactory(
     endpoints.addAll(LensEndpoints.all(editor, lenses));
     endpoints.addAll(AcpEndpoints.all());
     endpoints.addAll(replication == null ? P2pEndpoints.disabled() : P2pEndpoints.all(replication));
+    endpoints.addAll(FleetEndpoints.all(control.fleet(), clock));
     if (hasConsole) {
       endpoints.addAll(ConsoleEndpoints.all());
     }

@@ -1,14 +1,16 @@
 package io.defradb.benchmarks.node;
-import java.util.ArrayList;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.node.DefraNode;
-import java.time.Duration;
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.nio.file.Path;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 
 /**
  * Measures one hub with many devices: the time until all have applied a new description, and the
@@ -79,7 +81,10 @@ public final class FleetBenchmark {
                 .formatted(i % SITES, i));
       }
     }
-    await(() -> JSON.readTree(api.graphql("{ _count(Reading: {}) }")).at("/data/_count").asInt() == count);
+    await(
+        () ->
+            JSON.readTree(api.graphql("{ _count(Reading: {}) }")).at("/data/_count").asInt()
+                == count);
     print("a document of each device, until the hub has all", secondsSince(start), "s");
 
     start = System.nanoTime();
@@ -97,7 +102,8 @@ public final class FleetBenchmark {
   private void join(int count) throws IOException {
     for (int i = 0; i < count; i++) {
       String request = "{\"labels\":{\"site\":\"s" + devices.size() % SITES + "\"}}";
-      String token = JSON.readTree(api.request("POST", "/fleet/invite", request)).get("token").asText();
+      String token =
+          JSON.readTree(api.request("POST", "/fleet/invite", request)).get("token").asText();
       devices.add(DefraNode.builder().development().join(token).start());
     }
   }
@@ -107,7 +113,8 @@ public final class FleetBenchmark {
     await(
         () -> {
           int count = 0;
-          for (JsonNode member : JSON.readTree(api.request("GET", "/fleet/status", "")).get("members")) {
+          for (JsonNode member :
+              JSON.readTree(api.request("GET", "/fleet/status", "")).get("members")) {
             if (member.get("state").asText().equals("ok")
                 && member.at("/report/description").asLong() == number) {
               count++;
@@ -134,10 +141,14 @@ public final class FleetBenchmark {
   /** Returns the size of the hub's reachable objects, as {@code jcmd} counts them. */
   private double liveHeapMegabytes() throws IOException {
     String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-    Process process = new ProcessBuilder(jcmd, Long.toString(hub.pid()), "GC.class_histogram").start();
+    Process process =
+        new ProcessBuilder(jcmd, Long.toString(hub.pid()), "GC.class_histogram").start();
     try (var lines = process.inputReader()) {
       String total =
-          lines.lines().filter(line -> line.startsWith("Total")).findFirst()
+          lines
+              .lines()
+              .filter(line -> line.startsWith("Total"))
+              .findFirst()
               .orElseThrow(() -> new IOException("jcmd cannot attach to the hub"));
       return Long.parseLong(total.substring(total.lastIndexOf(' ') + 1)) / (double) (1 << 20);
     }

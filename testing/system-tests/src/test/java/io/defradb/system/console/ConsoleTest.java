@@ -193,6 +193,13 @@ class ConsoleTest {
     assertThat(see("#fault").isDisplayed()).isFalse();
   }
 
+  @Test
+  void givenNoFleet_whenItsTabIsOpened_thenThePageSaysHowToGetOne() {
+    go("fleet");
+    eventually(() -> texts("main p").toString().contains("defradb fleet apply"));
+    assertThat(see("#fault").isDisplayed()).isFalse();
+  }
+
   /** A script replaces the response, because a test cannot run so many nodes. */
   @Test
   void givenAThousandMembers_whenSearchedFilteredAndSorted_thenTheRightOnesComeFirst()
