@@ -251,8 +251,7 @@ final class FleetSimulation {
         }
       }
       for (SimulatedNode node : nodes()) {
-        MemberStatus.State wanted =
-            revoked.contains(node) ? MemberStatus.State.REVOKED : MemberStatus.State.OK;
+        MemberStatus.State wanted = finalState(node);
         if (SimulatedFleet.find(hub, node.name()).filter(it -> it.state() == wanted).isEmpty()) {
           return Optional.of(node.name() + " is not " + wanted + " at " + hub.name() + statuses());
         }
@@ -270,6 +269,14 @@ final class FleetSimulation {
       }
     }
     return Optional.empty();
+  }
+
+  /** A hub is failing while it cannot replicate to the other hub of its group. */
+  private MemberStatus.State finalState(SimulatedNode node) {
+    if (revoked.contains(node)) {
+      return MemberStatus.State.REVOKED;
+    }
+    return isHubLost && hubs.contains(node) ? MemberStatus.State.FAILING : MemberStatus.State.OK;
   }
 
   private String statuses() {

@@ -85,6 +85,7 @@ final class SimulatedNode {
   private boolean hasKeyExchange = true;
   private @Nullable ByteArrayOutputStream sent;
   private @Nullable RunningServices running;
+  private Sharing sharing = Sharing.ALL;
   private @Nullable FleetKeys fleetKeys;
   private @Nullable String joinToken;
   private CompletableFuture<Void> joined = new CompletableFuture<>();
@@ -184,7 +185,7 @@ final class SimulatedNode {
                 PeerSettings.topics(topics),
                 retries,
                 new PeerPolicy(identity, proof != Proof.NONE, hasKeyExchange)),
-            fleet == null ? Sharing.ALL : fleet.sharing(),
+            fleet == null ? sharing : fleet.sharing(),
             key,
             replica.database(),
             replica.events(),
@@ -210,6 +211,11 @@ final class SimulatedNode {
     if (fleet != null) {
       fleet.start();
     }
+  }
+
+  /** Sets what the node shares outside a fleet, from the next start on. */
+  void setSharing(Sharing other) {
+    sharing = other;
   }
 
   /** Lets the node found a fleet, or join with a token, from the next start on. */

@@ -38,7 +38,9 @@ public interface LocalState {
     /** The signed records of the node's fleet, and a hub's members and invitations. */
     FLEET(13),
     /** Positions in the rights of peers, and received changes that may be accepted later. */
-    RIGHTS(14);
+    RIGHTS(14),
+    /** What connectors store on a hub in order to continue at another hub. */
+    HUB(15);
 
     private final int number;
 

@@ -77,7 +77,7 @@ public final class FeedMarks {
     Map<String, MarkHistory> histories = new TreeMap<>();
     try (Transaction transaction = database.begin(true)) {
       for (LocalState.Entry entry :
-          transaction.local().list(Space.INGEST_SOURCE, prefix(otherFeedId, principal).toBytes())) {
+          transaction.local().list(Space.HUB, prefix(otherFeedId, principal).toBytes())) {
         var key = new ByteSource(entry.key());
         key.octet();
         key.text();
@@ -136,16 +136,16 @@ public final class FeedMarks {
   }
 
   private void put(LocalState local, byte[] key, MarkHistory.Mark mark) {
-    byte[] stored = local.get(Space.INGEST_SOURCE, key);
-    if (stored == null && local.count(Space.INGEST_SOURCE, PREFIX) >= HISTORIES_MAX) {
-      local.list(Space.INGEST_SOURCE, PREFIX).stream()
+    byte[] stored = local.get(Space.HUB, key);
+    if (stored == null && local.count(Space.HUB, PREFIX) >= HISTORIES_MAX) {
+      local.list(Space.HUB, PREFIX).stream()
           .min(Comparator.comparingLong(entry -> new ByteSource(entry.value()).varint()))
-          .ifPresent(oldest -> local.delete(Space.INGEST_SOURCE, oldest.key()));
+          .ifPresent(oldest -> local.delete(Space.HUB, oldest.key()));
     }
     var value = new ByteSink().varint(clock.instant().getEpochSecond());
     MarkHistory history = stored == null ? MarkHistory.EMPTY : decode(stored);
     history.with(mark).marks().forEach(each -> value.varint(each.seq()).varint(each.otherSeq()));
-    local.put(Space.INGEST_SOURCE, key, value.toBytes());
+    local.put(Space.HUB, key, value.toBytes());
   }
 
   private static ByteSink prefix(String otherFeedId, Principal principal) {

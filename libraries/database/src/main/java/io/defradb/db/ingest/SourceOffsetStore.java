@@ -74,16 +74,16 @@ final class SourceOffsetStore {
 
   /** Returns the offset after which a takeover began, see {@link PositionMove}. */
   static OptionalLong takeover(LocalState local, SourcePartition partition) {
-    byte[] value = local.get(Space.INGEST_SOURCE, takeoverKey(partition));
+    byte[] value = local.get(Space.HUB, takeoverKey(partition));
     return value == null ? OptionalLong.empty() : OptionalLong.of(ByteBuffer.wrap(value).getLong());
   }
 
   static void putTakeover(LocalState local, SourcePartition partition, long offset) {
-    local.put(Space.INGEST_SOURCE, takeoverKey(partition), write(out -> out.writeLong(offset)));
+    local.put(Space.HUB, takeoverKey(partition), write(out -> out.writeLong(offset)));
   }
 
   static void removeTakeover(LocalState local, SourcePartition partition) {
-    local.delete(Space.INGEST_SOURCE, takeoverKey(partition));
+    local.delete(Space.HUB, takeoverKey(partition));
   }
 
   private static byte[] takeoverKey(SourcePartition partition) {

@@ -2,7 +2,6 @@ package io.defradb.fleet.service;
 
 import io.defradb.acp.Principal;
 import io.defradb.fleet.description.Description;
-import io.defradb.fleet.flow.FlowPlan;
 import io.defradb.fleet.flow.Flows;
 import io.defradb.fleet.rollout.Rollout;
 import io.defradb.fleet.signed.Fields;
@@ -18,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -40,7 +40,7 @@ final class DescriptionFollower {
 
   private volatile Progress progress;
   private Bytes attempted = Bytes.EMPTY;
-  private FlowPlan plan = FlowPlan.NONE;
+  private @Nullable FleetState followed;
   private Duration delay = DELAY_MIN;
   private long retryNanos;
 
@@ -90,10 +90,9 @@ final class DescriptionFollower {
       attempted = description.fingerprint();
       attempt(description.value());
     }
-    FlowPlan next = FlowPlans.of(state);
-    if (!next.equals(plan)) {
-      plan = next;
-      flows.update(next);
+    if (isRetryDue || !state.equals(followed)) { // rights can change although the plan does not
+      followed = state;
+      flows.update(FlowPlans.of(state));
     }
   }
 
