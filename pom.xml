@@ -21,7 +21,6 @@
     <module>libraries/objects</module>
     <module>libraries/database</module>
     <module>libraries/replication</module>
-    <module>libraries/fleet</module>
     <module>libraries/client</module>
     <module>defradb-node</module>
     <module>libraries/junit</module>
@@ -175,11 +174,6 @@
       <dependency>
         <groupId>io.defradb</groupId>
         <artifactId>defradb-replication</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.defradb</groupId>
-        <artifactId>defradb-fleet</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

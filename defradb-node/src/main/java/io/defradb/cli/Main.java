@@ -1,7 +1,6 @@
 package io.defradb.cli;
 
 import io.defradb.cli.client.ClientGroup;
-import io.defradb.cli.client.FleetGroup;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.command.Console;
 import io.defradb.cli.command.Dispatcher;
@@ -65,7 +64,6 @@ public final class Main {
         ClientGroup.group(),
         CompletionGroup.group(Main::root),
         ConfigCommand.command(),
-        FleetGroup.group(),
         IdentityGroup.group(),
         KeyringGroup.group(),
         MigrateCommand.command(),

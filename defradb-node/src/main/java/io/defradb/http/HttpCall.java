@@ -33,7 +33,6 @@ public final class HttpCall {
    * The received request.
    *
    * @param query all values of every parameter, decoded
-   * @param isLocal whether the connection comes from the node's machine
    */
   @SuppressWarnings("ArrayRecordComponent") // passed on, never compared
   public record Request(
@@ -41,8 +40,7 @@ public final class HttpCall {
       String path,
       Map<String, List<String>> query,
       Function<String, @Nullable String> headers,
-      byte[] body,
-      boolean isLocal) {}
+      byte[] body) {}
 
   /**
    * Creates the call of an admitted request.
@@ -122,11 +120,6 @@ public final class HttpCall {
    */
   public JsonMembers bodyJson(JsonShape shape) {
     return JsonBody.DECODER.read(bodyJson(), shape);
-  }
-
-  /** Returns whether the connection comes from the node's machine, possibly from a proxy. */
-  public boolean isLocal() {
-    return request.isLocal;
   }
 
   public Principal principal() {

@@ -5,7 +5,6 @@ import io.defradb.engine.DaemonThreads;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.event.EventBus;
-import io.defradb.fleet.Fleet;
 import io.defradb.graphql.GraphqlParser;
 import io.defradb.heap.HeapBudget;
 import io.defradb.heap.HeapLimits;
@@ -15,7 +14,6 @@ import io.defradb.http.dispatch.HttpStats;
 import io.defradb.http.endpoint.node.NodeControl;
 import io.defradb.http.tls.TlsSettings;
 import io.defradb.identity.Identity;
-import io.defradb.identity.PublicIdentity;
 import io.defradb.logging.Loggers;
 import io.defradb.replication.Replication;
 import io.defradb.replication.service.PeerServices;
@@ -63,7 +61,7 @@ public final class DefraNode implements AutoCloseable {
   private final HttpStats stats;
   private volatile @Nullable MetricsPage metrics;
   private volatile DatabaseServices databaseServices;
-  private volatile @Nullable NetworkServices network;
+  private volatile @Nullable PeerServices peers;
   private @Nullable HttpServer server;
   private boolean isClosed;
 
@@ -80,7 +78,7 @@ public final class DefraNode implements AutoCloseable {
     this.stats = stats;
     this.memory = memory;
     this.databaseServices = open(files);
-    this.network = openNetwork();
+    this.peers = openPeerServices();
   }
 
   /** Returns a builder for a node inside a Java program. */
@@ -97,28 +95,13 @@ public final class DefraNode implements AutoCloseable {
    *     use
    */
   public static DefraNode start(NodeConfig config) {
-    return start(config, null);
-  }
-
-  /**
-   * Starts a node like {@link #start(NodeConfig)}, and makes it join a fleet. If the token's hub is
-   * unavailable, this returns after ten seconds, and the node joins later. A member ignores the
-   * token.
-   *
-   * @param joinToken the token of an invitation; {@code null} = none
-   * @throws DefraException also if the token is damaged, or if the hub rejects it
-   */
-  public static DefraNode start(NodeConfig config, @Nullable String joinToken) {
     NativeMemory.returnLargeBlocks();
-    return startInApplication(config, joinToken);
+    return startInApplication(config);
   }
 
   /** Starts a node without changing settings of the process. */
-  static DefraNode startInApplication(NodeConfig config, @Nullable String joinToken) {
+  static DefraNode startInApplication(NodeConfig config) {
     StartChecks.check(config);
-    if (joinToken != null && !config.net().isEnabled()) {
-      throw DisabledFleet.error();
-    }
     var stats = new HttpStats();
     var memory = new HeapBudget(HeapLimits.ofProcess().requestBytes());
     var httpServer = new FutureTask<HttpServer>(() -> bind(config, stats, memory));
@@ -142,7 +125,7 @@ public final class DefraNode implements AutoCloseable {
       throw failure;
     }
     try {
-      node.listen(done(httpServer), joinToken);
+      node.listen(done(httpServer));
       return node;
     } catch (RuntimeException | Error failure) {
       node.close();
@@ -212,25 +195,26 @@ public final class DefraNode implements AutoCloseable {
   }
 
   /** Creates the peer-to-peer services; {@code null} if the network is disabled. */
-  private @Nullable NetworkServices openNetwork() {
+  private @Nullable PeerServices openPeerServices() {
     PrivateKey key = keys.peer();
     try {
       return key == null
           ? null
-          : NetworkServices.open(config, keys, key, databaseServices, events, random);
+          : new PeerServices(
+              PeerSettings.network(config.net()),
+              PeerSettings.replication(config.net(), keys.identity()),
+              key,
+              databaseServices.database(),
+              events,
+              InstantSource.system(),
+              random);
     } catch (RuntimeException | Error failure) {
       databaseServices.close();
       throw failure;
     }
   }
 
-  private @Nullable PeerServices peers() {
-    NetworkServices services = network;
-    return services == null ? null : services.peers();
-  }
-
-  private @Nullable Replication replication() {
-    PeerServices peers = peers();
+  private static @Nullable Replication replication(@Nullable PeerServices peers) {
     return peers == null ? null : peers.replication();
   }
 
@@ -243,16 +227,16 @@ public final class DefraNode implements AutoCloseable {
         config.api().tokenAudiences());
   }
 
-  private void listen(HttpServer httpServer, @Nullable String joinToken) {
+  private void listen(HttpServer httpServer) {
     server = httpServer;
-    NetworkServices services = network;
-    if (services != null) {
-      services.listen(joinToken);
-      services.peers().awaitPeers();
+    PeerServices peerServices = peers;
+    if (peerServices != null) {
+      peerServices.listen();
+      peerServices.awaitPeers();
     }
     httpServer.serve(
         databaseServices.httpApi(
-            new Control(), authenticator(), replication(), config.api().hasConsole()));
+            new Control(), authenticator(), replication(peerServices), config.api().hasConsole()));
     String url = loggedUrl(httpServer);
     LOG.atInfo()
         .addKeyValue("PlaygroundEnabled", config.api().hasConsole())
@@ -265,7 +249,7 @@ public final class DefraNode implements AutoCloseable {
             config.acp())
         .warnings()
         .forEach(LOG::warn);
-    scheduleWarmUp(peers());
+    scheduleWarmUp(peerServices);
   }
 
   /**
@@ -321,18 +305,12 @@ public final class DefraNode implements AutoCloseable {
 
   /** Returns the multiaddrs at which peers can dial this node, each with its peer ID. */
   public List<String> peerAddresses() {
-    Replication replication = replication();
+    Replication replication = replication(peers);
     if (replication == null) {
       return List.of();
     }
     var info = replication.info();
     return info.addresses().stream().map(address -> address + "/p2p/" + info.id()).toList();
-  }
-
-  /** Returns the operations with which an operator creates and runs a fleet at this node. */
-  public Fleet fleet() {
-    NetworkServices services = network;
-    return services == null ? new DisabledFleet() : services.fleet().fleet();
   }
 
   /** Waits until the node was closed. */
@@ -367,9 +345,9 @@ public final class DefraNode implements AutoCloseable {
       if (server != null) {
         server.stop();
       }
-      NetworkServices services = network;
-      if (services != null) {
-        services.close();
+      PeerServices peerServices = peers;
+      if (peerServices != null) {
+        peerServices.close();
       }
       databaseServices.close();
     } finally {
@@ -388,36 +366,37 @@ public final class DefraNode implements AutoCloseable {
     boolean hasConsole = config.api().hasConsole();
     server.replaceApi(
         databaseServices.unavailableHttpApi(
-            new Control(), authenticator(), replication(), hasConsole),
+            new Control(), authenticator(), replication(peers), hasConsole),
         1);
     try {
       renew();
       server.replaceApi(
-          databaseServices.httpApi(new Control(), authenticator(), replication(), hasConsole), 0);
+          databaseServices.httpApi(new Control(), authenticator(), replication(peers), hasConsole),
+          0);
     } catch (RuntimeException | Error failure) {
       LOG.error("The purge failed, stopping the node");
       new DaemonThreads("end").newThread(this::close).start(); // the caller gets a response
       throw failure;
     }
-    scheduleWarmUp(peers());
+    scheduleWarmUp(peers);
   }
 
   /** Replaces the database services and peers, on an empty store. */
   private void renew() {
-    NetworkServices services = network;
-    if (services != null) {
-      services.close();
-      network = null;
+    PeerServices peerServices = peers;
+    if (peerServices != null) {
+      peerServices.close();
+      peers = null;
     }
     databaseServices.close();
     if (!config.store().isInMemory()) {
       deleteStore(config.store().directory());
     }
     databaseServices = open(StoreOpener.location(config).openFiles());
-    services = openNetwork();
-    network = services;
-    if (services != null) {
-      services.listen(null);
+    peerServices = openPeerServices();
+    peers = peerServices;
+    if (peerServices != null) {
+      peerServices.listen();
     }
   }
 
@@ -460,11 +439,6 @@ public final class DefraNode implements AutoCloseable {
     }
 
     @Override
-    public Fleet fleet() {
-      return DefraNode.this.fleet();
-    }
-
-    @Override
     public String metrics() {
       MetricsPage page = metrics;
       if (page == null) { // if two scrapes create one each, either will do
@@ -474,8 +448,7 @@ public final class DefraNode implements AutoCloseable {
                 () -> databaseServices.store(),
                 () -> databaseServices.lastSeq(),
                 () -> databaseServices.consumers(),
-                DefraNode.this::peers,
-                () -> fleet().status());
+                () -> peers);
         metrics = page;
       }
       return page.print();

@@ -111,14 +111,7 @@ class ProtectedReplicationTest {
       assertThat(get(source, "/api/v0/p2p/replicators").get(0).has("Trusted")).isFalse();
 
       push(source, target, ",\"Trusted\":true");
-      await()
-          .atMost(PATIENCE)
-          .until(
-              () ->
-                  ann.sendRequest(target, "GET", "/metrics", "")
-                      .body()
-                      .matches("(?s).*defradb_log_seq 3\\b.*"));
-      assertThat(names(target)).as("it is closed without its owner").doesNotContain("secret");
+      await().atMost(PATIENCE).until(() -> names(target).contains("secret"));
       assertThat(get(source, "/api/v0/p2p/replicators").get(0).get("Trusted").asBoolean()).isTrue();
     }
   }
@@ -163,8 +156,7 @@ class ProtectedReplicationTest {
     try (DefraNode owner = start("owner", List.of());
         DefraNode copy = start("copy", List.of())) {
       String docId = create(owner, ann, "mine");
-      relate(owner, docId, "reader", copy);
-      push(owner, copy, "");
+      push(owner, copy, ",\"Trusted\":true");
       await().atMost(PATIENCE).until(() -> names(copy).contains("mine"));
       push(copy, owner, "");
       assertThat(

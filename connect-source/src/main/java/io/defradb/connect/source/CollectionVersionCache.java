@@ -7,7 +7,6 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.Supplier;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /**
@@ -18,10 +17,10 @@ import org.apache.kafka.connect.errors.ConnectException;
 final class CollectionVersionCache {
   private static final int VERSIONS_MAX = 10_000;
 
-  private final Supplier<DefraClient> client;
+  private final DefraClient client;
   private final Map<String, CollectionDescription> known = new HashMap<>();
 
-  CollectionVersionCache(Supplier<DefraClient> client) {
+  CollectionVersionCache(DefraClient client) {
     this.client = client;
   }
 
@@ -52,7 +51,7 @@ final class CollectionVersionCache {
   private JsonNode find(String versionId) {
     try {
       JsonNode found =
-          client.get().call("GET", "/collections?get_inactive=true&version_id=" + versionId, null);
+          client.call("GET", "/collections?get_inactive=true&version_id=" + versionId, null);
       if (found.isEmpty()) {
         throw new DefraException(
             ErrorCode.SCHEMA_NOT_FOUND,

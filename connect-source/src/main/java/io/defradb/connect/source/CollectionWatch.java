@@ -2,8 +2,6 @@ package io.defradb.connect.source;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.client.DefraClient;
-import io.defradb.connect.hubs.Hub;
-import io.defradb.connect.hubs.HubGroup;
 import io.defradb.connect.source.settings.CollectionSelector;
 import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.error.DefraException;
@@ -23,7 +21,7 @@ final class CollectionWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CollectionWatch.class);
   private static final Duration STOP_WAIT = Duration.ofSeconds(5);
 
-  private final List<DefraClient> clients;
+  private final DefraClient client;
   private final CollectionSelector choice;
   private final Duration every;
   private final Runnable onChange;
@@ -35,10 +33,7 @@ final class CollectionWatch implements AutoCloseable {
    * @param onChange called on the watch's thread
    */
   CollectionWatch(SourceSettings settings, Runnable onChange) {
-    this.clients =
-        settings.node().hasHubs()
-            ? new HubGroup(settings.node()).all().stream().map(Hub::probes).toList()
-            : List.of(settings.node().client(Clock.systemUTC()));
+    this.client = settings.node().client(Clock.systemUTC());
     this.choice = settings.choice();
     this.every = settings.discovery();
     this.onChange = onChange;
@@ -50,7 +45,7 @@ final class CollectionWatch implements AutoCloseable {
   List<String> refresh() throws InterruptedException {
     List<String> names = new ArrayList<>();
     try {
-      for (JsonNode collection : collections()) {
+      for (JsonNode collection : client.call("GET", "/collections", null)) {
         names.add(collection.path("schema").path("Name").asText());
       }
     } catch (DefraException e) {
@@ -66,18 +61,6 @@ final class CollectionWatch implements AutoCloseable {
       known = chosen;
     }
     return chosen;
-  }
-
-  /** Returns the collections of the first hub that responds. */
-  private JsonNode collections() throws InterruptedException {
-    for (DefraClient client : clients.subList(0, clients.size() - 1)) {
-      try {
-        return client.call("GET", "/collections", null);
-      } catch (DefraException e) {
-        LOG.debug("Requesting the collections from the next hub: {}", e.getMessage());
-      }
-    }
-    return clients.get(clients.size() - 1).call("GET", "/collections", null);
   }
 
   private synchronized List<String> known() {

@@ -2,13 +2,10 @@ package io.defradb.connect.source;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.client.DefraClient;
-import io.defradb.connect.hubs.Hub;
-import io.defradb.connect.hubs.HubGroup;
-import io.defradb.connect.hubs.ReplicationCheck;
 import io.defradb.connect.settings.ConfigErrors;
+import io.defradb.connect.settings.NodeSetting;
 import io.defradb.connect.settings.Version;
 import io.defradb.connect.source.settings.Guardrail;
-import io.defradb.connect.source.settings.HubGroups;
 import io.defradb.connect.source.settings.SourceConfigDef;
 import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.connect.source.settings.SourceValidation;
@@ -24,8 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
@@ -33,6 +28,7 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.ConnectorTransactionBoundaries;
 import org.apache.kafka.connect.source.ExactlyOnceSupport;
 import org.apache.kafka.connect.source.SourceConnector;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,7 +40,7 @@ public final class DefraSourceConnector extends SourceConnector {
   private static final Logger LOG = LoggerFactory.getLogger(DefraSourceConnector.class);
 
   private Map<String, String> given = Map.of();
-  private final Map<String, CollectionWatch> watches = new ConcurrentHashMap<>();
+  private @Nullable CollectionWatch watch;
 
   @Override
   public String version() {
@@ -54,13 +50,11 @@ public final class DefraSourceConnector extends SourceConnector {
   @Override
   public void start(Map<String, String> settings) {
     given = Map.copyOf(settings);
-    for (Map<String, String> group : HubGroups.of(given).values()) {
-      SourceSettings own = SourceSettings.of(group);
-      if (!own.choice().isFixed()) {
-        var begun = new CollectionWatch(own, context()::requestTaskReconfiguration);
-        begun.start();
-        watches.put(own.group(), begun);
-      }
+    SourceSettings own = SourceSettings.of(given);
+    if (!own.choice().isFixed()) {
+      var begun = new CollectionWatch(own, context()::requestTaskReconfiguration);
+      begun.start();
+      watch = begun;
     }
   }
 
@@ -72,12 +66,7 @@ public final class DefraSourceConnector extends SourceConnector {
   @Override
   public List<Map<String, String>> taskConfigs(int tasksMax) {
     SourceSettings own = SourceSettings.of(given);
-    Map<String, List<String>> byGroup = new HashMap<>();
-    HubGroups.of(given)
-        .keySet()
-        .forEach(group -> byGroup.put(group, withTopics(own, collections(own, group))));
-    Set<String> collections = new HashSet<>();
-    byGroup.values().forEach(collections::addAll);
+    List<String> collections = withTopics(own, collections(own));
     if (collections.isEmpty()) {
       LOG.warn("No matching collection on the node yet: no task is started");
     }
@@ -90,7 +79,7 @@ public final class DefraSourceConnector extends SourceConnector {
       }
       LOG.warn(text);
     }
-    return TaskShards.distribute(given, byGroup, own.shards(), tasksMax);
+    return TaskShards.distribute(given, collections, own.shards(), tasksMax);
   }
 
   /**
@@ -110,8 +99,8 @@ public final class DefraSourceConnector extends SourceConnector {
     return readable;
   }
 
-  private List<String> collections(SourceSettings own, String group) {
-    CollectionWatch looking = watches.get(group);
+  private List<String> collections(SourceSettings own) {
+    CollectionWatch looking = watch;
     try {
       return looking == null ? own.choice().of(List.of()) : looking.refresh();
     } catch (InterruptedException e) {
@@ -122,8 +111,11 @@ public final class DefraSourceConnector extends SourceConnector {
 
   @Override
   public void stop() {
-    watches.values().forEach(CollectionWatch::close);
-    watches.clear();
+    CollectionWatch running = watch;
+    watch = null;
+    if (running != null) {
+      running.close();
+    }
     given = Map.of();
   }
 
@@ -142,38 +134,19 @@ public final class DefraSourceConnector extends SourceConnector {
     settings.values().removeIf(Objects::isNull);
     Config config = super.validate(settings);
     if (SourceValidation.checkKeys(config, settings)) {
-      Set<String> collections = new TreeSet<>();
-      Map<String, String> keysByFeed = new HashMap<>();
-      for (Map<String, String> group : HubGroups.of(settings).values()) {
-        SourceSettings own = SourceSettings.of(group);
-        collections.addAll(own.choice().of(probe(config, own, keysByFeed)));
-      }
-      new UnsafeSettings(SourceSettings.of(settings), settings)
-          .report(config, List.copyOf(collections));
+      SourceSettings own = SourceSettings.of(settings);
+      List<String> collections = own.choice().of(probe(config, own));
+      new UnsafeSettings(own, settings).report(config, collections);
     }
     return config;
   }
 
   /** Checks the settings against the node; returns its collections, unless all are named. */
-  private static List<String> probe(
-      Config config, SourceSettings settings, Map<String, String> keysByFeed) {
+  private static List<String> probe(Config config, SourceSettings settings) {
     List<String> present = new ArrayList<>();
     try {
-      List<Hub> hubs =
-          settings.node().hasHubs() ? new HubGroup(settings.node()).probeAll() : List.of();
-      DefraClient client =
-          hubs.isEmpty() ? settings.node().client(Clock.systemUTC()) : hubs.get(0).client();
+      DefraClient client = settings.node().client(Clock.systemUTC());
       client.requireFeed();
-      String key = HubGroups.urlKey(settings.group());
-      for (String feed :
-          hubs.isEmpty()
-              ? List.of(client.changesInfo().path("feedId").asText())
-              : hubs.stream().map(Hub::feedId).distinct().toList()) {
-        String other = keysByFeed.putIfAbsent(feed, key);
-        if (other != null) {
-          ConfigErrors.add(config, key, "lists the same node as " + other);
-        }
-      }
       Set<String> fields = new HashSet<>();
       for (String collection : settings.collections()) {
         try {
@@ -197,13 +170,8 @@ public final class DefraSourceConnector extends SourceConnector {
       settings.guardrail().check(config, settings.choice().of(present).size());
       SourceValidation.checkFields(config, settings.filter(), fields);
       checkFilter(config, client, settings.filter().matching());
-      String fault = ReplicationCheck.fault(hubs, settings.choice().of(present));
-      if (fault != null) {
-        ConfigErrors.add(config, key, "cannot be used: " + fault);
-      }
     } catch (DefraException e) {
-      ConfigErrors.add(
-          config, HubGroups.urlKey(settings.group()), "cannot be used: " + e.getMessage());
+      ConfigErrors.add(config, NodeSetting.URL.key(), "cannot be used: " + e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ConnectException("interrupted", e);
@@ -258,7 +226,7 @@ public final class DefraSourceConnector extends SourceConnector {
   @Override
   public boolean alterOffsets(
       Map<String, String> settings, Map<Map<String, ?>, Map<String, ?>> offsets) {
-    OffsetRequest.check(settings, offsets);
+    OffsetRequest.check(SourceSettings.of(settings), offsets);
     return true;
   }
 }

@@ -42,12 +42,11 @@ final class FeedRetention {
     this.nanoTime = nanoTime;
   }
 
-  /** Returns whether the lease was due. */
-  boolean renewWhenDue() throws InterruptedException {
+  void renewWhenDue() throws InterruptedException {
     long now = nanoTime.getAsLong();
     Long last = renewedAt;
     if (last != null && now - last < EVERY.toNanos()) {
-      return false;
+      return;
     }
     renewedAt = now;
     String feedId = "";
@@ -59,13 +58,12 @@ final class FeedRetention {
       }
     }
     if (feedId.isEmpty()) {
-      return true;
+      return;
     }
     try {
       client.holdChanges(consumer, feedId, seq, HELD_FOR.toSeconds());
     } catch (DefraException e) {
       LOG.warn("Cannot renew feed retention for {} at seq {}: {}", consumer, seq, e.getMessage());
     }
-    return true;
   }
 }

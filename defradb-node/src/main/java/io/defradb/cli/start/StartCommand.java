@@ -69,7 +69,6 @@ public final class StartCommand {
           Setting.RELAYS,
           Setting.RELAY_SERVICE,
           Setting.RETRY_INTERVALS,
-          Setting.SIGN_WHOLE_COMMITS,
           Setting.STORE,
           Setting.SUBNET,
           Setting.SUBSCRIBE_USED,
@@ -106,8 +105,7 @@ public final class StartCommand {
                         Flag.text(
                                 "identity",
                                 "Identity that starts the node: a private key file or key in hex")
-                            .withShorthand('i'),
-                        Flag.text("join", "Token of a fleet to join, also in DEFRA_JOIN")))
+                            .withShorthand('i')))
                 .toArray(Flag[]::new));
   }
 
@@ -119,7 +117,6 @@ public final class StartCommand {
       printBanner(call.console().err());
     }
     NodeConfig config = NodeConfigs.of(settings, natives());
-    String joinToken = settings.joinToken().orElse(null);
     StartChecks.requireUsableFolder(config);
     List<String> warnings = StartWarnings.of(settings, config);
     boolean isFirst = settings.writeConfigFile();
@@ -129,7 +126,7 @@ public final class StartCommand {
     warnings.forEach(log::warn);
     endWithoutMemory(call.console().err());
     try (hook;
-        DefraNode node = DefraNode.start(config, joinToken)) {
+        DefraNode node = DefraNode.start(config)) {
       ReadyFile.create(call.console());
       hook.started(node);
       node.awaitStop();

@@ -43,21 +43,13 @@ public final class RequestExecution {
 
   private final ServerContext server;
   private final ReceivedRequest request;
-  private final boolean isLocal;
   private final Receiver receiver;
   private final ApiDeployment apiDeployment;
   private final RunningQuery query;
 
-  /**
-   * Creates the execution of a request.
-   *
-   * @param isLocal whether the connection comes from the node's machine
-   */
-  public RequestExecution(
-      ServerContext server, ReceivedRequest request, boolean isLocal, Receiver receiver) {
+  public RequestExecution(ServerContext server, ReceivedRequest request, Receiver receiver) {
     this.server = server;
     this.request = request;
-    this.isLocal = isLocal;
     this.receiver = receiver;
     this.apiDeployment = server.served().get();
     this.query = new RunningQuery(server, apiDeployment);
@@ -292,7 +284,7 @@ public final class RequestExecution {
     }
     var call =
         new HttpCall(
-            request.asCallRequest(isLocal),
+            request.asCallRequest(),
             match.parameters(),
             admission.caller(),
             admission.mayChange(),

@@ -111,13 +111,12 @@ public record ReceivedRequest(
   /**
    * Returns the request as endpoints see it, with the body in UTF-8.
    *
-   * @param isLocal whether the connection comes from the node's machine
    * @throws DefraException the body or a parameter is in another encoding
    */
-  public HttpCall.Request asCallRequest(boolean isLocal) {
+  public HttpCall.Request asCallRequest() {
     try {
       byte[] text = TextEncoding.toUtf8(body);
-      return new HttpCall.Request(method(), path(), query(), this::header, text, isLocal);
+      return new HttpCall.Request(method(), path(), query(), this::header, text);
     } catch (MalformedTextException e) {
       throw new DefraException(ErrorCode.INVALID_ARGUMENT, "cannot read the request body", e);
     }

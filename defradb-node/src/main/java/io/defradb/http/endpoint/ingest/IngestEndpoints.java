@@ -15,7 +15,6 @@ public final class IngestEndpoints {
     return List.of(
         new ApplyBatchEndpoint(ingest),
         new ListPositionsEndpoint(ingest),
-        new MovePositionEndpoint(ingest),
         new ForgetPositionEndpoint(ingest));
   }
 }

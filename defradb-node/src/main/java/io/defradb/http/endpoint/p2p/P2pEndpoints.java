@@ -42,9 +42,8 @@ public final class P2pEndpoints {
     return Stream.of(
             PeerRoutes.all(),
             ReplicatorRoutes.all(),
-            SubscriptionRoutes.of(
-                "/p2p/collections", "collections", Replication::collections, true),
-            SubscriptionRoutes.of("/p2p/documents", "documents", Replication::documents, false),
+            SubscriptionRoutes.of("/p2p/collections", "collections", Replication::collections),
+            SubscriptionRoutes.of("/p2p/documents", "documents", Replication::documents),
             SyncRoute.all(),
             FetchRoute.all(),
             DigestRoutes.all())

@@ -14,14 +14,10 @@ import org.jspecify.annotations.Nullable;
  * transactions.
  *
  * @param granted called with the collection and the document
- * @param revoked called with the collection and the document
  * @param changed called when a relationship is added or removed
  */
 record LoggedAccess(
-    DocumentAccess access,
-    BiConsumer<CollectionVersion, DocId> granted,
-    BiConsumer<CollectionVersion, DocId> revoked,
-    Runnable changed)
+    DocumentAccess access, BiConsumer<CollectionVersion, DocId> granted, Runnable changed)
     implements DocumentAccess {
   @Override
   public boolean isAllowed(
@@ -74,9 +70,7 @@ record LoggedAccess(
   public boolean removeRelationship(
       Principal requester, CollectionVersion collection, Relationship relationship) {
     changed.run();
-    boolean hasExisted = access.removeRelationship(requester, collection, relationship);
-    revoked.accept(collection, new DocId(relationship.docId()));
-    return hasExisted;
+    return access.removeRelationship(requester, collection, relationship);
   }
 
   @Override

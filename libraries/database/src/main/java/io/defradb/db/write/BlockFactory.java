@@ -27,7 +27,6 @@ public final class BlockFactory {
   private final @Nullable String did;
   private final Bytes identity;
   private final String type;
-  private volatile boolean signsFields = true;
 
   /**
    * Prepares the signing of blocks.
@@ -47,16 +46,6 @@ public final class BlockFactory {
    */
   public IdleCoreExecutor idleCores() {
     return idleCoreExecutor;
-  }
-
-  /** See {@link io.defradb.db.Database#signWholeCommits}. */
-  public void signWholeCommits(boolean isWhole) {
-    signsFields = !isWhole;
-  }
-
-  /** Returns whether mutations sign the first block of each field in addition to the commit. */
-  boolean signsFields() {
-    return signsFields;
   }
 
   /** Returns the signer's DID, or {@code null} if blocks are not signed. */

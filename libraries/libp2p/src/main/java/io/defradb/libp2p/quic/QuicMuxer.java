@@ -49,8 +49,7 @@ final class QuicMuxer implements Muxer {
   private final KeepAlive keepAlive = new KeepAlive(this);
   private final UnreadEstimate unread;
   private long passedOnBytes;
-  private long sentBytes;
-  private long receivedBytes;
+  private long meteredBytes;
   private int inboundCount;
   private int resetCount;
   private boolean isStarted;
@@ -82,12 +81,9 @@ final class QuicMuxer implements Muxer {
   private void measure() {
     QuicConnectionStats stats = end == null ? channel.collectStats().getNow() : null;
     if (stats != null) {
-      long sent = stats.sentBytes() - sentBytes;
-      long received = stats.recvBytes() - receivedBytes;
-      link.meter().transferred(sent + received);
-      link.meter().count(sent, received);
-      sentBytes += sent;
-      receivedBytes += received;
+      long bytes = stats.recvBytes() + stats.sentBytes();
+      link.meter().transferred(bytes - meteredBytes);
+      meteredBytes = bytes;
       link.loop().schedule(METER_INTERVAL, this::measure);
     }
   }

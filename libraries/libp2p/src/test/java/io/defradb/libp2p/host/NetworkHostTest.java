@@ -265,8 +265,7 @@ class NetworkHostTest {
     hosts.await(one.connect(MemoryHosts.addresses(two)));
     hosts.network().schedule().runFor(Duration.ofSeconds(1));
     hosts.network().part("one", "two");
-    BooleanSupplier isEnded = () -> one.connections().isEmpty() && two.connections().isEmpty();
-    assertThat(hosts.network().schedule().runUntil(isEnded, Duration.ofSeconds(86))).isTrue();
+    runUntil(() -> one.connections().isEmpty() && two.connections().isEmpty());
   }
 
   @Test

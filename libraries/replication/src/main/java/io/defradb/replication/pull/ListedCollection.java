@@ -1,5 +1,6 @@
 package io.defradb.replication.pull;
 
+import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.DocumentFilter;
 import io.defradb.db.log.LogEntry;
@@ -7,7 +8,6 @@ import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.digest.ChainHeads;
 import io.defradb.replication.replicator.DocumentMatcher;
-import io.defradb.replication.scope.Scope;
 import io.defradb.schema.CollectionVersion;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,7 +24,6 @@ final class ListedCollection {
 
   private final Transaction transaction;
   private final CollectionVersion collection;
-  private final Scope scope;
   private final Predicate<DocId> isVisible;
   private final Map<String, DocumentFilter.Test> filters;
   private final Map<DocId, ChainHeads> matching = new LinkedHashMap<>();
@@ -35,12 +34,10 @@ final class ListedCollection {
   ListedCollection(
       Transaction transaction,
       CollectionVersion collection,
-      Scope scope,
       Predicate<DocId> isVisible,
       Map<String, DocumentFilter.Test> filters) {
     this.transaction = transaction;
     this.collection = collection;
-    this.scope = scope;
     this.isVisible = isVisible;
     this.filters = filters;
   }
@@ -62,7 +59,7 @@ final class ListedCollection {
                 return false;
               }
               if (isVisible.test(docId) && matches(docId)) {
-                add(matching, docId, scope.sharedHeads(docId, heads), budget);
+                add(matching, docId, heads, budget);
               }
               return true;
             });
@@ -91,7 +88,7 @@ final class ListedCollection {
     } else if (!matching.containsKey(docId) && isVisible.test(docId)) {
       if (matches(docId)) {
         add(matching, docId, heads(docId), budget);
-      } else if (concernsFormerMatch(entry) && entry.seq() <= scope.lastSharedSeq(docId)) {
+      } else if (concernsFormerMatch(entry)) {
         add(others, docId, heads(docId), budget);
       }
     }
@@ -113,10 +110,7 @@ final class ListedCollection {
 
   /** Adds the commits of a branchable collection itself, which name all its documents. */
   private void addOwnChain(PageBudget budget) {
-    if (collection.isBranchable()
-        && filters.isEmpty()
-        && scope.isWhole()
-        && isVisible.test(ChainHeads.COLLECTION)) {
+    if (collection.isBranchable() && filters.isEmpty() && isVisible.test(ChainHeads.COLLECTION)) {
       add(
           matching,
           ChainHeads.COLLECTION,
@@ -136,7 +130,7 @@ final class ListedCollection {
     return transaction
         .commits()
         .tip(collection, docId)
-        .map(tip -> scope.sharedHeads(docId, tip.heads()))
+        .map(CommitReader.Tip::heads)
         .orElse(List.of());
   }
 

@@ -41,8 +41,7 @@ public record PullPage(Start start, Bytes position, boolean isMore, List<Part> p
       String error,
       List<ChainHeads> matching,
       List<ChainHeads> others) {
-    /** Returns whether the part names no document. */
-    public boolean isEmpty() {
+    boolean isEmpty() {
       return matching.isEmpty() && others.isEmpty();
     }
   }

@@ -4,7 +4,6 @@ import io.defradb.acp.Principal;
 import io.defradb.dag.BlockCodec;
 import io.defradb.db.Database;
 import io.defradb.db.merge.MergeQueue;
-import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
@@ -17,12 +16,10 @@ import io.defradb.replication.subdag.SubDags;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Handles a commit that a peer pushes or announces: fetches its missing ancestors and other linked
@@ -41,8 +38,6 @@ public final class PushLogReceiver {
   private final UnauthorizedCommits unauthorized = new UnauthorizedCommits(System::nanoTime);
   private final ReceivedProblems problems;
   private final IncomingCommits incoming;
-  private final DagFetch.Services fetching;
-  private final BundleIntake bundles;
   private final CommitRetries retries;
 
   /**
@@ -82,12 +77,12 @@ public final class PushLogReceiver {
     var roundRobin = new RetryRoundRobin(merges);
     var peerMerges = new PeerMerges(merges, proof, unauthorized);
     var encrypted = new EncryptedCommits(merges, peerMerges, roundRobin, keys, workers);
-    this.fetching =
+    var fetching =
         new DagFetch.Services(database, subDags, workers, new FetchMemoryBudget(cidsMax));
-    var services =
-        new IncomingCommit.Services(fetching, exchange, merges, peerMerges, encrypted, problems);
-    this.incoming = new IncomingCommits(services);
-    this.bundles = new BundleIntake(services);
+    this.incoming =
+        new IncomingCommits(
+            new IncomingCommit.Services(
+                fetching, exchange, merges, peerMerges, encrypted, problems));
     this.retries = new CommitRetries(incoming, merges, roundRobin, encrypted, workers);
   }
 
@@ -141,27 +136,8 @@ public final class PushLogReceiver {
    *     documents in every way, else {@link Principal#ANONYMOUS}
    */
   public HeadFetcher fetcher(Principal assumedAuthor) {
-    return new HeadFetcher() {
-      @Override
-      public CompletionStage<Void> fetchAndMerge(
-          String collectionId, @Nullable DocId docId, Cid head, PeerId from, List<Cid> below) {
-        return fetch(
-            new ReportedCommit(collectionId, docId, head, from, assumedAuthor), from, below);
-      }
-
-      @Override
-      public CompletionStage<Set<Cid>> fetchAndMergeAll(
-          String collectionId, Map<Cid, DocId> heads, PeerId from) {
-        return heads.size() > 1 && subDags.isSupportedBy(from)
-            ? new BundleFetch(fetching, bundles, from, assumedAuthor).run(collectionId, heads)
-            : CompletableFuture.completedFuture(Set.of());
-      }
-    };
-  }
-
-  /** Returns the entry point for many commits that arrive with their blocks. */
-  public BundleIntake bundles() {
-    return bundles;
+    return (collectionId, docId, head, from, below) ->
+        fetch(new ReportedCommit(collectionId, docId, head, from, assumedAuthor), from, below);
   }
 
   private CompletionStage<Void> fetch(ReportedCommit reportedCommit, PeerId from, List<Cid> below) {
@@ -195,9 +171,9 @@ public final class PushLogReceiver {
     return incoming.overloadRejections();
   }
 
-  /** Returns the number of commits rejected because their signers or senders lack rights. */
+  /** Returns the number of commits rejected because their signers may not change the document. */
   public long countUnauthorizedCommits() {
-    return unauthorized.count() + merges.deliveries().countRejections();
+    return unauthorized.count();
   }
 
   /** Returns the number of received commits that cannot be applied yet. Reads the store. */

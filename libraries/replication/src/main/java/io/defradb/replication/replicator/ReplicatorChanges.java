@@ -82,8 +82,7 @@ final class ReplicatorChanges {
         backfill,
         known.isTrusted(),
         known.reader(),
-        known.filters(),
-        known.ahead());
+        known.filters());
   }
 
   static ReplicatorState removed(
@@ -114,7 +113,6 @@ final class ReplicatorChanges {
         backfill,
         known.isTrusted(),
         known.reader(),
-        filters,
-        known.ahead());
+        filters);
   }
 }

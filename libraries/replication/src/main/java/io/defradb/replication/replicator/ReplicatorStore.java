@@ -159,7 +159,6 @@ final class ReplicatorStore {
         List.of(
             pendingPrefix(peer),
             rejectedPrefix(peer),
-            PushedScopes.prefix(peer),
             ProblemStore.unshownPrefix(peer),
             ProblemStore.listedPrefix(peer))) {
       local

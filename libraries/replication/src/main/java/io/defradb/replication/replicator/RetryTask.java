@@ -54,9 +54,6 @@ final class RetryTask {
   private boolean isRunning;
   private boolean isStopped;
 
-  /** Whether names may have become pending since the running round has read them. */
-  private boolean isWoken;
-
   private EventLoop.@Nullable Timer timer;
 
   /** Whether the timer waits for postponed names only, so that new ones need not wait for it. */
@@ -91,7 +88,6 @@ final class RetryTask {
   /** Pushes the pending names, unless that is already running or scheduled. */
   void wake() {
     synchronized (this) {
-      isWoken = true;
       if (isRunning || isStopped || timer != null) {
         return;
       }
@@ -202,7 +198,6 @@ final class RetryTask {
     synchronized (pendingLock) {
       synchronized (this) {
         failedMeanwhile.clear();
-        isWoken = false;
         List<String> waiting = List.copyOf(urgent);
         urgent.clear();
         if (!waiting.isEmpty() && !backoff.left().isZero()) {
@@ -305,7 +300,7 @@ final class RetryTask {
     Duration postponed = retryQueue.postponed();
     synchronized (this) {
       isRunning = false;
-      if (timer == null && (isWoken || !failedMeanwhile.isEmpty())) {
+      if (timer == null && !failedMeanwhile.isEmpty()) {
         await(pace.initialDelay());
       } else if (timer == null && postponed != null) {
         await(postponed);

@@ -1,11 +1,12 @@
 package io.defradb.replication.service;
 
 import io.defradb.db.Database;
+import io.defradb.graphql.GraphqlParser;
+import io.defradb.graphql.execution.JsonFilters;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.PeerStatus;
 import io.defradb.replication.access.PeerIdentities;
-import io.defradb.replication.batch.BatchSender;
 import io.defradb.replication.clone.ClonedPeers;
 import io.defradb.replication.pull.PageReader;
 import io.defradb.replication.pull.PullServer;
@@ -17,6 +18,7 @@ import io.defradb.replication.replicator.Replicators;
 import io.defradb.replication.restore.CommitRecovery;
 import io.defradb.replication.restore.CommitReturn;
 import io.defradb.replication.restore.SignedHeads;
+import io.defradb.v019.json.JsonBody;
 import java.util.List;
 import java.util.concurrent.Executor;
 
@@ -31,7 +33,7 @@ final class PushingServices implements AutoCloseable {
   final CommitRecovery recovery;
   final ClonedPeers clones;
   private final PeerIdentities identities;
-  final PullServer pullServer;
+  private final PullServer pullServer;
 
   PushingServices(
       PeerContext context,
@@ -54,11 +56,10 @@ final class PushingServices implements AutoCloseable {
             blocks.requestTracker,
             gossip.heads,
             identities,
-            receiving.unshown,
-            blocks.scopes,
-            new BatchSender(host, blocks.pacer),
-            blocks.pacer);
-    filters = blocks.filters;
+            receiving.unshown);
+    var json = new JsonFilters(new GraphqlParser());
+    filters =
+        (collection, filter, catalog) -> json.compile(collection, JsonBody.parse(filter), catalog);
     replicators =
         new Replicators(
             database,
@@ -75,15 +76,14 @@ final class PushingServices implements AutoCloseable {
             host,
             replicators,
             receiving.sentCommits,
-            new SignedHeads(
-                database, blocks.scopes, gossip.heads, blocks.bitswap, replicators, did, workers),
+            new SignedHeads(database, gossip.heads, blocks.bitswap, replicators, did, workers),
             new CommitReturn(database, receiving.documentSync, replicators, did, workers),
             workers);
     host.listen(recovery);
     pullServer =
         new PullServer(
             host,
-            new PageReader(database, blocks.scopes, filters, blocks.pacer),
+            new PageReader(database, context.sharing(), filters),
             context.events(),
             identities::prove,
             workers);

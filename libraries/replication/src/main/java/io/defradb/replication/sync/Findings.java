@@ -51,14 +51,13 @@ final class Findings {
                 collection -> checkLocal(transaction, collection),
                 () ->
                     problems.add(
-                        state.problems.of(
+                        state.problem(
                             MISSING,
                             name,
                             "",
                             typeFailures.getOrDefault(
                                 name,
-                                "this database lacks the type, and the peer does not provide it."
-                                    + " Correct the name, or add the type"))));
+                                "this database lacks the type, and the peer does not provide it. Correct the name, or add the type"))));
       }
     }
   }
@@ -69,18 +68,16 @@ final class Findings {
         .scanUnshownFields(
             collection,
             field -> {
-              warnings.add(
-                  state.problems.of(new CommitProblems(transaction, collection).of(field)));
+              warnings.add(state.problem(new CommitProblems(transaction, collection).of(field)));
               return false;
             });
     if (collection.policy() != null) {
       warnings.add(
-          state.problems.of(
+          state.problem(
               "protected_collection",
               collection.name(),
               "",
-              "the collection has a policy: each side receives only the documents that its identity"
-                  + " may read"));
+              "the collection has a policy: each side receives only the documents that its identity may read"));
     }
   }
 
@@ -90,15 +87,15 @@ final class Findings {
     String typeFailure = typeFailures.get(name);
     if (!part.error().isEmpty()) {
       problems.add(
-          state.problems.of(
+          state.problem(
               "invalid_filter", name, "", "the peer cannot use the filter: " + part.error()));
     } else if (context.isPushed(collection) && !part.isAccepted()
         || !context.pullFilter(collection).isEmpty() && !part.isListed()) {
       unshared.add(
-          state.problems.of(
+          state.problem(
               MISSING, name, "", typeFailure == null ? describeUnshared(name, part) : typeFailure));
     } else if (typeFailure != null) {
-      warnings.add(state.problems.of("types_not_updated", name, "", typeFailure));
+      warnings.add(state.problem("types_not_updated", name, "", typeFailure));
     }
   }
 
@@ -106,11 +103,10 @@ final class Findings {
     if (part.isAccepted() || part.isListed()) {
       return "the peer does not " + (part.isAccepted() ? "push" : "pull") + " the collection";
     }
-    return "the peer lacks this type, or does not sync it. On a node, run `defradb client schema"
-        + " pull -c "
+    return "the peer lacks this type, or does not sync it. On a node, run `defradb client schema pull -c "
         + name
         + " "
-        + context.links().host().id()
+        + context.services().host().id()
         + "`";
   }
 }

@@ -11,9 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +41,7 @@ final class NamedPeer implements PeerRole {
 
   @Override
   public Connection connect(LinkState state) throws InterruptedException {
-    Host host = context.links().host();
+    Host host = context.services().host();
     PeerId known = id;
     Connection connection =
         state.signal.join(
@@ -53,7 +50,7 @@ final class NamedPeer implements PeerRole {
                 : host.connect(address));
     if (!connection.remotePeer().equals(known)) {
       if (known != null) {
-        context.links().replicators().suspend(known);
+        context.services().replicators().suspend(known);
       }
       context.store().setPeerAt(address, connection.remotePeer());
       id = connection.remotePeer();
@@ -72,10 +69,10 @@ final class NamedPeer implements PeerRole {
   }
 
   @Override
-  public CompletionStage<Map<String, String>> updateTypes(Executor steps) {
+  public Map<String, String> updateTypes(LinkState state) throws InterruptedException {
     return providesTypes
-        ? new PeerTypes(context, steps, Objects.requireNonNull(id)).adopt()
-        : CompletableFuture.completedFuture(Map.of());
+        ? new PeerTypes(context, state, Objects.requireNonNull(id)).adopt()
+        : Map.of();
   }
 
   @Override
@@ -85,11 +82,11 @@ final class NamedPeer implements PeerRole {
       return;
     }
     PeerId peer = Objects.requireNonNull(id);
-    context.links().replicators().removeIf(peer, collectionId -> !ids.contains(collectionId));
+    context.services().replicators().removeIf(peer, collectionId -> !ids.contains(collectionId));
     Map<String, String> filters = new HashMap<>(context.settings().pushed());
     filters.keySet().retainAll(collections.stream().map(CollectionVersion::name).toList());
     if (!filters.isEmpty()) {
-      context.links().push(addresses(peer), filters);
+      context.services().push(addresses(peer), filters);
     }
     pushed = ids;
   }

@@ -6,8 +6,6 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.logging.Loggers;
-import io.defradb.replication.follow.RetryTimer;
 import io.defradb.replication.problem.PushFailures;
 import io.defradb.replication.pull.PullServer;
 import io.defradb.replication.rpc.RpcServer;
@@ -16,14 +14,13 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The thread that keeps one peer in sync: it connects, runs a session, and starts again after a
  * failure.
  */
 final class PeerLink {
-  private static final Logger LOG = Loggers.get("net");
   private static final Duration IDENTIFY_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
@@ -36,14 +33,13 @@ final class PeerLink {
   final LinkState state;
   final PeerRole role;
   private final SyncContext context;
-  private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
-  private final RetryTimer retries;
+  private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
+  private final RetryTimer retries = new RetryTimer();
 
   PeerLink(SyncContext context, String name, PeerRole role) {
     this.context = context;
     this.role = role;
-    this.state = new LinkState(name, context);
-    this.retries = new RetryTimer(context.links());
+    this.state = new LinkState(name, context.changes());
   }
 
   void start() {
@@ -62,7 +58,7 @@ final class PeerLink {
     } catch (CancellationException | InterruptedException stopped) {
       state.signal.close();
     } finally {
-      ended.complete(true);
+      ended.complete(null);
     }
   }
 
@@ -71,12 +67,12 @@ final class PeerLink {
       exchange(role.connect(state));
     } catch (RuntimeException failure) {
       state.signal.await(() -> !isConnected(), DISCONNECT_TIME);
-      boolean isConnected = isConnected();
-      if (role.isNamed() || isConnected) {
+      if (role.isNamed() || isConnected()) {
+        boolean isConnected = isConnected();
         SyncProblem problem =
             isConnected
-                ? state.problems.of("pull_failed", "", "", String.valueOf(failure.getMessage()))
-                : state.problems.of(PushFailures.ofConnection(failure));
+                ? state.problem("pull_failed", "", "", String.valueOf(failure.getMessage()))
+                : state.problem(PushFailures.ofConnection(failure));
         state.publish(
             new LinkState.Report(
                 isConnected, false, List.of(problem), List.of(), state.report().unmerged()));
@@ -109,28 +105,18 @@ final class PeerLink {
       if (connection.isLimited() || System.nanoTime() - start > STABLE.toNanos()) {
         retries.reset();
       }
-      session.end();
     }
     throw new DefraException(ErrorCode.PEER_CLOSED, "the connection was closed");
   }
 
   boolean isConnected() {
     PeerId id = role.id();
-    return id != null && context.links().host().isConnected(id);
+    return id != null && context.services().host().isConnected(id);
   }
 
-  /**
-   * Stops the link, and waits until its thread has stopped using the database. The workers, which
-   * run its other steps, are awaited when the services close.
-   */
+  /** Stops the thread, and waits until it has stopped using the database. */
   void stop() {
     state.signal.close();
-    state.tasks.close();
-    if (!ended.completeOnTimeout(false, STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS).join()) {
-      LOG.atWarn()
-          .addKeyValue("Peer", state.problems.peer())
-          .addKeyValue("Timeout", STOP_TIMEOUT)
-          .log("The sync with a peer did not stop in time, and may still use the database");
-    }
+    ended.completeOnTimeout(null, STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
   }
 }

@@ -12,7 +12,6 @@ import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
-import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.pushlog.BundledBlocks;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.schema.CollectionVersion;
@@ -29,8 +28,7 @@ import org.slf4j.Logger;
 /**
  * Publishes this node's new commits to subscribing peers on the pub/sub topics of their document
  * and collection. It reads the log, so only stored commits are announced; those of other nodes are
- * not repeated. Best effort: commits made while no peer is connected are skipped. While rights are
- * enforced, {@link DirectAnnouncements} takes the place of gossip.
+ * not repeated. Best effort: commits made while no peer is connected are skipped.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // announcements are best effort
 public final class CommitAnnouncer implements AutoCloseable {
@@ -46,7 +44,6 @@ public final class CommitAnnouncer implements AutoCloseable {
   private final Executor workers;
   private final ConnectedSubscribers connectedSubscribers;
   private final SubscriberNotifier subscriberNotifier;
-  private final DirectAnnouncements direct;
   private final EventLoop loop;
   private final AnnouncementThrottle throttle = new AnnouncementThrottle();
   private final EventBus.Subscription subscription;
@@ -83,7 +80,6 @@ public final class CommitAnnouncer implements AutoCloseable {
     this.workers = workers;
     this.loop = loop;
     this.connectedSubscribers = connectedSubscribers;
-    this.direct = new DirectAnnouncements(database, topics, self, connectedSubscribers, workers);
     this.subscriberNotifier = new SubscriberNotifier(topics, connectedSubscribers, loop);
     try (Transaction transaction = database.begin(true)) {
       this.seen = transaction.log().newestSeq();
@@ -142,18 +138,13 @@ public final class CommitAnnouncer implements AutoCloseable {
 
   private void run() {
     List<Announcement> batch = new ArrayList<>();
-    List<DirectAnnouncements.Change> changes = new ArrayList<>();
-    boolean isRead = read(batch, changes);
-    if (connectedSubscribers.scopes().isEnforced()) {
-      batch.clear();
-    }
+    boolean isRead = read(batch);
     var published = new CompletableFuture<?>[batch.size()];
     for (int i = 0; i < published.length; i++) {
       Announcement one = batch.get(i);
       published[i] = topics.publish(one.id, one.message, one.isRecipient).toCompletableFuture();
     }
-    CompletableFuture<Void> all = CompletableFuture.allOf(published);
-    (changes.isEmpty() ? all : all.thenCompose(done -> direct.announce(changes)))
+    CompletableFuture.allOf(published)
         .whenComplete(
             (done, failure) -> {
               isRunning.set(false);
@@ -166,12 +157,12 @@ public final class CommitAnnouncer implements AutoCloseable {
   }
 
   /** Collects the commits to announce and returns whether they could be read. */
-  private boolean read(List<Announcement> batch, List<DirectAnnouncements.Change> changes) {
+  private boolean read(List<Announcement> batch) {
     try {
       if (isDue.getAndSet(false)) {
         throttle.takeDue(loop.nanoTime()).forEach(log -> announceHeldBack(log, batch));
       }
-      readLog(batch, changes);
+      readLog(batch);
       awaitDue();
       return true;
     } catch (RuntimeException failure) {
@@ -180,7 +171,7 @@ public final class CommitAnnouncer implements AutoCloseable {
     }
   }
 
-  private void readLog(List<Announcement> batch, List<DirectAnnouncements.Change> changes) {
+  private void readLog(List<Announcement> batch) {
     if (skipUnheard()) {
       return;
     }
@@ -192,12 +183,7 @@ public final class CommitAnnouncer implements AutoCloseable {
           break;
         }
         seen = entry.seq(); // even if it cannot be announced
-        if (connectedSubscribers.scopes().isEnforced()) {
-          changes.add(
-              new DirectAnnouncements.Change(LoggedCollection.id(transaction, entry), entry));
-        } else {
-          announce(transaction, entry, batch);
-        }
+        announce(transaction, entry, batch);
       }
     }
   }
@@ -268,7 +254,7 @@ public final class CommitAnnouncer implements AutoCloseable {
   }
 
   /** Returns the commit to announce, or the heads of a document to which an actor gained access. */
-  static List<Cid> commitsOf(LogEntry entry) {
+  private static List<Cid> commitsOf(LogEntry entry) {
     Cid cid = entry.cid();
     return switch (entry.kind()) {
       case DOCUMENT, COLLECTION -> cid == null ? List.of() : List.of(cid);

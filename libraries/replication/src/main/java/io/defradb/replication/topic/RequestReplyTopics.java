@@ -7,7 +7,6 @@ import io.defradb.libp2p.protocol.gossipsub.PubSub;
 import io.defradb.libp2p.protocol.gossipsub.TopicMessage;
 import io.defradb.libp2p.protocol.gossipsub.Validator;
 import io.defradb.multiformats.Bytes;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -164,11 +163,6 @@ public final class RequestReplyTopics implements AutoCloseable {
     return pubSub.peers(topic);
   }
 
-  /** See {@link PubSub#subscribers}. */
-  CompletionStage<Map<String, Set<PeerId>>> subscribers(Collection<String> topics) {
-    return pubSub.subscribers(topics);
-  }
-
   /** Returns the number of requests dropped because too many were being handled. */
   public long unanswered() {
     return unanswered.sum();
@@ -191,11 +185,7 @@ public final class RequestReplyTopics implements AutoCloseable {
                     ? new TopicResponse(id, "", data)
                     : new TopicResponse(id, text(failure), Bytes.EMPTY))
         .thenCompose(
-            response ->
-                publish(
-                    responses(message.topic(), message.sender()),
-                    response.encode(),
-                    message.sender()::equals));
+            response -> publish(responses(message.topic(), message.sender()), response.encode()));
   }
 
   /** Passes a message to its handler. Returns empty if too many are being handled. */

@@ -3,7 +3,6 @@ package io.defradb.replication.topic;
 import io.defradb.db.LocalState;
 import io.defradb.db.LocalState.Space;
 import io.defradb.multiformats.Bytes;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -11,7 +10,7 @@ import java.util.List;
  * peers, so that the subscriptions survive a restart.
  *
  * <pre>
- * 'c' | collection ID text -> 01, or 02 for new changes only
+ * 'c' | collection ID text -> 01
  * 'd' | DocID text         -> 01
  * </pre>
  */
@@ -20,7 +19,6 @@ enum TopicStore {
   DOCUMENTS('d');
 
   private static final byte[] SUBSCRIBED = {1};
-  private static final byte[] NEW_ONLY = {2};
 
   private final char kind;
 
@@ -30,14 +28,6 @@ enum TopicStore {
 
   void put(LocalState local, String id) {
     local.put(Space.SUBSCRIPTION, key(id), SUBSCRIBED.clone());
-  }
-
-  void putNewOnly(LocalState local, String id) {
-    local.put(Space.SUBSCRIPTION, key(id), NEW_ONLY.clone());
-  }
-
-  boolean isNewOnly(LocalState local, String id) {
-    return Arrays.equals(local.get(Space.SUBSCRIPTION, key(id)), NEW_ONLY);
   }
 
   void remove(LocalState local, String id) {

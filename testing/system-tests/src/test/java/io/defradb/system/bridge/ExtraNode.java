@@ -49,8 +49,8 @@ final class ExtraNode implements AutoCloseable {
   }
 
   /** Starts a node that other nodes can reach. */
-  static ExtraNode startPeer(TestCluster testCluster, String... options) throws Exception {
-    var node = new ExtraNode(testCluster, Map.of(), true, options);
+  static ExtraNode startPeer(TestCluster testCluster) throws Exception {
+    var node = new ExtraNode(testCluster, Map.of(), true);
     node.start();
     return node;
   }

@@ -79,10 +79,6 @@ final class OwnNode implements AutoCloseable {
     }
   }
 
-  void kill() throws InterruptedException {
-    process.kill();
-  }
-
   void stop() {
     process.close();
   }

@@ -32,7 +32,6 @@ class ArchitectureTest {
           "cli",
           "node",
           "http",
-          "fleet",
           "replication",
           "embedded",
           "ddl",
@@ -127,7 +126,6 @@ class ArchitectureTest {
         "io.defradb.ddl..",
         "io.defradb.graphql.execution",
         "io.defradb.graphql.view",
-        "io.defradb.fleet.rollout",
         "io.defradb.replication.service");
   }
 
@@ -166,7 +164,7 @@ class ArchitectureTest {
   @Test
   void thePackagesInsideALayerHaveNoCycles() {
     for (String layer :
-        List.of("query", "db", "http", "graphql", "schema", "libp2p", "replication", "fleet")) {
+        List.of("query", "db", "http", "graphql", "schema", "libp2p", "replication")) {
       SlicesRuleDefinition.slices()
           .matching("io.defradb." + layer + ".(*)..")
           .should()

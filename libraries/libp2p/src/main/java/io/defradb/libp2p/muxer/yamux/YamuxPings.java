@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends keep-alive pings on a silent yamux session, to detect a dead connection and to measure the
- * round-trip time. On a slow link the response may be queued behind other data, so any received
+ * Sends periodic keep-alive pings on a yamux session, to detect a dead connection and to measure
+ * the round-trip time. On a slow link the response may be queued behind other data, so any received
  * data counts as a sign of life, also a part of an encrypted record. While this side sends, the
  * responses to {@link YamuxReceipts} arrive.
  */
@@ -29,17 +29,11 @@ final class YamuxPings {
   private boolean isResponsePending;
   private long roundTripNanos;
 
-  YamuxPings(
-      YamuxSession session,
-      EventLoop loop,
-      TransferMeter meter,
-      YamuxSettings settings,
-      boolean isDialer) {
+  YamuxPings(YamuxSession session, EventLoop loop, TransferMeter meter, YamuxSettings settings) {
     this.session = session;
     this.loop = loop;
     this.meter = meter;
-    // The listener waits longer, so that the ping of the dialer serves both sides.
-    this.interval = settings.pingInterval().multipliedBy(isDialer ? 4 : 5).dividedBy(4);
+    this.interval = settings.pingInterval();
     this.timeout = settings.pingLimit();
   }
 
@@ -56,22 +50,9 @@ final class YamuxPings {
     timer = loop.schedule(timeout, this::checkTimeout);
   }
 
-  private Duration silence() {
-    Duration sinceFrame = Duration.ofNanos(loop.nanoTime() - lastDataNanos);
-    return Collections.min(List.of(sinceFrame, meter.sinceReceived()));
-  }
-
-  private void pingIfSilent() {
-    Duration silence = silence();
-    if (silence.compareTo(interval) < 0) {
-      timer = loop.schedule(interval.minus(silence), this::pingIfSilent);
-    } else {
-      sendPing();
-    }
-  }
-
   private void checkTimeout() {
-    Duration silence = silence();
+    Duration sinceFrame = Duration.ofNanos(loop.nanoTime() - lastDataNanos);
+    Duration silence = Collections.min(List.of(sinceFrame, meter.sinceReceived()));
     if (silence.compareTo(timeout) < 0) {
       timer = loop.schedule(timeout.minus(silence), this::checkTimeout);
     } else {
@@ -93,7 +74,7 @@ final class YamuxPings {
     long elapsedNanos = Math.max(1, loop.nanoTime() - sentNanos);
     roundTripNanos = roundTripNanos == 0 ? elapsedNanos : (roundTripNanos + elapsedNanos) / 2;
     stop();
-    timer = loop.schedule(interval, this::pingIfSilent);
+    timer = loop.schedule(interval, this::sendPing);
   }
 
   long roundTripNanos() {

@@ -1,6 +1,5 @@
-package io.defradb.replication.follow;
+package io.defradb.replication.sync;
 
-import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.replication.digest.ChainHeads;
@@ -13,21 +12,20 @@ import java.util.List;
  * Reads the IDs of a collection's documents page by page, also of deleted documents. Not
  * thread-safe.
  */
-public final class LocalDocuments {
-  private final Database database;
+final class LocalDocuments {
+  private final SyncContext context;
   private final CollectionVersion collection;
   private DocId last = ChainHeads.COLLECTION;
 
-  /** Starts before the first document. */
-  public LocalDocuments(Database database, CollectionVersion collection) {
-    this.database = database;
+  LocalDocuments(SyncContext context, CollectionVersion collection) {
+    this.context = context;
     this.collection = collection;
   }
 
   /** Returns the next documents; none after the last. */
-  public List<DocId> next() {
+  List<DocId> next() {
     List<DocId> page = new ArrayList<>();
-    try (Transaction transaction = database.begin(true)) {
+    try (Transaction transaction = context.database().begin(true)) {
       transaction
           .commits()
           .scanHeads(
