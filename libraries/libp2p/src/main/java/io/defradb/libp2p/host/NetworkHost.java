@@ -358,6 +358,17 @@ public final class NetworkHost implements Host {
         .thenCompose(dial -> dial);
   }
 
+  /**
+   * Dials direct addresses of a peer like {@link #connectDirectly}, but over TCP from a new port. A
+   * failed dial from the listen port would leave an entry in this host's router. The peer's next
+   * dial would pass that entry, but the router would reject the response, and the half-open
+   * connection would block hole punching between the two ports for a minute.
+   */
+  public CompletionStage<Connection> connectBeforePunching(PeerAddresses target) {
+    return CompletableFuture.supplyAsync(() -> outbound.dialBeforePunching(target), loop)
+        .thenCompose(dial -> dial);
+  }
+
   private Optional<HostConnection> direct(PeerId peer) {
     return table.of(peer).stream()
         .filter(open -> open.isOpen() && !open.remoteAddress().isRelayed())

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -145,8 +146,21 @@ final class OutboundConnections {
    * @param isServer see {@link NetworkHost#connectDirectly}
    */
   CompletionStage<Connection> dialDirectly(PeerAddresses target, boolean isServer) {
-    PeerId peer = target.id();
     Dialer.Way way = isServer ? Dialer.Way.AS_SERVER : Dialer.Way.LISTEN_PORT;
+    return dialDirectly(target, isServer, address -> way);
+  }
+
+  /** See {@link NetworkHost#connectBeforePunching}. */
+  CompletionStage<Connection> dialBeforePunching(PeerAddresses target) {
+    return dialDirectly(
+        target,
+        false,
+        address -> address.has(AddressProtocol.TCP) ? Dialer.Way.NEW_PORT : Dialer.Way.LISTEN_PORT);
+  }
+
+  private CompletionStage<Connection> dialDirectly(
+      PeerAddresses target, boolean isServer, Function<Multiaddr, Dialer.Way> way) {
+    PeerId peer = target.id();
     List<Multiaddr> direct =
         target.addresses().stream()
             .filter(address -> !address.isRelayed() && serves(address))
@@ -161,7 +175,7 @@ final class OutboundConnections {
                 isServer && !dialer.canBeServer(address)
                     ? letIn(peer, address, limit)
                     : dialer
-                        .dial(peer, address, limit, way)
+                        .dial(peer, address, limit, way.apply(address))
                         .thenCompose(secured -> admit.apply(secured, !isServer)),
             address -> resolve(peer, address))
         .start();

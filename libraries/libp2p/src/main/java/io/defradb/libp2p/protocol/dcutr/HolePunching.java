@@ -190,7 +190,7 @@ public final class HolePunching {
       return;
     }
     boolean isSupported = relayed.protocols().contains(PROTOCOL);
-    host.connectDirectly(new PeerAddresses(peer, host.peers().addresses(peer)), false)
+    host.connectBeforePunching(new PeerAddresses(peer, host.peers().addresses(peer)))
         .handle((direct, failure) -> direct != null)
         .thenCompose(
             isDirect ->
