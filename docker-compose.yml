@@ -1,12 +1,13 @@
-# The whole system in containers: records enter at the edge node, replicate to the hub, leave it for Kafka, and become a lake.
+# The whole system in containers: a fleet of three edges and two hubs.
+# Records enter at an edge, replicate to the hubs, leave them for Kafka, and become a lake.
 # An object store, Prometheus with alerts, Grafana with a dashboard. How to start it: docs/compose.md.
 #
-# Edge 9181, hub 9182, Kafka 9092, Connect 8083, S3 8333, Prometheus 9090, Grafana 3000: on this machine only.
+# Edges 9181, 9184, 9185, hubs 9182, 9183, Kafka 9092, Connect 8083, S3 8333, Prometheus 9090, Grafana 3000: on this machine only.
 #
 # Services that mount files of the clone run as root: with umask 077, only the files' owner and root can read them.
 x-node: &node
   image: ${DEFRADB_IMAGES:-}defradb:${DEFRADB_VERSION:-latest}
-  environment:
+  environment: &secret
     DEFRA_KEYRING_SECRET: ${DEFRA_KEYRING_SECRET:?set a secret for the nodes' keyrings}
   restart: on-failure
   healthcheck:
@@ -15,45 +16,88 @@ x-node: &node
     timeout: 5s
     retries: 24
 
+x-member: &member
+  <<: *node
+  depends_on:
+    fleet:
+      condition: service_completed_successfully
+
 services:
-  edge:
+  hub:
     <<: *node
     build: # here alone: two builds of one image, side by side, are in each other's way
       context: .
       dockerfile: tools/distribution/src/images/node.Dockerfile
     ports:
-      - "127.0.0.1:9181:9181"
-    volumes:
-      - edge-data:/var/lib/defradb
-
-  hub:
-    <<: *node
-    ports:
       - "127.0.0.1:9182:9181"
     volumes:
       - hub-data:/var/lib/defradb
 
-  peers:
+  # Applies config/fleet.yaml, and writes a token for each other member into the volume invitations.
+  fleet:
     <<: *node
     user: root
     restart: "no"
+    network_mode: service:hub # without access control, only the hub's machine may change the fleet
     entrypoint: ["sh", "/opt/begin.sh"]
-    command: []
+    command: ["hub:hub-b", "device:edge", "device:edge-2", "device:edge-3"]
     volumes:
       - ./config/docker/begin.sh:/opt/begin.sh:ro
-      - ./config/airports.graphql:/opt/airports.graphql:ro
+      - ./config/fleet.yaml:/opt/fleet.yaml:ro
+      - invitations:/invitations
     environment:
-      EDGE: http://edge:9181
-      HUB: http://hub:9181
-      HUB_PEER: /dns4/hub/tcp/9171
-      SCHEMA: /opt/airports.graphql
+      HUB: http://127.0.0.1:9181
+      FLEET: /opt/fleet.yaml
+      INVITATIONS: /invitations
     healthcheck:
       disable: true
     depends_on:
-      edge:
-        condition: service_healthy
       hub:
         condition: service_healthy
+
+  hub-b:
+    <<: *member
+    environment:
+      <<: *secret
+      DEFRA_SECRETFILE: /invitations/hub-b
+    ports:
+      - "127.0.0.1:9183:9181"
+    volumes:
+      - hub-b-data:/var/lib/defradb
+      - invitations:/invitations:ro
+
+  edge:
+    <<: *member
+    environment:
+      <<: *secret
+      DEFRA_SECRETFILE: /invitations/edge
+    ports:
+      - "127.0.0.1:9181:9181"
+    volumes:
+      - edge-data:/var/lib/defradb
+      - invitations:/invitations:ro
+
+  edge-2:
+    <<: *member
+    environment:
+      <<: *secret
+      DEFRA_SECRETFILE: /invitations/edge-2
+    ports:
+      - "127.0.0.1:9184:9181"
+    volumes:
+      - edge-2-data:/var/lib/defradb
+      - invitations:/invitations:ro
+
+  edge-3:
+    <<: *member
+    environment:
+      <<: *secret
+      DEFRA_SECRETFILE: /invitations/edge-3
+    ports:
+      - "127.0.0.1:9185:9181"
+    volumes:
+      - edge-3-data:/var/lib/defradb
+      - invitations:/invitations:ro
 
   kafka:
     image: apache/kafka:4.3.1
@@ -112,8 +156,10 @@ services:
     depends_on:
       connect:
         condition: service_healthy
-      peers:
-        condition: service_completed_successfully
+      edge:
+        condition: service_healthy
+      hub-b:
+        condition: service_healthy
 
   lake:
     build:
@@ -166,7 +212,11 @@ services:
 
 volumes:
   edge-data:
+  edge-2-data:
+  edge-3-data:
   hub-data:
+  hub-b-data:
+  invitations:
   kafka-data:
   lake-data:
   objects-data:

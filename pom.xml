@@ -21,6 +21,7 @@
     <module>libraries/objects</module>
     <module>libraries/database</module>
     <module>libraries/replication</module>
+    <module>libraries/fleet</module>
     <module>libraries/client</module>
     <module>defradb-node</module>
     <module>libraries/junit</module>
@@ -174,6 +175,11 @@
       <dependency>
         <groupId>io.defradb</groupId>
         <artifactId>defradb-replication</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.defradb</groupId>
+        <artifactId>defradb-fleet</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -29,6 +29,10 @@
       <artifactId>defradb-replication</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.defradb</groupId>
+      <artifactId>defradb-fleet</artifactId>
+    </dependency>
+    <dependency>
       <!-- For packages: with other programs on Windows, defradb-core signs in Java. -->
       <groupId>fr.acinq.secp256k1</groupId>
       <artifactId>secp256k1-kmp-jni-jvm-mingw</artifactId>

@@ -1,11 +1,13 @@
 #!/bin/sh
-# Adds the same collections to both nodes, and lets the edge replicate to the hub. May be run again.
-# EDGE, HUB: addresses of their HTTP APIs; SCHEMA: a file of collection definitions.
-# HUB_PEER: the hub's address for peers, by name, because a container may get another IP address.
+# Creates the fleet or rolls out a change, and invites the members given as ROLE:NAME. May be run again.
+# HUB: address of the first hub's HTTP API, on this machine. FLEET: the fleet.yaml.
+# INVITATIONS: a folder that gets a secret file with the token of each member.
 set -eu
-for node in "$EDGE" "$HUB"; do
-  defradb client collection describe --url "$node" | grep -q '"Airport"' ||
-    defradb client schema add --url "$node" -f "$SCHEMA"
+defradb fleet apply --url "$HUB" --yes "$FLEET"
+for member in "$@"; do
+  file=$INVITATIONS/${member#*:}
+  [ ! -s "$file" ] || continue
+  token=$(defradb fleet invite --url "$HUB" --role "${member%:*}" --name "${member#*:}")
+  echo "DEFRA_JOIN=$token" > "$file"
 done
-defradb client p2p replicator set --url "$EDGE" --collection Airport "$HUB_PEER"
-echo "The edge replicates to the hub."
+echo "The members are invited."

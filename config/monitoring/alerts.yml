@@ -88,3 +88,35 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} answers requests with errors of its own"
+  # Every hub reports every member. Each rule merges the reports, so a member raises one alert.
+  - name: fleet
+    rules:
+      - alert: FleetMemberSilent
+        expr: time() - max by (member) (defradb_fleet_member_last_contact_seconds) > 900
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "No hub has had contact with {{ $labels.member }} for over 15 minutes"
+      - alert: FleetMemberLags
+        expr: max by (member) (defradb_fleet_member_state{state="lagging"})
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.member }} has an old description, or changes that wait for a hub"
+      - alert: FleetMemberFails
+        expr: max by (member) (defradb_fleet_member_state{state="failing"})
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.member }} reports a problem: see defradb fleet status"
+      - alert: FleetMemberCloned
+        expr: max by (member) (defradb_fleet_member_state{state="cloned"})
+        labels: {severity: critical}
+        annotations:
+          summary: "Two nodes use the key of {{ $labels.member }}"
+      - alert: FleetMemberDiskLow
+        expr: min by (member) (defradb_fleet_member_free_disk_bytes) < 500000000
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.member }} has {{ $value | humanize }}B of free disk space"

@@ -8,7 +8,7 @@ rule_files:
 scrape_configs:
   - job_name: nodes
     static_configs:
-      - targets: ["edge:9181", "hub:9181"]
+      - targets: ["edge:9181", "edge-2:9181", "edge-3:9181", "hub:9181", "hub-b:9181"]
   - job_name: connect
     static_configs:
       - targets: ["connect:9404"]

@@ -34,6 +34,11 @@
       </dependency>
       <dependency>
         <groupId>io.defradb</groupId>
+        <artifactId>defradb-fleet</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.defradb</groupId>
         <artifactId>defradb-objects</artifactId>
         <version>${project.version}</version>
       </dependency>

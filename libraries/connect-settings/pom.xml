@@ -10,7 +10,7 @@
 
   <artifactId>connect-settings</artifactId>
   <name>DefraDB connector settings</name>
-  <description>What source and sink are told in the same way: where their node is, and as whom they ask it.</description>
+  <description>What source and sink are told in the same way: where their node or their hubs are, and as whom they ask.</description>
 
   <dependencies>
     <dependency>
@@ -20,6 +20,11 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
       <scope>provided</scope>
     </dependency>
   </dependencies>

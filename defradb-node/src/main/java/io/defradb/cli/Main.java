@@ -1,6 +1,7 @@
 package io.defradb.cli;
 
 import io.defradb.cli.client.ClientGroup;
+import io.defradb.cli.client.FleetGroup;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.command.Console;
 import io.defradb.cli.command.Dispatcher;
@@ -64,6 +65,7 @@ public final class Main {
         ClientGroup.group(),
         CompletionGroup.group(Main::root),
         ConfigCommand.command(),
+        FleetGroup.group(),
         IdentityGroup.group(),
         KeyringGroup.group(),
         MigrateCommand.command(),

@@ -33,6 +33,7 @@ public final class HttpCall {
    * The received request.
    *
    * @param query all values of every parameter, decoded
+   * @param isLocal whether the connection comes from the node's machine
    */
   @SuppressWarnings("ArrayRecordComponent") // passed on, never compared
   public record Request(
@@ -40,7 +41,8 @@ public final class HttpCall {
       String path,
       Map<String, List<String>> query,
       Function<String, @Nullable String> headers,
-      byte[] body) {}
+      byte[] body,
+      boolean isLocal) {}
 
   /**
    * Creates the call of an admitted request.
@@ -120,6 +122,11 @@ public final class HttpCall {
    */
   public JsonMembers bodyJson(JsonShape shape) {
     return JsonBody.DECODER.read(bodyJson(), shape);
+  }
+
+  /** Returns whether the connection comes from the node's machine, possibly from a proxy. */
+  public boolean isLocal() {
+    return request.isLocal;
   }
 
   public Principal principal() {

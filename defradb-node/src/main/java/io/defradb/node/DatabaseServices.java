@@ -48,6 +48,7 @@ final class DatabaseServices implements AutoCloseable {
       InstantSource clock,
       SecureRandom random) {
     this.engine = engine;
+    engine.database().signWholeCommits(config.keys().signsWholeCommits());
     NodeAccessSetup.run(engine.database(), config.acp());
     this.sessions =
         new TransactionSessions(

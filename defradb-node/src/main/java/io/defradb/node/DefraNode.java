@@ -5,6 +5,7 @@ import io.defradb.engine.DaemonThreads;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.event.EventBus;
+import io.defradb.fleet.Fleet;
 import io.defradb.graphql.GraphqlParser;
 import io.defradb.heap.HeapBudget;
 import io.defradb.heap.HeapLimits;
@@ -14,6 +15,7 @@ import io.defradb.http.dispatch.HttpStats;
 import io.defradb.http.endpoint.node.NodeControl;
 import io.defradb.http.tls.TlsSettings;
 import io.defradb.identity.Identity;
+import io.defradb.identity.PublicIdentity;
 import io.defradb.logging.Loggers;
 import io.defradb.replication.Replication;
 import io.defradb.replication.service.PeerServices;
@@ -61,7 +63,7 @@ public final class DefraNode implements AutoCloseable {
   private final HttpStats stats;
   private volatile @Nullable MetricsPage metrics;
   private volatile DatabaseServices databaseServices;
-  private volatile @Nullable PeerServices peers;
+  private volatile @Nullable NetworkServices network;
   private @Nullable HttpServer server;
   private boolean isClosed;
 
@@ -78,7 +80,7 @@ public final class DefraNode implements AutoCloseable {
     this.stats = stats;
     this.memory = memory;
     this.databaseServices = open(files);
-    this.peers = openPeerServices();
+    this.network = openNetwork();
   }
 
   /** Returns a builder for a node inside a Java program. */
@@ -95,13 +97,28 @@ public final class DefraNode implements AutoCloseable {
    *     use
    */
   public static DefraNode start(NodeConfig config) {
+    return start(config, null);
+  }
+
+  /**
+   * Starts a node like {@link #start(NodeConfig)}, and makes it join a fleet. If the token's hub is
+   * unavailable, this returns after ten seconds, and the node joins later. A member ignores the
+   * token.
+   *
+   * @param joinToken the token of an invitation; {@code null} = none
+   * @throws DefraException also if the token is damaged, or if the hub rejects it
+   */
+  public static DefraNode start(NodeConfig config, @Nullable String joinToken) {
     NativeMemory.returnLargeBlocks();
-    return startInApplication(config);
+    return startInApplication(config, joinToken);
   }
 
   /** Starts a node without changing settings of the process. */
-  static DefraNode startInApplication(NodeConfig config) {
+  static DefraNode startInApplication(NodeConfig config, @Nullable String joinToken) {
     StartChecks.check(config);
+    if (joinToken != null && !config.net().isEnabled()) {
+      throw DisabledFleet.error();
+    }
     var stats = new HttpStats();
     var memory = new HeapBudget(HeapLimits.ofProcess().requestBytes());
     var httpServer = new FutureTask<HttpServer>(() -> bind(config, stats, memory));
@@ -125,7 +142,7 @@ public final class DefraNode implements AutoCloseable {
       throw failure;
     }
     try {
-      node.listen(done(httpServer));
+      node.listen(done(httpServer), joinToken);
       return node;
     } catch (RuntimeException | Error failure) {
       node.close();
@@ -195,26 +212,25 @@ public final class DefraNode implements AutoCloseable {
   }
 
   /** Creates the peer-to-peer services; {@code null} if the network is disabled. */
-  private @Nullable PeerServices openPeerServices() {
+  private @Nullable NetworkServices openNetwork() {
     PrivateKey key = keys.peer();
     try {
       return key == null
           ? null
-          : new PeerServices(
-              PeerSettings.network(config.net()),
-              PeerSettings.replication(config.net(), keys.identity()),
-              key,
-              databaseServices.database(),
-              events,
-              InstantSource.system(),
-              random);
+          : NetworkServices.open(config, keys, key, databaseServices, events, random);
     } catch (RuntimeException | Error failure) {
       databaseServices.close();
       throw failure;
     }
   }
 
-  private static @Nullable Replication replication(@Nullable PeerServices peers) {
+  private @Nullable PeerServices peers() {
+    NetworkServices services = network;
+    return services == null ? null : services.peers();
+  }
+
+  private @Nullable Replication replication() {
+    PeerServices peers = peers();
     return peers == null ? null : peers.replication();
   }
 
@@ -227,16 +243,16 @@ public final class DefraNode implements AutoCloseable {
         config.api().tokenAudiences());
   }
 
-  private void listen(HttpServer httpServer) {
+  private void listen(HttpServer httpServer, @Nullable String joinToken) {
     server = httpServer;
-    PeerServices peerServices = peers;
-    if (peerServices != null) {
-      peerServices.listen();
-      peerServices.awaitPeers();
+    NetworkServices services = network;
+    if (services != null) {
+      services.listen(joinToken);
+      services.peers().awaitPeers();
     }
     httpServer.serve(
         databaseServices.httpApi(
-            new Control(), authenticator(), replication(peerServices), config.api().hasConsole()));
+            new Control(), authenticator(), replication(), config.api().hasConsole()));
     String url = loggedUrl(httpServer);
     LOG.atInfo()
         .addKeyValue("PlaygroundEnabled", config.api().hasConsole())
@@ -249,7 +265,7 @@ public final class DefraNode implements AutoCloseable {
             config.acp())
         .warnings()
         .forEach(LOG::warn);
-    scheduleWarmUp(peerServices);
+    scheduleWarmUp(peers());
   }
 
   /**
@@ -305,12 +321,18 @@ public final class DefraNode implements AutoCloseable {
 
   /** Returns the multiaddrs at which peers can dial this node, each with its peer ID. */
   public List<String> peerAddresses() {
-    Replication replication = replication(peers);
+    Replication replication = replication();
     if (replication == null) {
       return List.of();
     }
     var info = replication.info();
     return info.addresses().stream().map(address -> address + "/p2p/" + info.id()).toList();
+  }
+
+  /** Returns the operations with which an operator creates and runs a fleet at this node. */
+  public Fleet fleet() {
+    NetworkServices services = network;
+    return services == null ? new DisabledFleet() : services.fleet().fleet();
   }
 
   /** Waits until the node was closed. */
@@ -345,9 +367,9 @@ public final class DefraNode implements AutoCloseable {
       if (server != null) {
         server.stop();
       }
-      PeerServices peerServices = peers;
-      if (peerServices != null) {
-        peerServices.close();
+      NetworkServices services = network;
+      if (services != null) {
+        services.close();
       }
       databaseServices.close();
     } finally {
@@ -366,37 +388,36 @@ public final class DefraNode implements AutoCloseable {
     boolean hasConsole = config.api().hasConsole();
     server.replaceApi(
         databaseServices.unavailableHttpApi(
-            new Control(), authenticator(), replication(peers), hasConsole),
+            new Control(), authenticator(), replication(), hasConsole),
         1);
     try {
       renew();
       server.replaceApi(
-          databaseServices.httpApi(new Control(), authenticator(), replication(peers), hasConsole),
-          0);
+          databaseServices.httpApi(new Control(), authenticator(), replication(), hasConsole), 0);
     } catch (RuntimeException | Error failure) {
       LOG.error("The purge failed, stopping the node");
       new DaemonThreads("end").newThread(this::close).start(); // the caller gets a response
       throw failure;
     }
-    scheduleWarmUp(peers);
+    scheduleWarmUp(peers());
   }
 
   /** Replaces the database services and peers, on an empty store. */
   private void renew() {
-    PeerServices peerServices = peers;
-    if (peerServices != null) {
-      peerServices.close();
-      peers = null;
+    NetworkServices services = network;
+    if (services != null) {
+      services.close();
+      network = null;
     }
     databaseServices.close();
     if (!config.store().isInMemory()) {
       deleteStore(config.store().directory());
     }
     databaseServices = open(StoreOpener.location(config).openFiles());
-    peerServices = openPeerServices();
-    peers = peerServices;
-    if (peerServices != null) {
-      peerServices.listen();
+    services = openNetwork();
+    network = services;
+    if (services != null) {
+      services.listen(null);
     }
   }
 
@@ -439,6 +460,11 @@ public final class DefraNode implements AutoCloseable {
     }
 
     @Override
+    public Fleet fleet() {
+      return DefraNode.this.fleet();
+    }
+
+    @Override
     public String metrics() {
       MetricsPage page = metrics;
       if (page == null) { // if two scrapes create one each, either will do
@@ -448,7 +474,8 @@ public final class DefraNode implements AutoCloseable {
                 () -> databaseServices.store(),
                 () -> databaseServices.lastSeq(),
                 () -> databaseServices.consumers(),
-                () -> peers);
+                DefraNode.this::peers,
+                () -> fleet().status());
         metrics = page;
       }
       return page.print();

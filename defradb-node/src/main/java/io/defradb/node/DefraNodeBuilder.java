@@ -32,6 +32,7 @@ public final class DefraNodeBuilder {
   private int httpPort;
   private NodeConfig.@Nullable Tls tls;
   private @Nullable Identity owner;
+  private @Nullable String joinToken;
   private boolean hasConsole;
   private boolean hasKeyExchange;
   private boolean isDevelopment;
@@ -110,6 +111,12 @@ public final class DefraNodeBuilder {
     return this;
   }
 
+  /** Joins a fleet with the token of an invitation. A member ignores the token. */
+  public DefraNodeBuilder join(String token) {
+    joinToken = token;
+    return this;
+  }
+
   /** Exchanges the keys of encrypted documents with the peers that may read them. */
   public DefraNodeBuilder exchangeKeys() {
     hasKeyExchange = true;
@@ -137,7 +144,7 @@ public final class DefraNodeBuilder {
                 directory == null, root.resolve("data"), keyring != null, durability),
             new NodeConfig.Keys(keyring, /* isSigning= */ true, KeyType.SECP256K1),
             new NodeConfig.Net(
-                !listenAddresses.isEmpty() || !peers.isEmpty(),
+                !listenAddresses.isEmpty() || !peers.isEmpty() || joinToken != null,
                 listenAddresses,
                 peers,
                 /* hasPubSub= */ true,
@@ -147,7 +154,8 @@ public final class DefraNodeBuilder {
             new NodeConfig.Acp(owner != null, "local", owner),
             TRANSACTION_RETRIES_MAX,
             isDevelopment,
-            /* nativeDirectory= */ null));
+            /* nativeDirectory= */ null),
+        joinToken);
   }
 
   /** Returns a root for a node in memory, which never creates it. */

@@ -5,6 +5,7 @@ import io.defradb.acp.Principal;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.Feed;
+import io.defradb.db.feed.FeedMarks;
 import io.defradb.db.feed.FeedState;
 import io.defradb.db.ingest.Ingest;
 import io.defradb.ddl.CollectionEditor;
@@ -29,9 +30,11 @@ import io.defradb.http.endpoint.block.BlockEndpoints;
 import io.defradb.http.endpoint.changes.ChangesEndpoints;
 import io.defradb.http.endpoint.collection.CollectionEndpoints;
 import io.defradb.http.endpoint.documents.DocumentEndpoints;
+import io.defradb.http.endpoint.fleet.FleetEndpoints;
 import io.defradb.http.endpoint.graphql.FilteredDocuments;
 import io.defradb.http.endpoint.graphql.GraphqlEndpoints;
 import io.defradb.http.endpoint.graphql.GraphqlService;
+import io.defradb.http.endpoint.hub.HubEndpoints;
 import io.defradb.http.endpoint.index.IndexEndpoints;
 import io.defradb.http.endpoint.ingest.IngestEndpoints;
 import io.defradb.http.endpoint.lens.LensEndpoints;
@@ -120,6 +123,8 @@ record HttpApiFactory(
     endpoints.addAll(IndexEndpoints.all(editor));
     endpoints.addAll(TxEndpoints.all(sessions));
     endpoints.addAll(ChangesEndpoints.all(feed(), graphqlParser, clock));
+    endpoints.addAll(
+        HubEndpoints.all(new FeedMarks(database, feedState::feedId, clock), database, replication));
     endpoints.addAll(IngestEndpoints.all(new Ingest(database, feedState::feedId, clock)));
     endpoints.addAll(BackupEndpoints.all(backups, database));
     endpoints.addAll(BlockEndpoints.all());
@@ -127,6 +132,7 @@ record HttpApiFactory(
     endpoints.addAll(LensEndpoints.all(editor, lenses));
     endpoints.addAll(AcpEndpoints.all());
     endpoints.addAll(replication == null ? P2pEndpoints.disabled() : P2pEndpoints.all(replication));
+    endpoints.addAll(FleetEndpoints.all(control.fleet(), clock));
     if (hasConsole) {
       endpoints.addAll(ConsoleEndpoints.all());
     }

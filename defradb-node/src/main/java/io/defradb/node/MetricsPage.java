@@ -3,6 +3,7 @@ package io.defradb.node;
 import io.defradb.db.feed.FeedConsumer;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.fleet.FleetStatus;
 import io.defradb.http.dispatch.HttpStats;
 import io.defradb.replication.service.PeerServices;
 import io.defradb.storage.KeyValueStore;
@@ -18,6 +19,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -40,13 +42,15 @@ final class MetricsPage {
   /**
    * @param consumers registered consumers of the feed
    * @param peers {@code null} without a network
+   * @param fleet empty outside a fleet
    */
   MetricsPage(
       HttpStats http,
       Supplier<KeyValueStore> store,
       LongSupplier lastSeq,
       Supplier<List<FeedConsumer>> consumers,
-      Supplier<@Nullable PeerServices> peers) {
+      Supplier<@Nullable PeerServices> peers,
+      Supplier<Optional<FleetStatus>> fleet) {
     this.http = http;
     this.store = store;
     this.lastSeq = lastSeq;
@@ -54,6 +58,7 @@ final class MetricsPage {
     this.registry = register();
     this.consumerLag = MultiGauge.builder(MetricNames.CONSUMER_LAG).register(registry);
     this.peerMetrics = PeerMetrics.register(peers, registry);
+    registry.getPrometheusRegistry().register(new FleetMetrics(fleet));
   }
 
   synchronized String print() {

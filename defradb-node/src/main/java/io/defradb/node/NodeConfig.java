@@ -121,8 +121,18 @@ public record NodeConfig(
    * @param keyring {@code null} = none; keys are generated at every start
    * @param isSigning whether the node's identity signs commits
    * @param defaultType key type of a newly generated node identity
+   * @param signsWholeCommits see {@link io.defradb.db.Database#signWholeCommits}
    */
-  public record Keys(@Nullable KeyringFolder keyring, boolean isSigning, KeyType defaultType) {}
+  public record Keys(
+      @Nullable KeyringFolder keyring,
+      boolean isSigning,
+      KeyType defaultType,
+      boolean signsWholeCommits) {
+    /** Creates settings with the signatures of the Go node. */
+    public Keys(@Nullable KeyringFolder keyring, boolean isSigning, KeyType defaultType) {
+      this(keyring, isSigning, defaultType, false);
+    }
+  }
 
   /**
    * A keyring of files.

@@ -4,6 +4,7 @@ import io.defradb.crypto.KeyType;
 import io.defradb.crypto.PrivateKey;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.fleet.hub.FleetKeys;
 import io.defradb.identity.FileKeyring;
 import io.defradb.identity.Identity;
 import io.defradb.identity.Keyring;
@@ -23,9 +24,13 @@ import org.slf4j.Logger;
  * @param encryption {@code null} = the store is not encrypted
  * @param identity {@code null} = the node has no identity and signs nothing
  * @param peer key of the node's peer ID; {@code null} = the network is disabled
+ * @param fleet stores the key of a fleet that this node founds
  */
 record NodeKeys(
-    @Nullable Bytes encryption, @Nullable Identity identity, @Nullable PrivateKey peer) {
+    @Nullable Bytes encryption,
+    @Nullable Identity identity,
+    @Nullable PrivateKey peer,
+    FleetKeys fleet) {
   private static final Logger LOG = Loggers.get("cli");
   private static final int AES_BYTES = 32;
 
@@ -36,12 +41,14 @@ record NodeKeys(
       return new NodeKeys(
           null,
           config.isDevelopment() ? Identity.generate(identityType, random) : null,
-          config.net().isEnabled() ? PrivateKey.generate(KeyType.ED25519, random) : null);
+          config.net().isEnabled() ? PrivateKey.generate(KeyType.ED25519, random) : null,
+          FleetKeys.inMemory());
     }
     var keyring = new FileKeyring(folder.directory(), folder.secret(), random);
     PrivateKey peer = peerKey(keyring, config.net().isEnabled(), random);
     Bytes encryption = config.store().isEncrypted() ? encryptionKey(keyring, random) : null;
-    return new NodeKeys(encryption, identity(keyring, identityType, random), peer);
+    return new NodeKeys(
+        encryption, identity(keyring, identityType, random), peer, new KeyringFleetKeys(keyring));
   }
 
   /** Returns the peer key. It is generated in any case, but read only if there is a network. */

@@ -80,6 +80,30 @@ public final class MetricNames {
   /** The label for the reason. */
   public static final String REASON = "reason";
 
+  public static final String FLEET_DESCRIPTION = "defradb.fleet.description";
+  public static final String FLEET_CONNECTIONS_REJECTED = "defradb.fleet.connections.rejected";
+
+  /** Labelled with {@code state}. */
+  public static final String FLEET_MEMBERS = "defradb.fleet.members";
+
+  /** The label for the name of a fleet's member, which all of the following metrics have. */
+  public static final String MEMBER = "member";
+
+  /** Labelled with {@code role}, {@code group} and {@code version}. */
+  public static final String MEMBER_VERSION = "defradb.fleet.member.version";
+
+  /** Labelled with {@code state}. */
+  public static final String MEMBER_STATE = "defradb.fleet.member.state";
+
+  public static final String MEMBER_CONTACT = "defradb.fleet.member.last.contact.seconds";
+  public static final String MEMBER_DESCRIPTION = "defradb.fleet.member.description";
+  public static final String MEMBER_BACKLOG = "defradb.fleet.member.backlog";
+  public static final String MEMBER_BACKLOG_AGE = "defradb.fleet.member.backlog.age.seconds";
+  public static final String MEMBER_FREE_DISK = "defradb.fleet.member.free.disk.bytes";
+  public static final String MEMBER_COMMITS_REJECTED = "defradb.fleet.member.commits.rejected";
+  public static final String MEMBER_SENT = "defradb.fleet.member.sent.bytes";
+  public static final String MEMBER_RECEIVED = "defradb.fleet.member.received.bytes";
+
   private static final Map<String, String> DESCRIPTIONS =
       Map.ofEntries(
           entry(HTTP_REQUESTS, "HTTP requests"),
@@ -113,7 +137,21 @@ public final class MetricNames {
           entry(GOSSIP_DROPPED, "Gossip messages and topics dropped, by reason"),
           entry(BITSWAP_RECEIVED, "Blocks received from peers"),
           entry(BITSWAP_SENT, "Blocks sent to peers"),
-          entry(BITSWAP_DROPPED, "Block fetches, blocks, wants and responses dropped, by reason"));
+          entry(BITSWAP_DROPPED, "Block fetches, blocks, wants and responses dropped, by reason"),
+          entry(FLEET_DESCRIPTION, "Number of the fleet's newest description"),
+          entry(FLEET_CONNECTIONS_REJECTED, "Connections of peers that the fleet did not admit"),
+          entry(FLEET_MEMBERS, "Members of the fleet, by state"),
+          entry(
+              MEMBER_VERSION, "Always 1; the labels give the member's version, role and hub group"),
+          entry(MEMBER_STATE, "1 for the current state of the member"),
+          entry(MEMBER_CONTACT, "Time of the last contact, in seconds since 1970; 0 = never"),
+          entry(MEMBER_DESCRIPTION, "Number of the description that the member has applied"),
+          entry(MEMBER_BACKLOG, "Documents with changes that no hub has acknowledged"),
+          entry(MEMBER_BACKLOG_AGE, "Seconds that the oldest of these changes had waited"),
+          entry(MEMBER_FREE_DISK, "Free bytes on the disk of the member's store"),
+          entry(MEMBER_COMMITS_REJECTED, "Rejected commits that the member has sent or received"),
+          entry(MEMBER_SENT, "Bytes that the member has sent to peers"),
+          entry(MEMBER_RECEIVED, "Bytes that the member has received from peers"));
 
   private MetricNames() {}
 

@@ -52,6 +52,8 @@ class PeerMatrixTest {
       Set.of(
           "/defradb-jvm/instance/1.0.0",
           "/defradb-jvm/schema/1.0.0",
+          "/defradb-jvm/watch-log/1.0.0",
+          "/defradb-jvm/watch-schema/1.0.0",
           "/ipfs/id/1.0.0",
           "/ipfs/id/push/1.0.0",
           "/ipfs/ping/1.0.0",

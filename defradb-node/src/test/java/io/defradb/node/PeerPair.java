@@ -8,6 +8,7 @@ import io.defradb.db.Transaction;
 import io.defradb.db.merge.Replica;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
+import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.node.SimulatedNode.Proof;
 import java.io.ByteArrayOutputStream;
@@ -95,9 +96,18 @@ final class PeerPair {
     network.schedule().runFor(Duration.ofSeconds(2));
   }
 
-  /** Returns whether a text was among the bytes that the home node has sent. */
+  /**
+   * Returns whether a text was among the bytes that the home node has sent. A DocID is also found
+   * in its packed form. The blocks of a note are too short to be compressed.
+   */
   boolean hasHomeSent(String text) {
-    return sentByHome.toString(StandardCharsets.ISO_8859_1).contains(text);
+    String sent = sentByHome.toString(StandardCharsets.ISO_8859_1);
+    return sent.contains(text)
+        || text.startsWith("bae-")
+            && sent.contains(
+                new String(
+                    Bytes.hex(text.substring(4).replace("-", "")).toArray(),
+                    StandardCharsets.ISO_8859_1));
   }
 
   /** Returns the head of the note on a node. */

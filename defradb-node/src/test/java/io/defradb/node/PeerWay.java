@@ -12,7 +12,7 @@ import java.util.Set;
  * that carry it.
  */
 enum PeerWay {
-  REPLICATOR("/defra/0.0.1", "call PushLog") {
+  REPLICATOR("/defra/0.0.1", "call PushLog", "/defradb-jvm/push-batch/1.0.0") {
     @Override
     void deliver(SimulatedNode from, SimulatedNode to, DocId docId) {
       from.replication().setReplicator(to.asTarget(false));
@@ -40,6 +40,7 @@ enum PeerWay {
 
   /** The receiver knows the head. It uses bitswap if one of the nodes is plain. */
   FETCH(
+      "/defradb-jvm/sub-dag/2.0.0",
       "/defradb-jvm/sub-dag/1.0.0",
       "/defradb-jvm/block-parts/1.0.0",
       "/ipfs/bitswap/1.2.0",

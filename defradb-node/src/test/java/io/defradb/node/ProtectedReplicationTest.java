@@ -111,7 +111,14 @@ class ProtectedReplicationTest {
       assertThat(get(source, "/api/v0/p2p/replicators").get(0).has("Trusted")).isFalse();
 
       push(source, target, ",\"Trusted\":true");
-      await().atMost(PATIENCE).until(() -> names(target).contains("secret"));
+      await()
+          .atMost(PATIENCE)
+          .until(
+              () ->
+                  ann.sendRequest(target, "GET", "/metrics", "")
+                      .body()
+                      .matches("(?s).*defradb_log_seq 3\\b.*"));
+      assertThat(names(target)).as("it is closed without its owner").doesNotContain("secret");
       assertThat(get(source, "/api/v0/p2p/replicators").get(0).get("Trusted").asBoolean()).isTrue();
     }
   }
@@ -156,7 +163,8 @@ class ProtectedReplicationTest {
     try (DefraNode owner = start("owner", List.of());
         DefraNode copy = start("copy", List.of())) {
       String docId = create(owner, ann, "mine");
-      push(owner, copy, ",\"Trusted\":true");
+      relate(owner, docId, "reader", copy);
+      push(owner, copy, "");
       await().atMost(PATIENCE).until(() -> names(copy).contains("mine"));
       push(copy, owner, "");
       assertThat(

@@ -9,6 +9,11 @@ import io.defradb.db.merge.PendingCommit;
 import io.defradb.db.merge.Replica;
 import io.defradb.db.write.WriteRandom;
 import io.defradb.document.DocId;
+import io.defradb.fleet.Fleet;
+import io.defradb.fleet.hub.FleetKeys;
+import io.defradb.fleet.rollout.Rollout;
+import io.defradb.fleet.service.FleetServices;
+import io.defradb.fleet.service.LocalNode;
 import io.defradb.identity.Identity;
 import io.defradb.libp2p.PeerReach;
 import io.defradb.libp2p.host.HostSettings;
@@ -27,6 +32,7 @@ import io.defradb.replication.PeerInfo;
 import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.Replication;
 import io.defradb.replication.ReplicatorTarget;
+import io.defradb.replication.Sharing;
 import io.defradb.replication.clone.ClonedPeers;
 import io.defradb.replication.headexchange.HeadExchange;
 import io.defradb.replication.provider.BlockProviders;
@@ -43,8 +49,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +85,10 @@ final class SimulatedNode {
   private boolean hasKeyExchange = true;
   private @Nullable ByteArrayOutputStream sent;
   private @Nullable RunningServices running;
+  private Sharing sharing = Sharing.ALL;
+  private @Nullable FleetKeys fleetKeys;
+  private @Nullable String joinToken;
+  private CompletableFuture<Void> joined = new CompletableFuture<>();
 
   /** The way in which peers determine the author of a node's commits. */
   enum Proof {
@@ -93,6 +106,7 @@ final class SimulatedNode {
       NetworkHost host,
       PeerNetwork network,
       PeerServices services,
+      @Nullable FleetServices fleet,
       PushLogSender repeater) {}
 
   /**
@@ -158,6 +172,11 @@ final class SimulatedNode {
     PeerNetwork met =
         PeerNetwork.over(
             host, key, List.of(MemoryNetwork.address(name)), peers, reach, random, clock);
+    FleetServices fleet =
+        fleetKeys == null
+            ? null
+            : new FleetServices(
+                replica.database(), new LocalNode(key, identity, true, fleetKeys, () -> -1));
     var services =
         new PeerServices(
             met,
@@ -166,6 +185,7 @@ final class SimulatedNode {
                 PeerSettings.topics(topics),
                 retries,
                 new PeerPolicy(identity, proof != Proof.NONE, hasKeyExchange)),
+            fleet == null ? sharing : fleet.sharing(),
             key,
             replica.database(),
             replica.events(),
@@ -173,7 +193,7 @@ final class SimulatedNode {
             random);
     running =
         new RunningServices(
-            process, replica, host, met, services, new PushLogSender(new RpcClient(host)));
+            process, replica, host, met, services, fleet, new PushLogSender(new RpcClient(host)));
     if (isPlain) {
       List.of(SubDags.PROTOCOL, SubDags.PARTS_PROTOCOL, ClonedPeers.PROTOCOL)
           .forEach(host::removeHandler);
@@ -181,7 +201,36 @@ final class SimulatedNode {
     if (isPlain || !hasHeadExchange) {
       host.removeHandler(HeadExchange.PROTOCOL);
     }
+    if (fleet != null) {
+      fleet.attach(services.links(), new Rollout(replica.database()));
+      if (joinToken != null) {
+        joined = fleet.join(joinToken).toCompletableFuture();
+      }
+    }
     services.listen();
+    if (fleet != null) {
+      fleet.start();
+    }
+  }
+
+  /** Sets what the node shares outside a fleet, from the next start on. */
+  void setSharing(Sharing other) {
+    sharing = other;
+  }
+
+  /** Lets the node found a fleet, or join with a token, from the next start on. */
+  void useFleet(@Nullable String token) {
+    fleetKeys = fleetKeys == null ? FleetKeys.inMemory() : fleetKeys;
+    joinToken = token;
+  }
+
+  Fleet fleet() {
+    return Objects.requireNonNull(running().fleet, "the node uses no fleet").fleet();
+  }
+
+  /** Returns the result of the last start's {@link FleetServices#join}. */
+  CompletableFuture<Void> joined() {
+    return joined;
   }
 
   /** Stops immediately, like a killed process: unsaved data are lost. */
@@ -193,6 +242,7 @@ final class SimulatedNode {
 
   /** Stops gracefully; the end comes a moment later. */
   void stop() {
+    Optional.ofNullable(running().fleet).ifPresent(FleetServices::close);
     running().services.close();
     network.schedule().runFor(Duration.ofMillis(20));
     kill();
@@ -293,6 +343,11 @@ final class SimulatedNode {
   /** Uses another node's peer key from the next start on, like a copy of its device. */
   void useKeyOf(SimulatedNode other) {
     key = other.key;
+  }
+
+  /** Uses another node's identity from the next start on. */
+  void useIdentityOf(SimulatedNode other) {
+    identity = other.identity;
   }
 
   /** Sets how far this node's clock is ahead of those of the others. */

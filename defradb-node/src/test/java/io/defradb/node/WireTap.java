@@ -4,6 +4,7 @@ import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.libp2p.transport.Pipe;
 import io.defradb.libp2p.transport.PipeReader;
+import io.defradb.libp2p.transport.TransferMeter;
 import io.defradb.libp2p.transport.Transport;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
@@ -37,6 +38,11 @@ record WireTap(Transport transport, ByteArrayOutputStream sent) implements Trans
     @Override
     public void read(PipeReader reader) {
       pipe.read(reader);
+    }
+
+    @Override
+    public TransferMeter meter() {
+      return pipe.meter();
     }
 
     @Override

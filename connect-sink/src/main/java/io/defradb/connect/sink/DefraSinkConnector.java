@@ -1,5 +1,6 @@
 package io.defradb.connect.sink;
 
+import io.defradb.connect.hubs.HubGroup;
 import io.defradb.connect.settings.Version;
 import io.defradb.connect.sink.settings.SinkConfigDef;
 import io.defradb.connect.sink.settings.SinkSettings;
@@ -125,9 +126,12 @@ public final class DefraSinkConnector extends SinkConnector {
           }
         });
     SinkSettings checked = SinkSettings.of(settings);
-    try (IngestClient route = HttpIngestClient.open(checked)) {
-      new PositionRequest(checked, route).apply(offsets);
-    }
+    List<IngestClient> routes =
+        new HubGroup(checked.node())
+            .all().stream()
+                .<IngestClient>map(hub -> new HttpIngestClient(checked, hub.client()))
+                .toList();
+    new PositionRequest(checked, routes).apply(offsets);
     return true;
   }
 

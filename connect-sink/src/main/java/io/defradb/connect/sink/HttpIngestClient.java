@@ -41,19 +41,26 @@ final class HttpIngestClient implements IngestClient {
   private final DefraClient client;
   private final SinkSettings settings;
 
-  private HttpIngestClient(SinkSettings settings) {
-    this.client = settings.node().client(Clock.systemUTC());
+  HttpIngestClient(SinkSettings settings, DefraClient client) {
+    this.client = client;
     this.settings = settings;
   }
 
   static HttpIngestClient open(SinkSettings settings) {
-    return new HttpIngestClient(settings);
+    return new HttpIngestClient(settings, settings.node().client(Clock.systemUTC()));
   }
 
   @Override
   public Answer send(Batch batch) throws InterruptedException {
+    return send(batch, null);
+  }
+
+  /**
+   * Sends a batch. {@code feed} is the state of a hub's feed just before; {@code null} = no hub.
+   */
+  Answer send(Batch batch, @Nullable JsonNode feed) throws InterruptedException {
     try {
-      JsonNode answer = client.ingest(write(batch));
+      JsonNode answer = client.ingest(write(batch, feed));
       List<OperationResult> results = new ArrayList<>();
       for (JsonNode result : answer.path("results")) {
         results.add(
@@ -96,7 +103,7 @@ final class HttpIngestClient implements IngestClient {
     return refusal.code().category().isRetryable() || refusal.status() >= 500;
   }
 
-  private byte[] write(Batch batch) {
+  private byte[] write(Batch batch, @Nullable JsonNode feed) {
     var bytes = new ByteArrayOutputStream(256 * (1 + batch.records().size()));
     SerializerProvider nodes = json.getSerializerProviderInstance(); // shared, without flushes
     try (JsonGenerator out = json.createGenerator(bytes)) {
@@ -113,7 +120,14 @@ final class HttpIngestClient implements IngestClient {
       for (PendingRecord pendingRecord : batch.records()) {
         Operation operation = pendingRecord.operation();
         if (operation != null) {
-          write(out, nodes, operation, pendingRecord.offset(), batch.match());
+          boolean isShared = feed != null && !operation.increments().isEmpty();
+          write(
+              out,
+              nodes,
+              operation,
+              pendingRecord.offset(),
+              batch.match(),
+              isShared ? recordId(batch, pendingRecord) : "");
         }
       }
       out.writeEndArray();
@@ -121,6 +135,12 @@ final class HttpIngestClient implements IngestClient {
       out.writeStringField("digest", batch.digest());
       out.writeStringField("feedId", batch.feedId());
       out.writeNumberField("after", batch.after());
+      if (feed != null) {
+        out.writeObjectFieldStart("fence");
+        out.writeNumberField("seq", feed.path("newestSeq").asLong());
+        out.writeStringField("time", feed.path("time").asText());
+        out.writeEndObject();
+      }
       out.writeEndObject();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -128,13 +148,32 @@ final class HttpIngestClient implements IngestClient {
     return bytes.toByteArray();
   }
 
+  /**
+   * Identifies a record. Its timestamp distinguishes it from one of a former topic of that name.
+   */
+  private static String recordId(Batch batch, PendingRecord record) {
+    return batch.sink()
+        + "/"
+        + batch.partition()
+        + "/"
+        + record.offset()
+        + "/"
+        + record.record().timestamp();
+  }
+
   private void write(
-      JsonGenerator out, SerializerProvider nodes, Operation operation, long offset, String match)
+      JsonGenerator out,
+      SerializerProvider nodes,
+      Operation operation,
+      long offset,
+      String match,
+      String recordId)
       throws IOException {
     out.writeStartObject();
     out.writeStringField("op", operation.op());
     out.writeStringField("collection", operation.collection());
     out.writeNumberField("offset", offset);
+    writeIfAny(out, "recordId", recordId);
     ObjectNode key = operation.key();
     if (key == null) {
       out.writeStringField("docID", operation.docId());
@@ -229,7 +268,7 @@ final class HttpIngestClient implements IngestClient {
     return new Positions(answer.path("feedId").asText(), positions);
   }
 
-  private static StoredPosition position(JsonNode position) {
+  static StoredPosition position(JsonNode position) {
     return new StoredPosition(
         new TopicPartition(position.path("topic").asText(), position.path("partition").asInt()),
         position.path("clusterId").asText(),

@@ -1,5 +1,9 @@
 package io.defradb.connect.sink;
 
+import io.defradb.client.DefraClient;
+import io.defradb.connect.hubs.Hub;
+import io.defradb.connect.hubs.HubGroup;
+import io.defradb.connect.hubs.ReplicationCheck;
 import io.defradb.connect.settings.ConfigErrors;
 import io.defradb.connect.settings.NodeSetting;
 import io.defradb.connect.sink.mapping.CollectionSchema;
@@ -9,6 +13,7 @@ import io.defradb.connect.sink.settings.DocumentConfigKeys;
 import io.defradb.connect.sink.settings.RelationKey;
 import io.defradb.connect.sink.settings.SinkSettings;
 import io.defradb.connect.sink.write.IngestClient;
+import io.defradb.document.FieldKind;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.time.Clock;
@@ -30,10 +35,19 @@ final class NodeProbe {
    * @param given the same settings as received from Connect
    */
   static void check(Config config, SinkSettings settings, Map<String, String> given) {
-    try (IngestClient route = HttpIngestClient.open(settings)) {
-      settings.node().client(Clock.systemUTC()).requireFeed();
-      for (String collection : collections(config, settings, given)) {
-        checkCollection(config, settings, route, collection);
+    try {
+      List<Hub> hubs =
+          settings.node().hasHubs() ? new HubGroup(settings.node()).probeAll() : List.of();
+      DefraClient client =
+          hubs.isEmpty() ? settings.node().client(Clock.systemUTC()) : hubs.get(0).client();
+      client.requireFeed();
+      Set<String> collections = collections(config, settings, given);
+      for (String collection : collections) {
+        checkCollection(config, settings, new HttpIngestClient(settings, client), collection);
+      }
+      String fault = ReplicationCheck.fault(hubs, collections);
+      if (fault != null) {
+        ConfigErrors.add(config, NodeSetting.URL.key(), "cannot be used: " + fault);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -125,6 +139,14 @@ final class NodeProbe {
       }
     }
     for (String field : settings.incrementFields()) {
+      if (settings.node().hasHubs()
+          && shape.counters().contains(field)
+          && shape.kinds().get(field) != FieldKind.INT) {
+        ConfigErrors.add(
+            config,
+            DocumentConfigKeys.INCREMENT_FIELDS,
+            "names " + field + ", but with several hubs only Int counters count once");
+      }
       boolean isAddedLater = settings.isEvolving() && !shape.kinds().containsKey(field);
       if (!isAddedLater && !shape.counters().contains(field)) {
         ConfigErrors.add(

@@ -7,6 +7,7 @@ import io.defradb.connect.sink.write.IngestClient.StoredPosition;
 import io.defradb.connect.sink.write.TopicIdentity;
 import io.defradb.error.DefraException;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
@@ -24,11 +25,12 @@ final class PositionRequest {
   private static final long NOTHING_STORED = -1;
 
   private final SinkSettings settings;
-  private final IngestClient route;
+  private final List<IngestClient> routes;
 
-  PositionRequest(SinkSettings settings, IngestClient route) {
+  /** Creates a request for a node, or for all hubs, which must all respond. */
+  PositionRequest(SinkSettings settings, List<IngestClient> routes) {
     this.settings = settings;
-    this.route = route;
+    this.routes = routes;
   }
 
   /**
@@ -38,21 +40,25 @@ final class PositionRequest {
    */
   void apply(Map<TopicPartition, @Nullable Long> offsets) {
     try {
-      Map<TopicPartition, Long> stored = new HashMap<>();
-      for (StoredPosition position : route.positions(settings.sink()).stored()) {
-        stored.put(position.partition(), position.offset());
+      Map<IngestClient, Map<TopicPartition, Long>> storedByNode = new LinkedHashMap<>();
+      for (IngestClient route : routes) {
+        Map<TopicPartition, Long> stored = new HashMap<>();
+        for (StoredPosition position : route.positions(settings.sink()).stored()) {
+          stored.put(position.partition(), position.offset());
+        }
+        offsets.forEach(
+            (partition, wanted) ->
+                check(partition, wanted, stored.getOrDefault(partition, NOTHING_STORED)));
+        storedByNode.put(route, stored);
       }
-      for (Map.Entry<TopicPartition, @Nullable Long> wanted : offsets.entrySet()) {
-        check(
-            wanted.getKey(),
-            wanted.getValue(),
-            stored.getOrDefault(wanted.getKey(), NOTHING_STORED));
-      }
-      for (Map.Entry<TopicPartition, @Nullable Long> wanted : offsets.entrySet()) {
-        move(
-            wanted.getKey(),
-            wanted.getValue(),
-            stored.getOrDefault(wanted.getKey(), NOTHING_STORED));
+      for (Map.Entry<IngestClient, Map<TopicPartition, Long>> node : storedByNode.entrySet()) {
+        for (Map.Entry<TopicPartition, @Nullable Long> wanted : offsets.entrySet()) {
+          move(
+              node.getKey(),
+              wanted.getKey(),
+              wanted.getValue(),
+              node.getValue().getOrDefault(wanted.getKey(), NOTHING_STORED));
+        }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -86,7 +92,8 @@ final class PositionRequest {
     }
   }
 
-  private void move(TopicPartition partition, @Nullable Long wanted, long stored)
+  private void move(
+      IngestClient route, TopicPartition partition, @Nullable Long wanted, long stored)
       throws InterruptedException {
     boolean isBack = wanted == null || wanted <= stored;
     if (isBack && stored > NOTHING_STORED) {

@@ -46,6 +46,7 @@ final class StartedSink implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StartedSink.class);
   private static final long PAUSED_POLL_MILLIS = 50;
   private static final long SEEK_POLL_MILLIS = 1;
+  private static final long HUB_POLL_MILLIS = 500;
 
   private final SinkSettings settings;
   private final SinkTaskContext context;
@@ -95,7 +96,13 @@ final class StartedSink implements AutoCloseable {
 
   static StartedSink start(
       SinkSettings settings, SinkTaskContext context, @Nullable ErrantRecordReporter reporter) {
-    return new StartedSink(settings, context, reporter, HttpIngestClient.open(settings));
+    return new StartedSink(
+        settings,
+        context,
+        reporter,
+        settings.node().hasHubs()
+            ? HubIngestClient.start(settings)
+            : HttpIngestClient.open(settings));
   }
 
   /**
@@ -206,6 +213,9 @@ final class StartedSink implements AutoCloseable {
 
   private void take(Collection<SinkRecord> records) {
     writers.requireHealthy();
+    if (settings.node().hasHubs()) {
+      watchHubs();
+    }
     writers.takeChanged().forEach(this::reopen);
     List<AssignedPartition> arrived = all(AssignedPartition::isSeeking);
     openWaiting();
@@ -222,6 +232,19 @@ final class StartedSink implements AutoCloseable {
     arrived.forEach(AssignedPartition::arrived);
     resume(arrived);
     applyBackPressure();
+  }
+
+  /** Switches hubs also without new records, because the lost hub may have had the last ones. */
+  private void watchHubs() {
+    context.timeout(HUB_POLL_MILLIS);
+    try {
+      if (route.isSwitchDue(List.of(ids(all(partition -> !partition.isUnopened()))))) {
+        writers.changeAll();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ConnectException("interrupted", e);
+    }
   }
 
   private boolean isOpening() {

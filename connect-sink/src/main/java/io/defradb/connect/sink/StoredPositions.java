@@ -39,7 +39,7 @@ final class StoredPositions {
   Map<TopicPartition, KnownPosition> of(Collection<TopicPartition> partitions) {
     Map<TopicPartition, StoredPosition> stored = new HashMap<>();
     try {
-      IngestClient.Positions answer = route.positions(settings.sink());
+      IngestClient.Positions answer = route.begin(settings.sink(), partitions);
       for (StoredPosition position : answer.stored()) {
         stored.put(position.partition(), position);
       }

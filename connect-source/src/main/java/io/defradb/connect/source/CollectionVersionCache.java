@@ -7,6 +7,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /**
@@ -17,10 +18,10 @@ import org.apache.kafka.connect.errors.ConnectException;
 final class CollectionVersionCache {
   private static final int VERSIONS_MAX = 10_000;
 
-  private final DefraClient client;
+  private final Supplier<DefraClient> client;
   private final Map<String, CollectionDescription> known = new HashMap<>();
 
-  CollectionVersionCache(DefraClient client) {
+  CollectionVersionCache(Supplier<DefraClient> client) {
     this.client = client;
   }
 
@@ -51,7 +52,7 @@ final class CollectionVersionCache {
   private JsonNode find(String versionId) {
     try {
       JsonNode found =
-          client.call("GET", "/collections?get_inactive=true&version_id=" + versionId, null);
+          client.get().call("GET", "/collections?get_inactive=true&version_id=" + versionId, null);
       if (found.isEmpty()) {
         throw new DefraException(
             ErrorCode.SCHEMA_NOT_FOUND,

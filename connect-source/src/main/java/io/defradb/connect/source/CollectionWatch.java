@@ -2,6 +2,8 @@ package io.defradb.connect.source;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.client.DefraClient;
+import io.defradb.connect.hubs.Hub;
+import io.defradb.connect.hubs.HubGroup;
 import io.defradb.connect.source.settings.CollectionSelector;
 import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.error.DefraException;
@@ -21,7 +23,7 @@ final class CollectionWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CollectionWatch.class);
   private static final Duration STOP_WAIT = Duration.ofSeconds(5);
 
-  private final DefraClient client;
+  private final List<DefraClient> clients;
   private final CollectionSelector choice;
   private final Duration every;
   private final Runnable onChange;
@@ -33,7 +35,10 @@ final class CollectionWatch implements AutoCloseable {
    * @param onChange called on the watch's thread
    */
   CollectionWatch(SourceSettings settings, Runnable onChange) {
-    this.client = settings.node().client(Clock.systemUTC());
+    this.clients =
+        settings.node().hasHubs()
+            ? new HubGroup(settings.node()).all().stream().map(Hub::probes).toList()
+            : List.of(settings.node().client(Clock.systemUTC()));
     this.choice = settings.choice();
     this.every = settings.discovery();
     this.onChange = onChange;
@@ -45,7 +50,7 @@ final class CollectionWatch implements AutoCloseable {
   List<String> refresh() throws InterruptedException {
     List<String> names = new ArrayList<>();
     try {
-      for (JsonNode collection : client.call("GET", "/collections", null)) {
+      for (JsonNode collection : collections()) {
         names.add(collection.path("schema").path("Name").asText());
       }
     } catch (DefraException e) {
@@ -61,6 +66,18 @@ final class CollectionWatch implements AutoCloseable {
       known = chosen;
     }
     return chosen;
+  }
+
+  /** Returns the collections of the first hub that responds. */
+  private JsonNode collections() throws InterruptedException {
+    for (DefraClient client : clients.subList(0, clients.size() - 1)) {
+      try {
+        return client.call("GET", "/collections", null);
+      } catch (DefraException e) {
+        LOG.debug("Requesting the collections from the next hub: {}", e.getMessage());
+      }
+    }
+    return clients.get(clients.size() - 1).call("GET", "/collections", null);
   }
 
   private synchronized List<String> known() {

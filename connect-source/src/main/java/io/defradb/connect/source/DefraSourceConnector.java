@@ -2,10 +2,13 @@ package io.defradb.connect.source;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.client.DefraClient;
+import io.defradb.connect.hubs.Hub;
+import io.defradb.connect.hubs.HubGroup;
+import io.defradb.connect.hubs.ReplicationCheck;
 import io.defradb.connect.settings.ConfigErrors;
-import io.defradb.connect.settings.NodeSetting;
 import io.defradb.connect.settings.Version;
 import io.defradb.connect.source.settings.Guardrail;
+import io.defradb.connect.source.settings.HubGroups;
 import io.defradb.connect.source.settings.SourceConfigDef;
 import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.connect.source.settings.SourceValidation;
@@ -21,6 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
@@ -28,7 +33,6 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.ConnectorTransactionBoundaries;
 import org.apache.kafka.connect.source.ExactlyOnceSupport;
 import org.apache.kafka.connect.source.SourceConnector;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +44,7 @@ public final class DefraSourceConnector extends SourceConnector {
   private static final Logger LOG = LoggerFactory.getLogger(DefraSourceConnector.class);
 
   private Map<String, String> given = Map.of();
-  private @Nullable CollectionWatch watch;
+  private final Map<String, CollectionWatch> watches = new ConcurrentHashMap<>();
 
   @Override
   public String version() {
@@ -50,11 +54,13 @@ public final class DefraSourceConnector extends SourceConnector {
   @Override
   public void start(Map<String, String> settings) {
     given = Map.copyOf(settings);
-    SourceSettings own = SourceSettings.of(given);
-    if (!own.choice().isFixed()) {
-      var begun = new CollectionWatch(own, context()::requestTaskReconfiguration);
-      begun.start();
-      watch = begun;
+    for (Map<String, String> group : HubGroups.of(given).values()) {
+      SourceSettings own = SourceSettings.of(group);
+      if (!own.choice().isFixed()) {
+        var begun = new CollectionWatch(own, context()::requestTaskReconfiguration);
+        begun.start();
+        watches.put(own.group(), begun);
+      }
     }
   }
 
@@ -66,7 +72,12 @@ public final class DefraSourceConnector extends SourceConnector {
   @Override
   public List<Map<String, String>> taskConfigs(int tasksMax) {
     SourceSettings own = SourceSettings.of(given);
-    List<String> collections = withTopics(own, collections(own));
+    Map<String, List<String>> byGroup = new HashMap<>();
+    HubGroups.of(given)
+        .keySet()
+        .forEach(group -> byGroup.put(group, withTopics(own, collections(own, group))));
+    Set<String> collections = new HashSet<>();
+    byGroup.values().forEach(collections::addAll);
     if (collections.isEmpty()) {
       LOG.warn("No matching collection on the node yet: no task is started");
     }
@@ -79,7 +90,7 @@ public final class DefraSourceConnector extends SourceConnector {
       }
       LOG.warn(text);
     }
-    return TaskShards.distribute(given, collections, own.shards(), tasksMax);
+    return TaskShards.distribute(given, byGroup, own.shards(), tasksMax);
   }
 
   /**
@@ -99,8 +110,8 @@ public final class DefraSourceConnector extends SourceConnector {
     return readable;
   }
 
-  private List<String> collections(SourceSettings own) {
-    CollectionWatch looking = watch;
+  private List<String> collections(SourceSettings own, String group) {
+    CollectionWatch looking = watches.get(group);
     try {
       return looking == null ? own.choice().of(List.of()) : looking.refresh();
     } catch (InterruptedException e) {
@@ -111,11 +122,8 @@ public final class DefraSourceConnector extends SourceConnector {
 
   @Override
   public void stop() {
-    CollectionWatch running = watch;
-    watch = null;
-    if (running != null) {
-      running.close();
-    }
+    watches.values().forEach(CollectionWatch::close);
+    watches.clear();
     given = Map.of();
   }
 
@@ -134,19 +142,38 @@ public final class DefraSourceConnector extends SourceConnector {
     settings.values().removeIf(Objects::isNull);
     Config config = super.validate(settings);
     if (SourceValidation.checkKeys(config, settings)) {
-      SourceSettings own = SourceSettings.of(settings);
-      List<String> collections = own.choice().of(probe(config, own));
-      new UnsafeSettings(own, settings).report(config, collections);
+      Set<String> collections = new TreeSet<>();
+      Map<String, String> keysByFeed = new HashMap<>();
+      for (Map<String, String> group : HubGroups.of(settings).values()) {
+        SourceSettings own = SourceSettings.of(group);
+        collections.addAll(own.choice().of(probe(config, own, keysByFeed)));
+      }
+      new UnsafeSettings(SourceSettings.of(settings), settings)
+          .report(config, List.copyOf(collections));
     }
     return config;
   }
 
   /** Checks the settings against the node; returns its collections, unless all are named. */
-  private static List<String> probe(Config config, SourceSettings settings) {
+  private static List<String> probe(
+      Config config, SourceSettings settings, Map<String, String> keysByFeed) {
     List<String> present = new ArrayList<>();
     try {
-      DefraClient client = settings.node().client(Clock.systemUTC());
+      List<Hub> hubs =
+          settings.node().hasHubs() ? new HubGroup(settings.node()).probeAll() : List.of();
+      DefraClient client =
+          hubs.isEmpty() ? settings.node().client(Clock.systemUTC()) : hubs.get(0).client();
       client.requireFeed();
+      String key = HubGroups.urlKey(settings.group());
+      for (String feed :
+          hubs.isEmpty()
+              ? List.of(client.changesInfo().path("feedId").asText())
+              : hubs.stream().map(Hub::feedId).distinct().toList()) {
+        String other = keysByFeed.putIfAbsent(feed, key);
+        if (other != null) {
+          ConfigErrors.add(config, key, "lists the same node as " + other);
+        }
+      }
       Set<String> fields = new HashSet<>();
       for (String collection : settings.collections()) {
         try {
@@ -170,8 +197,13 @@ public final class DefraSourceConnector extends SourceConnector {
       settings.guardrail().check(config, settings.choice().of(present).size());
       SourceValidation.checkFields(config, settings.filter(), fields);
       checkFilter(config, client, settings.filter().matching());
+      String fault = ReplicationCheck.fault(hubs, settings.choice().of(present));
+      if (fault != null) {
+        ConfigErrors.add(config, key, "cannot be used: " + fault);
+      }
     } catch (DefraException e) {
-      ConfigErrors.add(config, NodeSetting.URL.key(), "cannot be used: " + e.getMessage());
+      ConfigErrors.add(
+          config, HubGroups.urlKey(settings.group()), "cannot be used: " + e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ConnectException("interrupted", e);
@@ -226,7 +258,7 @@ public final class DefraSourceConnector extends SourceConnector {
   @Override
   public boolean alterOffsets(
       Map<String, String> settings, Map<Map<String, ?>, Map<String, ?>> offsets) {
-    OffsetRequest.check(SourceSettings.of(settings), offsets);
+    OffsetRequest.check(settings, offsets);
     return true;
   }
 }

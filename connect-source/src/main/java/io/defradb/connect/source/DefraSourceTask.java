@@ -3,6 +3,8 @@ package io.defradb.connect.source;
 import io.defradb.connect.settings.Version;
 import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.connect.source.settings.UnsafeSettings;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -11,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The Kafka Connect {@code SourceTask} that reads snapshots and the change feed of a DefraDB node
- * and returns them as change events. It only opens, polls and closes its {@link StartedSource}. One
- * thread calls it.
+ * and returns them as change events. It only opens, polls and closes a {@link StartedSource} for
+ * each of its hub groups. One thread calls it.
  */
 public final class DefraSourceTask extends SourceTask {
-  private @Nullable StartedSource started;
+  private final List<StartedSource> started = new ArrayList<>();
 
   @Override
   public String version() {
@@ -24,27 +26,28 @@ public final class DefraSourceTask extends SourceTask {
 
   @Override
   public void start(Map<String, String> given) {
-    SourceSettings settings = SourceSettings.of(given);
-    new UnsafeSettings(settings, given).requireNone();
-    started = new StartedSource(settings, TaskShards.parse(given), context);
+    for (Map<String, String> group : TaskShards.groups(given)) {
+      SourceSettings settings = SourceSettings.of(group);
+      new UnsafeSettings(settings, group).requireNone();
+      started.add(new StartedSource(settings, TaskShards.parse(group), context));
+    }
   }
 
   @Override
   public @Nullable List<SourceRecord> poll() throws InterruptedException {
-    StartedSource running = started;
-    if (running == null) {
-      return null;
+    for (int i = 0; i < started.size(); i++) {
+      Collections.rotate(started, 1); // so that a busy group does not starve the others
+      List<SourceRecord> records = started.get(0).poll();
+      if (!records.isEmpty()) {
+        return records;
+      }
     }
-    List<SourceRecord> records = running.poll();
-    return records.isEmpty() ? null : records;
+    return null;
   }
 
   @Override
   public void stop() {
-    StartedSource running = started;
-    started = null;
-    if (running != null) {
-      running.close();
-    }
+    started.forEach(StartedSource::close);
+    started.clear();
   }
 }

@@ -42,11 +42,12 @@ final class FeedRetention {
     this.nanoTime = nanoTime;
   }
 
-  void renewWhenDue() throws InterruptedException {
+  /** Returns whether the lease was due. */
+  boolean renewWhenDue() throws InterruptedException {
     long now = nanoTime.getAsLong();
     Long last = renewedAt;
     if (last != null && now - last < EVERY.toNanos()) {
-      return;
+      return false;
     }
     renewedAt = now;
     String feedId = "";
@@ -58,12 +59,13 @@ final class FeedRetention {
       }
     }
     if (feedId.isEmpty()) {
-      return;
+      return true;
     }
     try {
       client.holdChanges(consumer, feedId, seq, HELD_FOR.toSeconds());
     } catch (DefraException e) {
       LOG.warn("Cannot renew feed retention for {} at seq {}: {}", consumer, seq, e.getMessage());
     }
+    return true;
   }
 }

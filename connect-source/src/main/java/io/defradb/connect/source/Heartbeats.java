@@ -59,7 +59,7 @@ final class Heartbeats {
     return records;
   }
 
-  SourceRecord record(SourcePartition sourcePartition, SourceOffset.Streaming offset) {
+  SourceRecord record(SourcePartition sourcePartition, SourceOffset offset) {
     return new SourceRecord(
         sourcePartition.toPartition(),
         offset.toMap(),

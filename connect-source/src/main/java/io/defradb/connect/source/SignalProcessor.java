@@ -31,7 +31,7 @@ final class SignalProcessor implements AutoCloseable {
       List<SourcePartition> sourcePartitions,
       IncrementalSnapshots snapshots,
       IncrementalSnapshots.Progress progress) {
-    this.reader = new SignalReader(settings.signals(), settings.name() + "-" + shards);
+    this.reader = new SignalReader(settings.signals(), settings.readerName(shards));
     this.sourcePartitions = sourcePartitions;
     this.snapshots = snapshots;
     this.progress = progress;

@@ -29,6 +29,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -51,17 +52,19 @@ import org.slf4j.LoggerFactory;
 final class StartedSource implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StartedSource.class);
   private static final Duration SNAPSHOT_WAIT_MAX = Duration.ofMillis(10);
+  private static final Duration OFFSET_WAIT = Duration.ofMillis(200);
 
   private final SourceSettings settings;
   private final SourceTaskContext context;
-  private final DefraClient client;
+  private final String readerName;
+  private final @Nullable HubFailover failover;
   private final Supplier<EventMapper> mappers;
   private final EventMapper mapper;
   private final RowReader rows;
   private final RecordSizeCheck sizes;
   private final Heartbeats heartbeats;
   private final StoredOffsets offsets;
-  private final FeedRetention feedRetention;
+
   private final SourceMetrics metrics;
   private final Notifications notifications;
   private final SnapshotProgress snapshotProgress;
@@ -75,6 +78,8 @@ final class StartedSource implements AutoCloseable {
   private final InitialSnapshots snapshots;
   private final Map<SourcePartition, SourceOffset.Streaming> ready = new HashMap<>();
   private final List<ShardStream> streams = new ArrayList<>();
+  private volatile DefraClient client;
+  private FeedRetention feedRetention;
   private long retryAt = System.nanoTime();
   private long incrementalAgainAt = System.nanoTime();
   private TaskPhase phase = new TaskPhase.Planning(false);
@@ -87,7 +92,7 @@ final class StartedSource implements AutoCloseable {
     this.incrementalBackoff = new Backoff("an incremental snapshot", settings.limits());
     Clock clock = Clock.systemUTC();
     this.client = settings.node().client(clock);
-    var collectionVersionCache = new CollectionVersionCache(client);
+    var collectionVersionCache = new CollectionVersionCache(() -> client);
     var schemas = new VersionSchemas(settings, collectionVersionCache::of);
     this.mappers = () -> new EventMapper(settings, shards.get(0), Version.TEXT, clock, schemas);
     this.mapper = mappers.get();
@@ -96,12 +101,17 @@ final class StartedSource implements AutoCloseable {
     for (int shard : shards) {
       for (String collection : settings.collections()) {
         sourcePartitions.add(
-            new SourcePartition(settings.topicPrefix(), collection, shard, settings.shards()));
+            new SourcePartition(
+                settings.topicPrefix(), collection, shard, settings.shards(), settings.group()));
       }
     }
-    var names = new BeanNames(settings.topicPrefix(), shards.get(0), settings.metricTags());
+    Map<String, String> group =
+        settings.group().isEmpty() ? Map.of() : Map.of("group", settings.group());
+    Map<String, String> tags = new LinkedHashMap<>(settings.metricTags());
+    tags.putAll(group);
+    var names = new BeanNames(settings.topicPrefix(), shards.get(0), tags);
     this.metrics = new SourceMetrics(names, settings.collections(), clock);
-    metrics.showIn(context);
+    metrics.showIn(context, group);
     this.notifications =
         new Notifications(
             settings.notifications(),
@@ -122,15 +132,42 @@ final class StartedSource implements AutoCloseable {
             settings, shards, List.copyOf(sourcePartitions), incremental, this::noteIncremental);
     this.heartbeats = new Heartbeats(settings, clock);
     this.offsets = new StoredOffsets(settings, sourcePartitions, context.offsetStorageReader());
-    this.feedRetention =
-        new FeedRetention(
-            settings.name() + "-" + shards,
-            client,
-            () -> offsets.of(offsets.read(), feed).values(),
-            System::nanoTime);
+    this.readerName = settings.readerName(shards);
+    this.feedRetention = retention(readerName, client, offsets);
+    this.failover =
+        settings.node().hasHubs() ? new HubFailover(settings, shards, sourcePartitions) : null;
+  }
+
+  private FeedRetention retention(String name, DefraClient node, StoredOffsets stored) {
+    return new FeedRetention(
+        name, node, () -> stored.of(stored.read(), feed).values(), System::nanoTime);
   }
 
   List<SourceRecord> poll() throws InterruptedException {
+    HubFailover hubs = failover;
+    if (hubs == null) {
+      return pollNode();
+    }
+    if (!(phase instanceof TaskPhase.Planning) && hubs.isDue()) {
+      leaveHub();
+    }
+    List<SourceRecord> records = pollNode();
+    hubs.sent(records);
+    return records;
+  }
+
+  /** Stops reading, and plans again from the records that were sent. */
+  private void leaveHub() {
+    if (phase instanceof TaskPhase.Snapshotting) {
+      snapshotProgress.initialAborted();
+    }
+    closeReaders();
+    ready.clear();
+    phase = new TaskPhase.Planning(false);
+    retryAt = System.nanoTime();
+  }
+
+  private List<SourceRecord> pollNode() throws InterruptedException {
     if (isTooEarly(retryAt, settings.pollWait())) {
       return List.of();
     }
@@ -147,7 +184,9 @@ final class StartedSource implements AutoCloseable {
           && e.code().category().isRetryable()) { // otherwise the feed reader reports the state
         metrics.streaming().disconnected();
       }
-      if (e.code() == ErrorCode.FEED_GONE && settings.snapshotMode().isRepeated()) {
+      if (e.code() == ErrorCode.FEED_GONE && failover != null && failover.isFeedReplaced()) {
+        leaveHub();
+      } else if (e.code() == ErrorCode.FEED_GONE && settings.snapshotMode().isRepeated()) {
         LOG.warn("The next feed entries have expired ({}): taking a new snapshot", e.getMessage());
         snapshotAgain();
       } else if (Backoff.isRetryable(e)) {
@@ -203,6 +242,13 @@ final class StartedSource implements AutoCloseable {
   }
 
   private List<SourceRecord> pollOnce() throws InterruptedException {
+    if (phase instanceof TaskPhase.Switching switching) {
+      if (!offsets.read().entrySet().containsAll(switching.offsets().entrySet())) {
+        retryAt = System.nanoTime() + OFFSET_WAIT.toNanos();
+        return List.of();
+      }
+      phase = new TaskPhase.Planning(false);
+    }
     if (phase instanceof TaskPhase.Planning planning) {
       List<SourceRecord> begun = plan(planning.isReadAgain());
       backoff.succeeded();
@@ -271,9 +317,20 @@ final class StartedSource implements AutoCloseable {
     ready.clear();
     // Read before the node's feed state, because another task may still advance the offsets.
     Map<SourcePartition, SourceOffset> all = offsets.read();
+    Map<SourcePartition, SourceOffset> latest = failover == null ? all : failover.latest(all);
+    Map<SourcePartition, SourceOffset> translated =
+        failover == null ? all : chooseHub(failover, latest);
     feed = ResumePlan.Feed.parse(client.changesInfo());
-    Map<SourcePartition, SourceOffset> stored = offsets.of(all, feed);
+    if (failover != null && failover.isFeedReplaced()) {
+      throw new DefraException(ErrorCode.UNAVAILABLE, "the hub has restarted while it was chosen");
+    }
+    Map<SourcePartition, SourceOffset> stored = offsets.of(translated, all, feed);
     metrics.streaming().connected();
+    List<SourceRecord> switched =
+        failover == null || isReadAgain ? List.of() : storeTranslated(stored, latest, all);
+    if (!switched.isEmpty()) {
+      return switched;
+    }
     var plan = new ResumePlan(settings, sourcePartitions, stored, feed, isReadAgain);
     if (!isReadAgain) {
       FeedContinuityCheck.requireSame(client, feed, stored.values());
@@ -312,6 +369,45 @@ final class StartedSource implements AutoCloseable {
               }
             });
     return begun;
+  }
+
+  /** Directs all requests to the chosen hub, and returns the offsets in its feed. */
+  private Map<SourcePartition, SourceOffset> chooseHub(
+      HubFailover hubs, Map<SourcePartition, SourceOffset> latest) throws InterruptedException {
+    HubFailover.Choice choice = hubs.choose(latest);
+    client = choice.client();
+    incremental.continueOn(client);
+    feedRetention = retention(readerName, client, offsets);
+    return choice.offsets();
+  }
+
+  /** Returns records that store the offsets that are new in this feed, and waits for them. */
+  private List<SourceRecord> storeTranslated(
+      Map<SourcePartition, SourceOffset> resumed,
+      Map<SourcePartition, SourceOffset> latest,
+      Map<SourcePartition, SourceOffset> stored) {
+    Map<SourcePartition, SourceOffset> moved = new HashMap<>(resumed);
+    moved
+        .entrySet()
+        .removeIf(
+            each -> {
+              SourceOffset before = latest.get(each.getKey());
+              return !isOfFeed(each.getValue())
+                  || (before != null
+                      && isOfFeed(before)
+                      && isOfFeed(stored.getOrDefault(each.getKey(), before)));
+            });
+    List<SourceRecord> records = new ArrayList<>();
+    moved.forEach((partition, offset) -> records.add(heartbeats.record(partition, offset)));
+    if (!moved.isEmpty()) {
+      LOG.info("Continuing in feed {} once Connect has stored the offsets {}", feed.id(), moved);
+      phase = new TaskPhase.Switching(moved);
+    }
+    return records;
+  }
+
+  private boolean isOfFeed(SourceOffset offset) {
+    return offset.feedId().equals(feed.id());
   }
 
   private void addSnapshot(SourcePartition sourcePartition, SourceOffset.Snapshotting from) {
@@ -415,7 +511,9 @@ final class StartedSource implements AutoCloseable {
   }
 
   private List<SourceRecord> pollStreams(Duration wait) throws InterruptedException {
-    feedRetention.renewWhenDue();
+    if (feedRetention.renewWhenDue() && failover != null) {
+      failover.releaseOthers(readerName);
+    }
     List<SourceRecord> records = new ArrayList<>();
     streams.forEach(stream -> stream.setFrequentProgress(incremental.isUnderWay()));
     long arrived = pageArrivalSignal.count();
@@ -496,6 +594,9 @@ final class StartedSource implements AutoCloseable {
 
   @Override
   public void close() {
+    if (failover != null) {
+      failover.close();
+    }
     signalProcessor.close();
     closeReaders();
     notifications.close();

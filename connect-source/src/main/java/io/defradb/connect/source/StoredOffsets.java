@@ -97,7 +97,8 @@ final class StoredOffsets {
   private void addPartitions(
       String collection, int shards, int count, List<SourcePartition> sourcePartitions) {
     for (int shard = 0; shard < count; shard++) {
-      sourcePartitions.add(new SourcePartition(settings.topicPrefix(), collection, shard, shards));
+      sourcePartitions.add(
+          new SourcePartition(settings.topicPrefix(), collection, shard, shards, settings.group()));
     }
   }
 
@@ -127,13 +128,25 @@ final class StoredOffsets {
    */
   Map<SourcePartition, SourceOffset> of(
       Map<SourcePartition, SourceOffset> stored, ResumePlan.Feed feed) {
+    return of(stored, stored, feed);
+  }
+
+  /** Returns where the task's partitions resume, from offsets that were translated to the feed. */
+  Map<SourcePartition, SourceOffset> of(
+      Map<SourcePartition, SourceOffset> translated,
+      Map<SourcePartition, SourceOffset> stored,
+      ResumePlan.Feed feed) {
     // A repeated snapshot reports the documents deleted since an offset, however old that is.
     boolean isAnyUsable =
         settings.format() == OutputFormat.COMMIT || settings.snapshotMode().isRepeated();
     long oldest = isAnyUsable ? 0 : feed.oldestImage();
     var resharding =
         new Resharding(
-            stored, feed.id(), oldest, sourcePartition -> begin(sourcePartition, feed.id()));
+            translated,
+            stored,
+            feed.id(),
+            oldest,
+            sourcePartition -> begin(sourcePartition, feed.id()));
     Map<SourcePartition, SourceOffset> offsets = new HashMap<>();
     for (SourcePartition sourcePartition : sourcePartitions) {
       SourceOffset offset = resharding.offset(sourcePartition);

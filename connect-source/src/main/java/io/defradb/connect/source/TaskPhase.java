@@ -1,5 +1,9 @@
 package io.defradb.connect.source;
 
+import io.defradb.connect.source.offset.SourceOffset;
+import io.defradb.connect.source.offset.SourcePartition;
+import java.util.Map;
+
 /**
  * A state of the Kafka source task's state machine: planning where to resume, waiting for
  * snapshots, taking snapshots, or streaming. Each state has the data that only it needs. Times are
@@ -12,6 +16,13 @@ sealed interface TaskPhase {
    * @param isReadAgain whether stored offsets cannot be resumed, so that all data are read again
    */
   record Planning(boolean isReadAgain) implements TaskPhase {}
+
+  /**
+   * The task has changed its hub, and waits until Connect has stored the translated offsets. Events
+   * of the new hub can show older states. A task that crashed after sending some, and resumed on
+   * the former hub, would never send the newer states again.
+   */
+  record Switching(Map<SourcePartition, SourceOffset> offsets) implements TaskPhase {}
 
   /** Snapshots are necessary, and begin after the configured delay. */
   record SnapshotsDue(long beginAt) implements TaskPhase {}

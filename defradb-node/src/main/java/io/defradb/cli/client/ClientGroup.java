@@ -13,18 +13,17 @@ import java.util.Map;
  * running node over HTTP.
  */
 public final class ClientGroup {
+  static final Flag IDENTITY =
+      Flag.text("identity", "Identity of the caller: a file with a private key, or the key in hex")
+          .withShorthand('i');
+
   private ClientGroup() {}
 
   public static Group group() {
     return new Group(
         "client",
         "Query and manage a running DefraDB node",
-        List.of(
-            Flag.text(
-                    "identity",
-                    "Identity of the caller: a file with a private key, or the key in hex")
-                .withShorthand('i'),
-            Flag.text("tx", "ID of the transaction to run in")),
+        List.of(IDENTITY, Flag.text("tx", "ID of the transaction to run in")),
         ClientGroup::entries);
   }
 

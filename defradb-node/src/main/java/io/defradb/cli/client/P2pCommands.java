@@ -22,7 +22,9 @@ final class P2pCommands {
   private static final int WITHOUT_NETWORK = 400;
 
   private static final String PUBLIC_ON_PEER =
-      "Warning: owners and relationships are not replicated. A protected document is public on the peer, unless it is registered there: every client and every peer of that node can read and change it";
+      "Warning: outside a fleet, owners and relationships are not replicated. A Java node closes a"
+          + " protected document to all its users. On a Go node it is public, unless it is"
+          + " registered there";
   private static final Arguments ONE_LIST = Arguments.exactly(1, "<one[,another...]>");
 
   private P2pCommands() {}
@@ -58,7 +60,17 @@ final class P2pCommands {
 
   private static List<Entry> collections() {
     return List.of(
-        followed("add", "POST", "/p2p/collections", "Subscribe to collections"),
+        Command.named(
+                "add",
+                "Subscribe to collections",
+                call ->
+                    sendNames(
+                        call,
+                        "POST",
+                        "/p2p/collections",
+                        call.isOn("new-only") ? Map.of("new_only", "true") : Map.of()))
+            .taking(ONE_LIST)
+            .with(Flag.on("new-only", "Only changes from now on; fetch no existing documents")),
         listed("/p2p/collections", "List the subscribed collections"),
         followed("remove", "DELETE", "/p2p/collections", "Unsubscribe from collections"));
   }
@@ -152,19 +164,17 @@ final class P2pCommands {
   }
 
   private static Command followed(String name, String method, String path, String summary) {
-    return Command.named(
-            name,
-            summary,
-            call -> {
-              List<String> names =
-                  Arrays.stream(call.arguments().get(0).split(",", -1))
-                      .map(String::strip)
-                      .filter(one -> !one.isEmpty())
-                      .toList();
-              byte[] body = JsonBody.utf8(JsonBody.array(names));
-              NodeCall.of(call).send(method, path, Map.of(), body);
-            })
+    return Command.named(name, summary, call -> sendNames(call, method, path, Map.of()))
         .taking(ONE_LIST);
+  }
+
+  private static void sendNames(Call call, String method, String path, Map<String, String> query) {
+    List<String> names =
+        Arrays.stream(call.arguments().get(0).split(",", -1))
+            .map(String::strip)
+            .filter(one -> !one.isEmpty())
+            .toList();
+    NodeCall.of(call).send(method, path, query, JsonBody.utf8(JsonBody.array(names)));
   }
 
   private static Command listed(String path, String summary) {

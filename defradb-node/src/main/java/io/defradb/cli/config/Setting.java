@@ -89,6 +89,11 @@ public enum Setting {
       false,
       "Disable encryption at rest. Cannot be changed later"),
   NO_SIGNING("datastore.nosigning", "no-signing", false, "Do not sign commits"),
+  SIGN_WHOLE_COMMITS(
+      "datastore.signwholecommits",
+      "sign-whole-commits",
+      false,
+      "One signature per commit, none for its fields"),
   STORE(
       "datastore.store", "store", "badger", "Type of the store: badger or rocksdb (disk), memory"),
   DEVELOPMENT(

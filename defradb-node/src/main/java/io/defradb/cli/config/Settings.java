@@ -36,6 +36,9 @@ public final class Settings {
   /** The variable with the caller's private key; not a setting of the configuration file. */
   static final String IDENTITY = "DEFRA_IDENTITY";
 
+  /** The variable with the token of a fleet. Like all secrets, it is never written to the file. */
+  static final String JOIN = "DEFRA_JOIN";
+
   /** The Go node and curl use this variable, too. */
   private static final String TRUSTED = "SSL_CERT_FILE";
 
@@ -56,6 +59,7 @@ public final class Settings {
           Setting.QUERY_TIMEOUT,
           Setting.RELAYS,
           Setting.RELAY_SERVICE,
+          Setting.SIGN_WHOLE_COMMITS,
           Setting.SUBNET,
           Setting.SUBSCRIBE_USED,
           Setting.TLS);
@@ -119,6 +123,14 @@ public final class Settings {
     return call.text("identity")
         .or(() -> Optional.ofNullable(environment.get(IDENTITY)))
         .map(given -> IdentityKeyReader.identity(call.console(), given));
+  }
+
+  /** Returns the token of a fleet from {@code --join}, the environment or the secret file. */
+  public Optional<String> joinToken() {
+    if (call.isGiven("join") && call.text("join").orElse("").isBlank()) {
+      throw new CommandException("--join needs the token that `defradb fleet invite` prints");
+    }
+    return call.text("join").or(() -> Optional.ofNullable(environment.get(JOIN)));
   }
 
   /**

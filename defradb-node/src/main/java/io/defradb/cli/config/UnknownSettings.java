@@ -46,7 +46,11 @@ final class UnknownSettings {
     Set<String> knownVariables = known.stream().map(Setting::variable).collect(toSet());
     return Stream.concat(
             variables.stream()
-                .filter(name -> name.startsWith(PREFIX) && !name.equals(Settings.IDENTITY))
+                .filter(
+                    name ->
+                        name.startsWith(PREFIX)
+                            && !name.equals(Settings.IDENTITY)
+                            && !name.equals(Settings.JOIN))
                 .filter(name -> !name.equals(Settings.FAIL))
                 .filter(name -> !knownVariables.contains(name)),
             keys.stream()

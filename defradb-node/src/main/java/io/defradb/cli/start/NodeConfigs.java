@@ -171,7 +171,11 @@ final class NodeConfigs {
             : new NodeConfig.KeyringFolder(
                 settings.keyringFolder(), settings.text(Setting.KEYRING_SECRET));
     KeyType type = KeyType.byWord(settings.text(Setting.DEFAULT_KEY_TYPE));
-    return new NodeConfig.Keys(folder, !settings.isOn(Setting.NO_SIGNING), type);
+    return new NodeConfig.Keys(
+        folder,
+        !settings.isOn(Setting.NO_SIGNING),
+        type,
+        settings.isOn(Setting.SIGN_WHOLE_COMMITS));
   }
 
   private static NodeAccess.Scope scope(Settings settings) {

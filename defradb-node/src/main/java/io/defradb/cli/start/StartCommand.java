@@ -69,6 +69,7 @@ public final class StartCommand {
           Setting.RELAYS,
           Setting.RELAY_SERVICE,
           Setting.RETRY_INTERVALS,
+          Setting.SIGN_WHOLE_COMMITS,
           Setting.STORE,
           Setting.SUBNET,
           Setting.SUBSCRIBE_USED,
@@ -105,7 +106,8 @@ public final class StartCommand {
                         Flag.text(
                                 "identity",
                                 "Identity that starts the node: a private key file or key in hex")
-                            .withShorthand('i')))
+                            .withShorthand('i'),
+                        Flag.text("join", "Token of a fleet to join, also in DEFRA_JOIN")))
                 .toArray(Flag[]::new));
   }
 
@@ -117,6 +119,7 @@ public final class StartCommand {
       printBanner(call.console().err());
     }
     NodeConfig config = NodeConfigs.of(settings, natives());
+    String joinToken = settings.joinToken().orElse(null);
     StartChecks.requireUsableFolder(config);
     List<String> warnings = StartWarnings.of(settings, config);
     boolean isFirst = settings.writeConfigFile();
@@ -126,7 +129,7 @@ public final class StartCommand {
     warnings.forEach(log::warn);
     endWithoutMemory(call.console().err());
     try (hook;
-        DefraNode node = DefraNode.start(config)) {
+        DefraNode node = DefraNode.start(config, joinToken)) {
       ReadyFile.create(call.console());
       hook.started(node);
       node.awaitStop();

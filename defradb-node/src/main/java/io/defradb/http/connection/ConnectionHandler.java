@@ -27,6 +27,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -233,13 +234,21 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<HttpObject> {
       Workers.offer(server.workers(), () -> log(request, 200, 0));
       return;
     }
-    var run = new RequestExecution(server, request, new Receiver(ctx, request));
+    var run = new RequestExecution(server, request, isLocal(ctx), new Receiver(ctx, request));
     query = run.query();
     presence = new ClientPresenceCheck(ctx, writer, run.query());
     if (isInputClosed) {
       checkPresence(request);
     }
     run.start(wasBrief);
+  }
+
+  /** Returns whether the client connects over loopback, or from the address that it connects to. */
+  private static boolean isLocal(ChannelHandlerContext ctx) {
+    return ctx.channel().remoteAddress() instanceof InetSocketAddress client
+        && ctx.channel().localAddress() instanceof InetSocketAddress own
+        && (client.getAddress().isLoopbackAddress()
+            || client.getAddress().equals(own.getAddress()));
   }
 
   /**

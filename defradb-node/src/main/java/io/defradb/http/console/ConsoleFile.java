@@ -21,6 +21,7 @@ final class ConsoleFile {
           own("documents.js"),
           own("dom.js"),
           own("feed.js"),
+          own("fleet.js"),
           own("history.js"),
           own("main.js"),
           own("peers.js"),

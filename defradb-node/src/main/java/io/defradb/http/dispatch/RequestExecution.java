@@ -43,13 +43,21 @@ public final class RequestExecution {
 
   private final ServerContext server;
   private final ReceivedRequest request;
+  private final boolean isLocal;
   private final Receiver receiver;
   private final ApiDeployment apiDeployment;
   private final RunningQuery query;
 
-  public RequestExecution(ServerContext server, ReceivedRequest request, Receiver receiver) {
+  /**
+   * Creates the execution of a request.
+   *
+   * @param isLocal whether the connection comes from the node's machine
+   */
+  public RequestExecution(
+      ServerContext server, ReceivedRequest request, boolean isLocal, Receiver receiver) {
     this.server = server;
     this.request = request;
+    this.isLocal = isLocal;
     this.receiver = receiver;
     this.apiDeployment = server.served().get();
     this.query = new RunningQuery(server, apiDeployment);
@@ -284,7 +292,7 @@ public final class RequestExecution {
     }
     var call =
         new HttpCall(
-            request.asCallRequest(),
+            request.asCallRequest(isLocal),
             match.parameters(),
             admission.caller(),
             admission.mayChange(),

@@ -111,12 +111,13 @@ public record ReceivedRequest(
   /**
    * Returns the request as endpoints see it, with the body in UTF-8.
    *
+   * @param isLocal whether the connection comes from the node's machine
    * @throws DefraException the body or a parameter is in another encoding
    */
-  public HttpCall.Request asCallRequest() {
+  public HttpCall.Request asCallRequest(boolean isLocal) {
     try {
       byte[] text = TextEncoding.toUtf8(body);
-      return new HttpCall.Request(method(), path(), query(), this::header, text);
+      return new HttpCall.Request(method(), path(), query(), this::header, text, isLocal);
     } catch (MalformedTextException e) {
       throw new DefraException(ErrorCode.INVALID_ARGUMENT, "cannot read the request body", e);
     }

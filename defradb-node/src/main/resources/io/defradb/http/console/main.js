@@ -5,11 +5,12 @@ import { element } from './dom.js';
 import * as collections from './collections.js';
 import * as documents from './documents.js';
 import * as feed from './feed.js';
+import * as fleet from './fleet.js';
 import * as history from './history.js';
 import * as peers from './peers.js';
 import * as query from './query.js';
 
-const TABS = { query, collections, documents, history, peers, feed };
+const TABS = { query, collections, documents, history, peers, fleet, feed };
 
 const fault = document.getElementById('fault');
 let leaving = new AbortController();

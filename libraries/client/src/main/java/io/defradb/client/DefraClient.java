@@ -270,6 +270,25 @@ public final class DefraClient implements ObjectStore, AutoCloseable {
     call("POST", "/p2p/replicators", RequestValues.toJson(body));
   }
 
+  /**
+   * Makes the node receive the changes of collections from its connected peers.
+   *
+   * @param isNewOnly true = only changes from now on; false = also existing documents and missed
+   *     changes
+   */
+  public void addPeerCollections(List<String> collections, boolean isNewOnly)
+      throws InterruptedException {
+    call(
+        "POST",
+        "/p2p/collections" + (isNewOnly ? "?new_only=true" : ""),
+        RequestValues.toJson(json.valueToTree(collections)));
+  }
+
+  /** Ends the node's subscriptions to the changes of collections on its peers. */
+  public void removePeerCollections(List<String> collections) throws InterruptedException {
+    call("DELETE", "/p2p/collections", RequestValues.toJson(json.valueToTree(collections)));
+  }
+
   /** Sends {@code POST /ingest}, as described in the format document. */
   public JsonNode ingest(byte[] batch) throws InterruptedException {
     return call("POST", "/ingest", batch);

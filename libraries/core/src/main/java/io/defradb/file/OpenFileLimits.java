@@ -51,6 +51,11 @@ public record OpenFileLimits(int total) {
     return share(6, 512);
   }
 
+  /** Returns the limit that replaces {@link #peerConnections} on the hub of a fleet. */
+  public int hubConnections() {
+    return share(6, 4096);
+  }
+
   private int share(int divisor, int max) {
     return Math.max(SHARE_MIN, Math.min(max, (total - OTHERS) / divisor));
   }

@@ -135,6 +135,17 @@ public final class FileKeyring implements Keyring {
     }
   }
 
+  /** Deletes a key, if it exists. */
+  public void delete(String name) {
+    try {
+      if (Files.deleteIfExists(file(name))) {
+        FileSync.sync(directory);
+      }
+    } catch (IOException e) {
+      throw failed("failed to delete key", e);
+    }
+  }
+
   private void keepFormer(Path file) throws IOException {
     if (Files.exists(file)) {
       int number = 1;

@@ -11,4 +11,9 @@ public interface AccessControl {
 
   /** Returns the permissions as one transaction sees them. */
   DocumentAccess within(AccessStore store);
+
+  /** Returns the replicated rights as one transaction sees them. Throws UNSUPPORTED without any. */
+  default RightsStore rights(AccessSnapshot store, RightsStore.Listener listener) {
+    throw DocumentAccess.notAvailable();
+  }
 }

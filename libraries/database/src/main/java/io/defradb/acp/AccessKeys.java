@@ -3,7 +3,9 @@ package io.defradb.acp;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 
 /**
  * Builds the keys under which access control policies, owners and relationships are stored in the
@@ -17,6 +19,9 @@ import java.util.HexFormat;
  *   owner of an object     3 | policy number u32 | resource | object
  *   relationship           4 | policy number u32 | resource | object | relation | actor
  *   state of the node      5
+ *   origin of an owner     6 | policy number u32 | resource | object
+ *   revocations            7 | policy number u32 | resource | object | relation | actor
+ *   replica ID             8
  * </pre>
  */
 enum AccessKeys {
@@ -28,6 +33,9 @@ enum AccessKeys {
   private static final int OWNER = 3;
   private static final int RELATIONSHIP = 4;
   private static final int STATE = 5;
+  private static final int ORIGIN = 6;
+  private static final int REVOCATION = 7;
+  private static final int REPLICA = 8;
 
   private final int domain;
 
@@ -66,6 +74,36 @@ enum AccessKeys {
 
   byte[] state() {
     return new byte[] {(byte) domain, STATE};
+  }
+
+  byte[] origin(int policyNumber, String resource, String object) {
+    return key(ORIGIN, policyNumber, resource, object);
+  }
+
+  byte[] revocation(
+      int policyNumber, String resource, String object, String relation, String actor) {
+    return key(REVOCATION, policyNumber, resource, object, relation, actor);
+  }
+
+  /** Returns the prefix of the keys of all revocations of an object. */
+  byte[] revocations(int policyNumber, String resource, String object) {
+    return key(REVOCATION, policyNumber, resource, object);
+  }
+
+  byte[] replica() {
+    return new byte[] {(byte) domain, REPLICA};
+  }
+
+  /** Returns the texts of a key from the byte {@code offset} on. */
+  static List<String> texts(byte[] key, int offset) {
+    ByteBuffer in = ByteBuffer.wrap(key).position(offset);
+    List<String> texts = new ArrayList<>();
+    while (in.hasRemaining()) {
+      byte[] bytes = new byte[in.getInt()];
+      in.get(bytes);
+      texts.add(new String(bytes, StandardCharsets.UTF_8));
+    }
+    return texts;
   }
 
   private byte[] key(int kind, int policyNumber, String... texts) {

@@ -26,4 +26,9 @@ public final class LocalAccessControl implements AccessControl {
   public DocumentAccess within(AccessStore store) {
     return new LocalDocumentAccess(store, isOffered, clock, policies);
   }
+
+  @Override
+  public RightsStore rights(AccessSnapshot store, RightsStore.Listener listener) {
+    return new RightsStore(store, policies, clock, listener);
+  }
 }

@@ -106,7 +106,9 @@ final class LocalDocumentAccess implements DocumentAccess {
     var relationships = new Relationships(store, KEYS, stored, clock);
     var target = new Target(link.resourceName(), docId.text());
     if (principal.did().equals(relationships.owner(target))) {
-      relationships.removeAll(target); // a drop by release 0.1.0 left the relationships behind
+      if (!relationships.isReceived(target)) {
+        relationships.removeAll(target); // a drop by release 0.1.0 left the relationships behind
+      }
       return;
     }
     try {

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +40,11 @@ final class Relationships {
 
   /** Returns the owner's DID; {@code null} if the object is not registered. */
   @Nullable String owner(Target target) {
-    byte[] record = store.get(keys.owner(stored.number(), target.resource, target.object));
+    return did(store.get(keys.owner(stored.number(), target.resource, target.object)));
+  }
+
+  /** Returns the DID of an owner's record; {@code null} without a record. */
+  static @Nullable String did(byte @Nullable [] record) {
     if (record == null) {
       return null;
     }
@@ -66,7 +71,15 @@ final class Relationships {
           "id",
           target.object);
     }
-    store.put(keys.owner(stored.number(), target.resource, target.object), record(owner));
+    store.put(keys.owner(stored.number(), target.resource, target.object), record(owner, clock));
+    if (isReceived(target)) { // another node has created the same document without an identity
+      store.delete(keys.origin(stored.number(), target.resource, target.object));
+    }
+  }
+
+  /** Returns whether another node has sent the rights of an object. */
+  boolean isReceived(Target target) {
+    return store.get(keys.origin(stored.number(), target.resource, target.object)) != null;
   }
 
   /**
@@ -154,7 +167,10 @@ final class Relationships {
           "relation",
           relation);
     }
-    store.put(key, record(requester));
+    store.put(key, record(requester, clock));
+    if (store.get(keys.replica()) != null) {
+      conflictWithReceivedRights(target);
+    }
     return false;
   }
 
@@ -189,12 +205,32 @@ final class Relationships {
           "actor",
           requester);
     }
-    byte[] key = key(target, relation, actor.isEmpty() ? EVERYBODY : checked(actor));
+    String revoked = actor.isEmpty() ? EVERYBODY : checked(actor);
+    recordRevocation(target, relation, revoked);
+    byte[] key = key(target, relation, revoked);
     if (store.get(key) == null) {
       return false;
     }
     store.delete(key);
     return true;
+  }
+
+  /** Records a revocation for other nodes, also of a grant that has not arrived yet. */
+  private void recordRevocation(Target target, String relation, String actor) {
+    byte[] replica = store.get(keys.replica());
+    if (replica != null) {
+      byte[] key =
+          keys.revocation(stored.number(), target.resource, target.object, relation, actor);
+      RelationshipState before = Revocations.decode(store.get(key));
+      store.put(key, Revocations.encode(before.revoked(ByteBuffer.wrap(replica).getLong())));
+      conflictWithReceivedRights(target);
+    }
+  }
+
+  /** Writes the owner's record again, which a concurrent {@link RightsStore#put} has read. */
+  private void conflictWithReceivedRights(Target target) {
+    byte[] key = keys.owner(stored.number(), target.resource, target.object);
+    store.put(key, Objects.requireNonNull(store.get(key)));
   }
 
   /** Revokes all relations to an object, except that of its owner. */
@@ -226,7 +262,7 @@ final class Relationships {
   }
 
   /** Encodes a relationship: format u8, milliseconds since 1970 i64, DID. */
-  private byte[] record(String did) {
+  static byte[] record(String did, InstantSource clock) {
     byte[] bytes = did.getBytes(StandardCharsets.UTF_8);
     return ByteBuffer.allocate(HEADER_BYTES + bytes.length)
         .put((byte) FORMAT)

@@ -45,6 +45,12 @@ public interface BlockMerger {
    */
   void keep(Cid cid, Bytes block);
 
+  /**
+   * Makes all further merges of this transaction pass each commit to {@code gate}. Close the
+   * transaction if it throws.
+   */
+  void guard(CommitGate gate);
+
   /** Deletes a pending block. Applied blocks are not deleted. */
   void drop(Cid cid);
 

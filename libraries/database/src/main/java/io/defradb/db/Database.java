@@ -17,6 +17,17 @@ public interface Database extends AutoCloseable {
   /** Opens a write transaction. The log records {@code origin} as the source of its commits. */
   Transaction begin(Origin origin);
 
+  /**
+   * Chooses whether each later mutation gets one signature, which covers its field blocks by their
+   * CIDs. Otherwise the first block of each field is also signed, as the Go node does it.
+   */
+  default void signWholeCommits(boolean isWhole) {
+    throw new UnsupportedOperationException("this database does not sign commits");
+  }
+
+  /** Sets the listener that is told of {@link Transaction#noteRead} in later transactions. */
+  default void onRead(ReadListener listener) {}
+
   @Override
   void close();
 }

@@ -2,10 +2,14 @@ package io.defradb.db;
 
 import io.defradb.document.DocId;
 import io.defradb.document.Value;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Creates, updates and deletes documents in a transaction. Blocks, document state, heads, index and
@@ -76,6 +80,27 @@ public interface DocumentWriter {
    *     NEGATIVE_COUNTER
    */
   void update(CollectionVersion collection, DocId docId, Map<String, Value> changes);
+
+  /**
+   * Updates the document of a key, and adds increments that count once, however many nodes add them
+   * for the same record.
+   *
+   * @param key of an existing document, with its generation
+   * @param changes of other fields; may be empty
+   * @param isApplied see {@link BlockMerger#isApplied}
+   * @return whether anything was written
+   * @throws io.defradb.error.DefraException UNSUPPORTED if nodes cannot write equal commits for the
+   *     document, and the errors of {@link #update}
+   */
+  default boolean updateOnce(
+      CollectionVersion collection,
+      FreeKey key,
+      Map<String, Value> changes,
+      Map<String, Value> increments,
+      String recordId,
+      Predicate<Cid> isApplied) {
+    throw new DefraException(ErrorCode.UNSUPPORTED, "this writer cannot share increments");
+  }
 
   /**
    * Deletes a document permanently.

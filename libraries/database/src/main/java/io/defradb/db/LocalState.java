@@ -34,7 +34,13 @@ public interface LocalState {
     /** The external tables that are written to each collection, with their keys and columns. */
     INGEST_SOURCE(11),
     /** The peer key of an embedded database, and its positions in the logs of its peers. */
-    SYNC(12);
+    SYNC(12),
+    /** The signed records of the node's fleet, and a hub's members and invitations. */
+    FLEET(13),
+    /** Positions in the rights of peers, and received changes that may be accepted later. */
+    RIGHTS(14),
+    /** What connectors store on a hub in order to continue at another hub. */
+    HUB(15);
 
     private final int number;
 

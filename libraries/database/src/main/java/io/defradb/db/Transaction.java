@@ -3,6 +3,7 @@ package io.defradb.db;
 import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.NodeAccess;
 import io.defradb.acp.Principal;
+import io.defradb.acp.RightsStore;
 import io.defradb.db.log.LogReader;
 import io.defradb.lens.Lenses;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,9 @@ public interface Transaction extends AutoCloseable {
   /** Returns a reader of the documents that {@code principal} may see. */
   DocumentReader documents(Principal principal);
 
+  /** Records that a document is returned to a user, see {@link Database#onRead}. */
+  default void noteRead(StoredDocument document) {}
+
   /** Returns a writer that makes changes on behalf of {@code principal}. */
   DocumentWriter writer(Principal principal);
 
@@ -58,6 +62,14 @@ public interface Transaction extends AutoCloseable {
 
   /** Returns the document permissions; changes are part of the transaction. */
   DocumentAccess access();
+
+  /**
+   * Returns the rights of documents as nodes exchange them; changes are part of the transaction.
+   * Throws UNSUPPORTED if the database has no access control.
+   */
+  default RightsStore rights() {
+    throw DocumentAccess.notAvailable();
+  }
 
   /** Returns the permissions to administer the node; changes are part of the transaction. */
   NodeAccess nodeAccess();

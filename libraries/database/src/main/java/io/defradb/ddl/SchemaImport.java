@@ -78,20 +78,30 @@ public record SchemaImport(Database database) {
    * @throws DefraException COLLECTION_NOT_FOUND, INVALID_SCHEMA, UNIQUE_VIOLATION
    */
   public Result apply(SchemaOffer offer, Request request) {
-    SchemaOffer selected = SchemaOffer.select(offer.versions(), request.collections(), any -> true);
-    Set<String> omitted = new TreeSet<>(offer.omitted());
-    omitted.addAll(selected.omitted());
-    List<CollectionVersion> versions = verified(selected.versions(), omitted);
     return ConflictRetry.OWN.run(
         () -> {
-          try (Transaction transaction = database.begin(false);
-              Transaction before = database.begin(true)) {
-            Result result =
-                apply(transaction, before, new ImportPlan(transaction, versions, omitted), request);
+          try (Transaction transaction = database.begin(false)) {
+            Result result = apply(transaction, offer, request);
             transaction.commit();
             return result;
           }
         });
+  }
+
+  /**
+   * Imports collections in a transaction of this database. The caller commits it, or discards it if
+   * this method throws.
+   *
+   * @throws DefraException COLLECTION_NOT_FOUND, INVALID_SCHEMA, UNIQUE_VIOLATION
+   */
+  public Result apply(Transaction transaction, SchemaOffer offer, Request request) {
+    SchemaOffer selected = SchemaOffer.select(offer.versions(), request.collections(), any -> true);
+    Set<String> omitted = new TreeSet<>(offer.omitted());
+    omitted.addAll(selected.omitted());
+    List<CollectionVersion> versions = verified(selected.versions(), omitted);
+    try (Transaction before = database.begin(true)) {
+      return apply(transaction, before, new ImportPlan(transaction, versions, omitted), request);
+    }
   }
 
   private static Result apply(

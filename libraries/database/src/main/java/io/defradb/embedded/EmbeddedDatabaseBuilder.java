@@ -37,6 +37,7 @@ public final class EmbeddedDatabaseBuilder {
   private @Nullable Identity identity;
   private Durability durability = Durability.OS;
   private boolean isLossAccepted;
+  private boolean signsWholeCommits;
 
   EmbeddedDatabaseBuilder() {
     JavaModules.requireClasses(
@@ -82,6 +83,16 @@ public final class EmbeddedDatabaseBuilder {
    */
   public EmbeddedDatabaseBuilder signingKey(byte[] key) {
     this.identity = Identity.fromStored(key.clone());
+    return this;
+  }
+
+  /**
+   * Chooses whether each change gets one signature, which covers all its fields. Without this, the
+   * first value of each field is also signed, as the Go node does it. One signature is faster and
+   * smaller, and all nodes accept it.
+   */
+  public EmbeddedDatabaseBuilder signWholeCommits(boolean isWhole) {
+    this.signsWholeCommits = isWhole;
     return this;
   }
 
@@ -138,6 +149,7 @@ public final class EmbeddedDatabaseBuilder {
                   + " `defradb keyring export encryption-key` prints the key in hexadecimal")
           : failure;
     }
+    engine.database().signWholeCommits(signsWholeCommits);
     var exports = new UnfinishedExports(directory);
     exports.deleteAbandoned();
     return new EmbeddedDatabase(

@@ -96,6 +96,7 @@ record EmbeddedDocuments(DatabaseSession session) implements DocumentStore {
           return Optional.ofNullable(finder.find(version, DeclaredKey.require(version, key)).live())
               .map(
                   document -> {
+                    transaction.noteRead(document);
                     Map<String, Value> values = new HashMap<>();
                     fields
                         .keySet()

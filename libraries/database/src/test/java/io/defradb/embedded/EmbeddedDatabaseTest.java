@@ -128,6 +128,21 @@ class EmbeddedDatabaseTest {
   }
 
   @Test
+  void givenWholeCommitsAreSigned_whenADocumentIsCreated_thenItHasOneSignature() {
+    byte[] key = new byte[32];
+    key[31] = 7;
+    try (EmbeddedDatabase signing =
+        EmbeddedDatabase.builder().signingKey(key).signWholeCommits(true).open()) {
+      signing.addSchema(LAKES);
+      signing.collection("Lake").create(Map.of("name", "Vänern", "depthM", 106));
+
+      assertThat(signing.execute("{ _commits { fieldName signature { identity } } }").json())
+          .containsOnlyOnce("identity")
+          .contains("\"_C\",\"signature\":{");
+    }
+  }
+
+  @Test
   void givenAnExport_whenItIsImportedElsewhere_thenTheDocumentsAreThere() {
     database.collection("Lake").create(Map.of("name", "Inari", "areaKm2", 1040.3));
     database.collection("Lake").create(Map.of("name", "Päijänne", "depthM", 95));

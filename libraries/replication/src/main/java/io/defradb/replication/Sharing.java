@@ -1,11 +1,12 @@
 package io.defradb.replication;
 
+import io.defradb.libp2p.peer.PeerId;
 import io.defradb.schema.CollectionVersion;
 import java.util.Optional;
 
 /**
- * Decides which collections a node exchanges with its peers. Policies apply in addition.
- * Thread-safe.
+ * Decides which data a node exchanges with each peer. Policies apply in addition. The decisions can
+ * change while the node runs. Thread-safe and non-blocking.
  */
 public interface Sharing {
   /** The filter that all documents match. */
@@ -15,24 +16,78 @@ public interface Sharing {
   Sharing ALL =
       new Sharing() {
         @Override
-        public Optional<String> sentFilter(CollectionVersion collection) {
+        public Optional<String> sentFilter(PeerId peer, CollectionVersion collection) {
           return Optional.of(UNFILTERED);
         }
 
         @Override
-        public boolean receives(CollectionVersion collection) {
+        public boolean receives(PeerId peer, CollectionVersion collection) {
           return true;
         }
       };
 
-  /** Returns the filter of the documents that are listed to peers, as JSON; empty if none are. */
-  Optional<String> sentFilter(CollectionVersion collection);
+  /**
+   * Limits the transfer of a collection to a peer.
+   *
+   * @param priority collections with a higher priority are sent first
+   * @param bytesPerSecond 0 = unlimited
+   */
+  record Pacing(int priority, long bytesPerSecond) {
+    /** Has the default priority and no limit. */
+    public static final Pacing NONE = new Pacing(0, 0);
+  }
 
-  /** Returns whether commits of peers are applied. */
-  boolean receives(CollectionVersion collection);
+  /** Returns the filter of the documents that are sent to a peer, as JSON; empty if none are. */
+  Optional<String> sentFilter(PeerId peer, CollectionVersion collection);
 
-  /** Returns whether the collection is exchanged in any direction. */
-  default boolean includes(CollectionVersion collection) {
-    return receives(collection) || sentFilter(collection).isPresent();
+  /** Returns whether the commits that a peer delivers are applied. */
+  boolean receives(PeerId peer, CollectionVersion collection);
+
+  /** Returns whether the collection is exchanged with a peer in any direction. */
+  default boolean includes(PeerId peer, CollectionVersion collection) {
+    return receives(peer, collection) || sentFilter(peer, collection).isPresent();
+  }
+
+  /**
+   * Returns whether the decisions are rights. Then no protocol gives a peer a head, block or key of
+   * a document outside {@link #sentFilter}, and every received commit must pass {@link #receives}
+   * and {@link #admitsSigner}. Otherwise the filters only select what is listed and pushed.
+   */
+  default boolean isEnforced() {
+    return false;
+  }
+
+  /**
+   * Returns whether a commit that a peer delivers is applied, given its signer.
+   *
+   * @param signer the DID of the verified signature; empty if the commit is not signed
+   */
+  default boolean admitsSigner(PeerId peer, CollectionVersion collection, String signer) {
+    return true;
+  }
+
+  /**
+   * Returns whether the owners and relationships of protected documents are exchanged with a peer.
+   * Such a peer enforces the policies itself, so it receives the protected documents that match
+   * {@link #sentFilter}.
+   */
+  default boolean sharesRights(PeerId peer) {
+    return false;
+  }
+
+  /**
+   * Returns whether a peer may pass on the rights that other nodes have recorded, as a hub does.
+   */
+  default boolean isAuthority(PeerId peer) {
+    return false;
+  }
+
+  default Pacing pacing(PeerId peer, CollectionVersion collection) {
+    return Pacing.NONE;
+  }
+
+  /** Returns whether the documents that this node reads or writes are subscribed automatically. */
+  default boolean subscribesUsed(CollectionVersion collection) {
+    return false;
   }
 }

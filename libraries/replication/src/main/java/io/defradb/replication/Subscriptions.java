@@ -1,5 +1,7 @@
 package io.defradb.replication;
 
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import java.util.List;
 
 /**
@@ -13,6 +15,15 @@ public interface Subscriptions {
 
   /** Adds all names or none; existing ones are kept. Throws if a name is unknown or malformed. */
   void add(List<String> names);
+
+  /**
+   * Adds names like {@link #add}, but only for the changes that peers announce from now on.
+   * Existing documents and missed changes are not fetched. The last call for a name decides.
+   */
+  default void addNewOnly(List<String> names) {
+    throw new DefraException(
+        ErrorCode.UNSUPPORTED, "only collections can be limited to new changes");
+  }
 
   /**
    * Removes all names or none; missing ones are ignored. Throws if a name is unknown or malformed.

@@ -11,10 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the change events from a range of Kafka offsets for one Iceberg table commit, keeping
- * only the last change of each document. The last change is determined by {@code seq}. A node that
- * starts with a new store reports all its documents again, so the first change of a newer feed
- * discards those of older feeds. The newer feed is the one whose events were written later, not the
- * one read later, because partitions are read in any order.
+ * only the last change of each document. The last change is determined by {@code seq} within a
+ * feed, and by the topic's order between the feeds of hubs. A single node that starts with a new
+ * store reports all its documents again, so the first change of a newer feed discards those of
+ * older feeds. The newer feed is the one whose events were written later, not the one read later,
+ * because partitions are read in any order.
  */
 final class Batch {
   private final Position start;
@@ -36,10 +37,10 @@ final class Batch {
   /** Adds the record at {@code offset}. {@code change} is null for a tombstone. */
   void add(int partition, long offset, @Nullable Change change) {
     offsets.put(partition, offset + 1);
-    if (change == null || pastFeeds.contains(change.feed())) {
+    if (change == null || (!change.isOfHub() && pastFeeds.contains(change.feed()))) {
       return;
     }
-    if (!change.feed().equals(feed)) {
+    if (!change.isOfHub() && !change.feed().equals(feed)) {
       if (change.millis() < feedMillis) {
         return;
       }
@@ -47,7 +48,7 @@ final class Batch {
         pastFeeds.add(feed);
       }
       feed = change.feed();
-      changes.clear();
+      changes.values().removeIf(earlier -> !earlier.feed().equals(change.feed()));
     }
     feedMillis = Math.max(feedMillis, change.millis());
     JsonNode schema =
@@ -56,7 +57,8 @@ final class Batch {
     changes.merge(
         change.docId(),
         change.withSchema(schema),
-        (older, newer) -> newer.seq() < older.seq() ? older : newer);
+        (older, newer) ->
+            newer.feed().equals(older.feed()) && newer.seq() < older.seq() ? older : newer);
   }
 
   /**

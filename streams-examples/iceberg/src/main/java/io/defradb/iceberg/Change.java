@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * A DefraDB change event that was parsed from a Kafka record, to be applied to an Iceberg table.
  *
  * @param feed the feed that {@code seq} belongs to; changes if the node starts with a new store
+ * @param isOfHub whether other feeds of the topic stay valid, as those of hubs and groups do
  * @param millis time at which the connector wrote it
  * @param version of the collection, which determines {@code schema}
  * @param schema of {@code document}, a struct as Connect's JsonConverter writes it
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 record Change(
     String docId,
     String feed,
+    boolean isOfHub,
     long seq,
     long millis,
     String cid,
@@ -47,6 +49,7 @@ record Change(
     return new Change(
         source.path("docID").asText(),
         source.path("feedId").asText(),
+        record.headers().lastHeader("defradb.group") != null,
         source.path("seq").asLong(),
         event.path("ts_ms").asLong(),
         source.path("cid").asText(),
@@ -57,7 +60,7 @@ record Change(
 
   /** Returns the same change with an equal schema, which many changes can share in memory. */
   Change withSchema(JsonNode equal) {
-    return new Change(docId, feed, seq, millis, cid, version, equal, document);
+    return new Change(docId, feed, isOfHub, seq, millis, cid, version, equal, document);
   }
 
   /** Returns a value of the document; missing if the document is deleted. */

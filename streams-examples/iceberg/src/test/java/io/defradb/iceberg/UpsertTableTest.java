@@ -241,6 +241,28 @@ class UpsertTableTest {
   }
 
   @Test
+  void givenASwitchOfHubs_whenWritten_thenRowsOfTheFormerHubStayAndTheLaterEventWins()
+      throws Exception {
+    UpsertTable table = table();
+    var before = new Batch(table.position());
+    before.add(0, 0, change(0, 0, event("c", 1, "f", "a", "{\"name\":\"Ann\"}", FIELDS)));
+    table.stage(before).commit();
+    var batch = new Batch(table.position());
+    batch.add(
+        0, 1, change(0, 1, event("c", 70, "f", "b", "{\"name\":\"Bo\"}", FIELDS).put("group", "")));
+    batch.add(
+        0,
+        2,
+        change(0, 2, event("u", 2, "new", "b", "{\"name\":\"Bob\"}", FIELDS).put("group", "")));
+    table.stage(batch).commit();
+
+    assertThat(documents())
+        .containsExactly(
+            "{\"_docID\":\"a\",\"name\":\"Ann\",\"age\":null}",
+            "{\"_docID\":\"b\",\"name\":\"Bob\",\"age\":null}");
+  }
+
+  @Test
   void givenAPartitionOfTheNewFeedReadFirst_whenTheOldFeedIsMet_thenTheNewOneStays()
       throws Exception {
     UpsertTable table = table();
@@ -309,8 +331,11 @@ class UpsertTableTest {
   /** Returns a change. {@code event} is null for a tombstone. */
   private Change change(int partition, long offset, ObjectNode event) throws IOException {
     byte[] value = event == null ? null : json.writeValueAsBytes(event);
-    return Change.of(
-        new ConsumerRecord<>("defradb.User", partition, offset, new byte[0], value), json);
+    var record = new ConsumerRecord<>("defradb.User", partition, offset, new byte[0], value);
+    if (event != null && event.has("group")) {
+      record.headers().add("defradb.group", new byte[0]);
+    }
+    return Change.of(record, json);
   }
 
   private List<String> documents() throws IOException {

@@ -4,9 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +51,8 @@ record Change(ObjectNode row, Columns columns) {
     row.put(DOC_ID, source.path("docID").asText());
     row.put("__op", event.path("op").asText());
     row.put("__seq", source.path("seq").asLong());
-    row.put("__feed", source.path("feedId").asText());
+    Header group = record.headers().lastHeader("defradb.group");
+    row.put("__feed", (group == null ? "" : name(group) + "/") + source.path("feedId").asText());
     row.put("__cid", source.path("cid").asText());
     row.put("__height", source.path("height").asLong());
     row.put("__schema", source.path("schemaVersion").asText());
@@ -65,6 +68,10 @@ record Change(ObjectNode row, Columns columns) {
       }
     }
     return new Change(row, new Columns(EVENT_COLUMNS).and(Columns.of(fields, names)));
+  }
+
+  private static String name(Header group) {
+    return group.value() == null ? "" : new String(group.value(), StandardCharsets.UTF_8);
   }
 
   private static JsonNode after(JsonNode schema) {

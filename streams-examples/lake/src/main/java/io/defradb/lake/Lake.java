@@ -159,17 +159,28 @@ final class Lake implements AutoCloseable {
 
   /**
    * Returns the statement of a collection's view: the last change of each document, unless it is a
-   * delete. Only the newest feed counts, because a node that starts with a new store restarts the
-   * numbers and reports all its documents again.
+   * delete. Sequence numbers order only the changes of one feed, so the topic's order chooses the
+   * feed. A single node that starts with a new store reports all its documents again, so its newest
+   * feed replaces what was written before. The feeds of hubs, {@code group/ID}, replace nothing.
    */
   static String current(String changes) {
-    return "SELECT * EXCLUDE (__op, __seq, __feed, __cid, __height, __schema, __ts_ms, __offset,"
-        + " __partition) FROM "
-        + changes
-        + " WHERE __feed = (SELECT arg_max(__feed, __ts_ms) FROM "
-        + changes
-        + ") QUALIFY row_number() OVER (PARTITION BY \"_docID\" ORDER BY __seq DESC, __offset DESC)"
-        + " = 1 AND __op <> 'd'";
+    return """
+    WITH "a feed" AS (
+      SELECT __feed AS id, min(__ts_ms) AS since FROM %1$s WHERE NOT contains(__feed, '/')
+      GROUP BY __feed ORDER BY max(__ts_ms) DESC LIMIT 1),
+    "kept rows" AS (
+      SELECT *, max(__ts_ms) OVER (PARTITION BY "_docID", __partition) AS "last time" FROM %1$s
+      WHERE coalesce(ends_with(__feed, (SELECT id FROM "a feed"))
+        OR contains(__feed, '/') AND __ts_ms >= (SELECT since FROM "a feed"), true)),
+    "last feed" AS (
+      SELECT * FROM "kept rows" QUALIFY __feed = first_value(__feed)
+        OVER (PARTITION BY "_docID" ORDER BY "last time" DESC, __offset DESC))
+    SELECT * EXCLUDE (__op, __seq, __feed, __cid, __height, __schema, __ts_ms, __offset,
+      __partition, "last time") FROM "last feed"
+    QUALIFY row_number() OVER (PARTITION BY "_docID" ORDER BY __seq DESC, __offset DESC) = 1
+      AND __op <> 'd'
+    """
+        .formatted(changes);
   }
 
   private void addViews(String collection, ViewNames views) throws IOException {

@@ -51,6 +51,26 @@ class LakeTest {
   }
 
   @Test
+  void givenASwitchOfHubsAndAnotherGroup_whenQueried_thenEachDocumentHasItsLastState()
+      throws Exception {
+    write(
+        0,
+        event("c", 1, "f", "a", fields(NAME), "{\"name\":\"untouched\"}"),
+        event("c", 90, "f", "b", fields(NAME), "{\"name\":\"before the switch\"}"),
+        event("u", 7, "second", "b", fields(NAME), "{\"name\":\"after the switch\"}")
+            .put("group", ""),
+        event("c", 8, "third", "c", fields(NAME), "{\"name\":\"north\"}").put("group", "north"));
+
+    try (Lake open = Lake.open(lake)) {
+      assertThat(Answers.documents(open, "User"))
+          .containsExactly(
+              "{\"_docID\":\"a\",\"name\":\"untouched\"}",
+              "{\"_docID\":\"b\",\"name\":\"after the switch\"}",
+              "{\"_docID\":\"c\",\"name\":\"north\"}");
+    }
+  }
+
+  @Test
   void givenAPatchedCollection_whenOldAndNewRowsMeet_thenOldRowsHaveNoValueInTheNewColumn()
       throws Exception {
     write(0, event("c", 1, "f", "a", fields(NAME), "{\"name\":\"Ann\"}"));
@@ -291,9 +311,14 @@ class LakeTest {
   }
 
   private Change change(long offset, ObjectNode event) throws Exception {
-    return Change.of(
-        new ConsumerRecord<>("defradb.User", 0, offset, new byte[0], json.writeValueAsBytes(event)),
-        json);
+    var record =
+        new ConsumerRecord<>("defradb.User", 0, offset, new byte[0], json.writeValueAsBytes(event));
+    if (event.has("group")) {
+      record
+          .headers()
+          .add("defradb.group", event.path("group").asText().getBytes(StandardCharsets.UTF_8));
+    }
+    return Change.of(record, json);
   }
 
   private ObjectNode event(

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Repeated and late events change nothing, because a row contains its {@code seq}. Deleted
  * documents stay as marked rows, so that an older update cannot restore them; a reused key creates
  * a new document with its own DocID. An event of another feed is applied if it was written later,
- * and restores a deleted document only if it contains the document. Values omitted from a large
- * event stay unchanged.
+ * and restores a deleted document only if it contains the document. Between hubs, the topic's order
+ * decides. Values omitted from a large event stay unchanged.
  */
 public final class DocumentTable {
   private static final String SEQ = "seq";
@@ -56,7 +56,7 @@ public final class DocumentTable {
         .groupByKey(Grouped.with("by-docid", Serdes.String(), json))
         .aggregate(
             () -> (JsonNode) JsonNodeFactory.instance.objectNode(),
-            (docId, event, row) -> fold(ChangeEvent.parse(event), row),
+            (docId, event, row) -> fold(event, row),
             Materialized.<String, JsonNode, KeyValueStore<Bytes, byte[]>>as(store)
                 .withKeySerde(Serdes.String())
                 .withValueSerde(json));
@@ -73,8 +73,11 @@ public final class DocumentTable {
   }
 
   /** Returns the newer of the row and the event. */
-  private static JsonNode fold(ChangeEvent event, JsonNode row) {
-    if (!row.isEmpty() && !isNewer(event, row)) {
+  private static JsonNode fold(JsonNode value, JsonNode row) {
+    ChangeEvent event = ChangeEvent.parse(value);
+    boolean isOfOtherHub =
+        value.has(OmittedFieldsProcessor.GROUP) && !row.path(FEED).asText().equals(event.feedId());
+    if (!row.isEmpty() && !isOfOtherHub && !isNewer(event, row)) {
       return row;
     }
     ObjectNode newer = JsonNodeFactory.instance.objectNode();

@@ -10,24 +10,33 @@ import org.apache.kafka.streams.processor.api.FixedKeyRecord;
 
 /**
  * A Kafka Streams processor that copies into a change event the names of the fields that the source
- * connector omitted because the event was too large. They come from a header, which aggregations
- * cannot read.
+ * connector omitted because the event was too large. It also copies the hub group. Both come from
+ * headers, which aggregations cannot read.
  */
 final class OmittedFieldsProcessor
     extends ContextualFixedKeyProcessor<JsonNode, JsonNode, JsonNode> {
   /** The name of the header and of the member. */
   static final String CLAIM = "defradb.claim";
 
+  /** The header and member of events whose topic can have the feeds of several hubs. */
+  static final String GROUP = "defradb.group";
+
   @Override
   public void process(FixedKeyRecord<JsonNode, JsonNode> record) {
     Header claim = record.headers().lastHeader(CLAIM);
-    if (claim == null || !(record.value() instanceof ObjectNode event)) {
+    Header group = record.headers().lastHeader(GROUP);
+    if ((claim == null && group == null) || !(record.value() instanceof ObjectNode event)) {
       context().forward(record);
       return;
     }
     ObjectNode claimed = JsonNodeFactory.instance.objectNode();
     claimed.setAll(event);
-    claimed.put(CLAIM, new String(claim.value(), StandardCharsets.UTF_8));
+    if (claim != null) {
+      claimed.put(CLAIM, new String(claim.value(), StandardCharsets.UTF_8));
+    }
+    if (group != null) {
+      claimed.put(GROUP, true);
+    }
     context().forward(record.withValue(claimed));
   }
 }

@@ -95,6 +95,14 @@ class LatestStateTest {
   }
 
   @Test
+  void givenASwitchToAHubThatLacksADelete_whenFolded_thenTheTableFollowsThatHub() {
+    send("a", event("first hub", "d", 90, 5, "v1", "{'n':1}"));
+    pipe.send(
+        "events", key("a"), event("second hub", "u", 3, 4, "v1", "{'n':2}"), "defradb.group", "");
+    assertThat(pipe.table("table")).containsEntry("a", json("{'n':2}"));
+  }
+
+  @Test
   void givenAConverterWithSchemas_whenFolded_thenThePayloadIsRead() {
     pipe.send("events", withSchema(key("a")), withSchema(event("c", 1, "{'n':1}")));
     assertThat(pipe.table("table")).containsEntry("a", json("{'n':1}"));

@@ -14,7 +14,7 @@ set heap=-Xmx256m
 set archive=
 :word
 if "%~1"=="" goto run
-for %%w in (keyring identity version completion help) do if "%~1"=="%%w" goto run
+for %%w in (fleet keyring identity version completion help) do if "%~1"=="%%w" goto run
 if "%~1"=="client" set archive=-XX:+AutoCreateSharedArchive "-XX:SharedArchiveFile=%home%\lib\client.jsa"
 if "%~1"=="start" set archive=-XX:+AutoCreateSharedArchive "-XX:SharedArchiveFile=%home%\lib\node.jsa"
 rem config shows what fits in the heap of a node.

@@ -30,9 +30,14 @@ final class BridgeNode implements AutoCloseable {
     return api;
   }
 
-  /** Starts the node. {@code isConnected}: whether other nodes can reach it. */
-  void start(boolean isConnected) throws InterruptedException {
-    ManagedProcess started = servers.node(place, isConnected);
+  /**
+   * Starts the node.
+   *
+   * @param isConnected whether other nodes can reach it
+   * @param options further flags of {@code defradb start}
+   */
+  void start(boolean isConnected, String... options) throws InterruptedException {
+    ManagedProcess started = servers.node(place, isConnected, options);
     process = started;
     servers.startNode(started, place);
   }

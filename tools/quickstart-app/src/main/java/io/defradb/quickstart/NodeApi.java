@@ -68,16 +68,28 @@ final class NodeApi {
    * zeros.
    */
   Map<String, Map<String, String>> rows() throws InterruptedException {
-    var fields = new StringBuilder();
-    for (JsonNode field : client.collection("Airport").path("schema").path("Fields")) {
-      fields.append(' ').append(field.path("Name").asText());
-    }
+    String fields = String.join(" ", fields());
     Map<String, Map<String, String>> rows = new HashMap<>();
     for (JsonNode document :
         client.graphql("{ Airport {" + fields + " } }", Map.of()).path("Airport")) {
       rows.put(document.path("_docID").asText(), values(document));
     }
     return rows;
+  }
+
+  /** Returns the names of the airports' fields. */
+  List<String> fields() throws InterruptedException {
+    return client.collection("Airport").path("schema").path("Fields").findValuesAsText("Name");
+  }
+
+  /** Returns the state of a member of the fleet, as this hub knows it; empty if it is unknown. */
+  String memberState(String name) throws InterruptedException {
+    for (JsonNode member : client.call("GET", "/fleet/status", null).path("members")) {
+      if (member.path("name").asText().equals(name)) {
+        return member.path("state").asText();
+      }
+    }
+    return "";
   }
 
   static Map<String, String> values(JsonNode row) {

@@ -29,6 +29,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class Quickstart implements Callable<Integer> {
   private static final int LAKE_EDGES = 2;
+  private static final int FLEET_EDGES = 3;
 
   /**
    * Source settings that include schemas in the events, from which the lake derives its column
@@ -43,12 +44,14 @@ public final class Quickstart implements Callable<Integer> {
 
   @Parameters(
       arity = "0..1",
-      paramLabel = "[lake]",
+      paramLabel = "[lake|fleet]",
       hideParamSyntax = true,
       description = {
         "lake: two edges and a hub, whose events become Parquet files with SQL over them. With",
         "--check the lake's rows must equal every node's collection after all",
-        "kinds of failures, and a chart of throughput and lag is written: lake-run.svg."
+        "kinds of failures, and a chart of throughput and lag is written: lake-run.svg.",
+        "fleet: the lake behind two hubs, and three edges that join by token. With --check also a",
+        "schema change while an edge is offline, a revocation and a killed hub."
       })
   String more = "";
 
@@ -132,12 +135,14 @@ public final class Quickstart implements Callable<Integer> {
   public Integer call() throws Exception {
     Path data = folder.toAbsolutePath().normalize();
     boolean isLake = more.equals("lake");
-    if (!isLake && !more.isEmpty()) {
-      throw new QuickstartException("'" + more + "' is unknown: the only argument is 'lake'.");
+    boolean isFleet = more.equals("fleet");
+    if (!isLake && !isFleet && !more.isEmpty()) {
+      throw new QuickstartException(
+          "'" + more + "' is unknown: the argument is 'lake' or 'fleet'.");
     }
-    int edges = isLake ? LAKE_EDGES : hasPeers ? 1 : 0;
+    int edges = isFleet ? FLEET_EDGES : isLake ? LAKE_EDGES : hasPeers ? 1 : 0;
     var settings =
-        new ServerSettings(home(), data, edges, nodePort, kafkaPort, connectPort, p2pPort);
+        new ServerSettings(home(), data, edges, nodePort, kafkaPort, connectPort, p2pPort, isFleet);
     if (isChecked && isResumed) {
       throw new QuickstartException(
           "--check needs a clean start: it cannot be combined with --resume.");
@@ -149,7 +154,7 @@ public final class Quickstart implements Callable<Integer> {
       if (!isResumed) {
         own.empty();
       }
-      return isLake ? runLake(settings) : run(settings);
+      return isLake || isFleet ? runLake(settings) : run(settings);
     }
   }
 
@@ -166,6 +171,9 @@ public final class Quickstart implements Callable<Integer> {
     lake.start();
     try (var events = new EventsTopic(settings.kafkaAddress())) {
       var data = new DataRun(settings, bridge, terminal, events);
+      if (isChecked && settings.isFleet()) {
+        return new FleetScenario(data, bridge, terminal, lake).run(Airports.read()) ? 0 : 1;
+      }
       if (isChecked) {
         return checkLake(settings, data, bridge, lake) ? 0 : 1;
       }

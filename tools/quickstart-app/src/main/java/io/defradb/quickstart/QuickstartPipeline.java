@@ -1,16 +1,20 @@
 package io.defradb.quickstart;
 
 import io.defradb.quickstart.server.ConnectApi;
+import io.defradb.quickstart.server.LocalNode;
 import io.defradb.quickstart.server.ManagedProcess;
 import io.defradb.quickstart.server.QuickstartException;
 import io.defradb.quickstart.server.ServerSettings;
 import io.defradb.quickstart.server.Servers;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,17 +66,47 @@ final class QuickstartPipeline implements AutoCloseable {
     return nodes.get(nodes.size() - 1);
   }
 
+  FleetOperator fleetOperator() {
+    return new FleetOperator(settings, terminal);
+  }
+
   void start() throws InterruptedException {
-    for (BridgeNode node : nodes) {
-      start(node, settings.hasPeers());
+    if (settings.isFleet()) {
+      startFleet();
+    } else {
+      startNodes();
     }
     startBroker();
     startWorker();
+    startConnectors();
+  }
+
+  /** Creates the fleet at the first hub, and lets the second hub and the edges join it. */
+  private void startFleet() throws InterruptedException {
+    FleetOperator operator = fleetOperator();
+    Set<BridgeNode> members = new LinkedHashSet<>(nodes.subList(settings.edges(), nodes.size()));
+    members.addAll(nodes);
+    for (BridgeNode node : members) {
+      boolean isResumed = Files.exists(settings.folder().resolve(node.place().name()));
+      if (isResumed) {
+        start(node, true);
+      } else if (node.place().equals(settings.hubNodes().get(0))) {
+        start(node, true);
+        operator.create();
+      } else {
+        start(node, true, "--join", operator.invite(node.place()));
+      }
+    }
+  }
+
+  private void startNodes() throws InterruptedException {
+    for (BridgeNode node : nodes) {
+      start(node, settings.hasPeers());
+    }
     for (BridgeNode node : nodes) {
       node.api().addSchema(settings.home().resolve("config/airports.graphql"));
     }
     replicate();
-    startConnectors();
   }
 
   private void replicate() throws InterruptedException {
@@ -126,9 +160,10 @@ final class QuickstartPipeline implements AutoCloseable {
     }
   }
 
-  private void start(BridgeNode node, boolean isConnected) throws InterruptedException {
+  private void start(BridgeNode node, boolean isConnected, String... options)
+      throws InterruptedException {
     long began = System.nanoTime();
-    node.start(isConnected);
+    node.start(isConnected, options);
     boolean isDisconnected = settings.hasPeers() && !isConnected;
     reportStarted(
         node.place().name() + (isDisconnected ? ", cut off" : ""), node.place().url(), began);
@@ -154,7 +189,8 @@ final class QuickstartPipeline implements AutoCloseable {
     connectApi.put(
         files.resolve("airports-sink.json"), Map.of("defradb.url", settings.entry().url()));
     Map<String, String> source = new HashMap<>(sourceSettings);
-    source.put("defradb.url", settings.exit().url());
+    source.put(
+        "defradb.url", String.join(",", settings.hubNodes().stream().map(LocalNode::url).toList()));
     connectApi.put(files.resolve("airports-source.json"), source);
     awaitConnectors();
   }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.config.Config;
 
@@ -40,7 +41,47 @@ public final class SinkValidation {
     checkAdminClient(config, given.keySet());
     checkTopicsOfFields(config, resolved(given), DocumentConfigKeys.FIELDS_INCLUDED);
     checkTopicsOfFields(config, resolved(given), DocumentConfigKeys.FIELDS_EXCLUDED);
+    if (ConfigErrors.isNone(config)) {
+      checkHubs(config, SinkSettings.of(given));
+    }
     return ConfigErrors.isNone(config);
+  }
+
+  /** Reports settings with which another hub could not apply records again. */
+  private static void checkHubs(Config config, SinkSettings settings) {
+    if (!settings.node().hasHubs()) {
+      return;
+    }
+    Map<String, String> errors = new TreeMap<>();
+    if (settings.insertMode() != SinkSettings.InsertMode.UPSERT) {
+      errors.put(
+          DocumentConfigKeys.INSERT_MODE,
+          "must be upsert with several hubs: records are applied again after a switch");
+    }
+    if (settings.isReducing()) {
+      errors.put(
+          WriteConfigKeys.REDUCTION,
+          "must be false with several hubs: an older value of another hub could win");
+    }
+    if (settings.isCreating()) {
+      errors.put(
+          SchemaConfigKeys.AUTO_CREATE,
+          "must be false with several hubs: the other hubs would lack the collection");
+    }
+    if (settings.isEvolving()) {
+      errors.put(
+          SchemaConfigKeys.EVOLUTION,
+          "must be none with several hubs: the other hubs would lack the fields");
+    }
+    boolean isEncrypted = settings.isEncrypting() || !settings.encryptedFields().isEmpty();
+    if (!settings.incrementFields().isEmpty()
+        && (isEncrypted || !settings.match().equalsIgnoreCase("key"))) {
+      errors.put(
+          DocumentConfigKeys.INCREMENT_FIELDS,
+          "needs primary.key.match=key and no encryption with several hubs: otherwise an increment"
+              + " could count twice");
+    }
+    errors.forEach((key, clause) -> ConfigErrors.add(config, key, clause));
   }
 
   private static void checkTogether(Config config, Map<String, String> values) {

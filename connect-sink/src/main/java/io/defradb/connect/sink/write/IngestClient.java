@@ -1,6 +1,7 @@
 package io.defradb.connect.sink.write;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -57,6 +58,22 @@ public interface IngestClient extends AutoCloseable {
   List<PeerProgress> peers() throws InterruptedException;
 
   Positions positions(String sink) throws InterruptedException;
+
+  /** Returns the positions at which the task begins to write some partitions. */
+  default Positions begin(String sink, Collection<TopicPartition> partitions)
+      throws InterruptedException {
+    return positions(sink);
+  }
+
+  /**
+   * Returns whether all partitions must begin again, because another hub takes over. For the task's
+   * thread.
+   *
+   * @param begun the partitions that the task writes
+   */
+  default boolean isSwitchDue(Collection<TopicPartition> begun) throws InterruptedException {
+    return false;
+  }
 
   /** Returns all positions that the node has, by sink name. */
   Map<String, List<StoredPosition>> positionsBySink() throws InterruptedException;

@@ -213,6 +213,14 @@ public final class PartitionWriters implements AutoCloseable {
     notifyAll();
   }
 
+  /** Closes all partitions, because another hub takes over. Batches in flight end by themselves. */
+  public synchronized void changeAll() {
+    for (PartitionQueue queue : List.copyOf(queues.values())) {
+      close(queue.partition());
+      changed.put(queue.partition(), queue.leftOffset());
+    }
+  }
+
   /**
    * Returns the partitions that were closed because the node has changed, and forgets them. The
    * values are the largest offsets that the previous node did not need again; -1 = none.

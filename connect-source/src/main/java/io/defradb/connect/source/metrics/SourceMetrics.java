@@ -4,6 +4,7 @@ import io.defradb.client.jmx.RegisteredBean;
 import io.defradb.connect.source.jmx.BeanNames;
 import java.time.Clock;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.connect.source.SourceTaskContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,8 +36,13 @@ public final class SourceMetrics implements AutoCloseable {
 
   /** Registers the same values as plugin metrics, which workers before Kafka 4.1 do not support. */
   public void showIn(SourceTaskContext context) {
+    showIn(context, Map.of());
+  }
+
+  /** Registers the plugin metrics with tags, which distinguish the hub groups of one task. */
+  public void showIn(SourceTaskContext context, Map<String, String> tags) {
     try {
-      PluginGauges.register(context.pluginMetrics(), this);
+      new PluginGauges(context.pluginMetrics(), tags).register(this);
     } catch (NoSuchMethodError | NoClassDefFoundError e) {
       LOG.info("This worker does not support plugin metrics; use those over JMX");
     } catch (IllegalArgumentException taken) { // an earlier task was not stopped in time

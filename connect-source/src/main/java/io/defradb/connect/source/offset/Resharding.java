@@ -26,6 +26,7 @@ public final class Resharding {
   private static final int CLASSES_MAX = 1 << 17;
 
   private final Map<SourcePartition, SourceOffset> stored;
+  private final Map<SourcePartition, SourceOffset> untranslated;
   private final String feedId;
   private final long oldest;
   private final Function<SourcePartition, @Nullable SourceOffset> begin;
@@ -41,7 +42,18 @@ public final class Resharding {
       String feedId,
       long oldest,
       Function<SourcePartition, @Nullable SourceOffset> begin) {
+    this(stored, stored, feedId, oldest, begin);
+  }
+
+  /** Converts offsets that were translated between hubs. Checksums are those of the stored ones. */
+  public Resharding(
+      Map<SourcePartition, SourceOffset> stored,
+      Map<SourcePartition, SourceOffset> untranslated,
+      String feedId,
+      long oldest,
+      Function<SourcePartition, @Nullable SourceOffset> begin) {
     this.stored = stored;
+    this.untranslated = untranslated;
     this.feedId = feedId;
     this.oldest = oldest;
     this.begin = begin;
@@ -115,7 +127,8 @@ public final class Resharding {
 
   private String name(SourcePartition sourcePartition) {
     var crc = new CRC32();
-    crc.update(offsetOf(sourcePartition).toMap().toString().getBytes(StandardCharsets.UTF_8));
+    SourceOffset offset = untranslated.getOrDefault(sourcePartition, offsetOf(sourcePartition));
+    crc.update(offset.toMap().toString().getBytes(StandardCharsets.UTF_8));
     return sourcePartition.shard()
         + "/"
         + sourcePartition.shards()
@@ -233,9 +246,11 @@ public final class Resharding {
     }
     String feed = offsetOf(former.get(0)).feedId();
     var parts = new SnapshotParts(List.of(), sent);
+    boolean isTranslated = former.stream().anyMatch(each -> offsetOf(each).isTranslated());
     return isSnapshotLeft
-        ? new SourceOffset.Snapshotting(feed, parts, "", deletedAfter)
-        : new SourceOffset.Streaming(feed, seq, 0, parts, again, seen).readTo(seq, 0, seen);
+        ? new SourceOffset.Snapshotting(feed, parts, "", deletedAfter, "", isTranslated)
+        : new SourceOffset.Streaming(feed, seq, 0, parts, again, seen, "", isTranslated)
+            .readTo(seq, 0, seen);
   }
 
   /**

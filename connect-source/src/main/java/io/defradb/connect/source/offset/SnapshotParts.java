@@ -120,6 +120,11 @@ public record SnapshotParts(List<Part> parts, List<FormerShard> former) {
         former.stream().map(each -> each.map(later)).toList());
   }
 
+  /** Returns the same parts with other positions. */
+  SnapshotParts map(LongUnaryOperator seq) {
+    return new SnapshotParts(map(parts, seq), former.stream().map(each -> each.map(seq)).toList());
+  }
+
   static List<Part> map(List<Part> parts, LongUnaryOperator seq) {
     return parts.stream()
         .map(part -> new Part(seq.applyAsLong(part.seq()), part.lastDocId()))

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,7 @@ public sealed interface SourceOffset {
   String SEEN_TIME = "seenTime";
   String FORMER = "formerShards";
   String SUPERSEDES = "supersedes";
+  String TRANSLATED = "translated";
 
   String feedId();
 
@@ -38,6 +40,12 @@ public sealed interface SourceOffset {
   String supersedes();
 
   SourceOffset superseding(String sourcePartitions);
+
+  /** Returns whether earlier events of the partition came from another hub. */
+  boolean isTranslated();
+
+  /** Returns the offset in another hub's feed. {@code seqs} must not translate to a later state. */
+  SourceOffset translated(String otherFeedId, LongUnaryOperator seqs);
 
   /** Returns an unmodifiable map, which is cheap until it is read. */
   Map<String, Object> toMap();
@@ -70,8 +78,19 @@ public sealed interface SourceOffset {
       SnapshotParts parts,
       @Nullable String again,
       @Nullable Seen seen,
-      String supersedes)
+      String supersedes,
+      boolean isTranslated)
       implements SourceOffset {
+    public Streaming(
+        String feedId,
+        long seq,
+        int index,
+        SnapshotParts parts,
+        @Nullable String again,
+        @Nullable Seen seen,
+        String supersedes) {
+      this(feedId, seq, index, parts, again, seen, supersedes, false);
+    }
 
     public Streaming(
         String feedId,
@@ -91,16 +110,16 @@ public sealed interface SourceOffset {
     public Streaming readTo(long seq, int index, @Nullable Seen seen) {
       boolean isPast = parts.isEmpty() || seq >= parts.lastSeq();
       SnapshotParts left = isPast ? SnapshotParts.NONE : parts;
-      return new Streaming(feedId, seq, index, left, again, seen, supersedes);
+      return new Streaming(feedId, seq, index, left, again, seen, supersedes, isTranslated);
     }
 
     public Streaming withIncremental(@Nullable String lastDocId) {
-      return new Streaming(feedId, seq, index, parts, lastDocId, seen, supersedes);
+      return new Streaming(feedId, seq, index, parts, lastDocId, seen, supersedes, isTranslated);
     }
 
     @Override
     public Streaming superseding(String sourcePartitions) {
-      return new Streaming(feedId, seq, index, parts, again, seen, sourcePartitions);
+      return new Streaming(feedId, seq, index, parts, again, seen, sourcePartitions, isTranslated);
     }
 
     @Override
@@ -111,6 +130,12 @@ public sealed interface SourceOffset {
     @Override
     public long deletesReportedTo() {
       return seq;
+    }
+
+    @Override
+    public Streaming translated(String otherFeedId, LongUnaryOperator seqs) {
+      return new Streaming(
+          otherFeedId, seqs.applyAsLong(seq), 0, parts.map(seqs), again, null, supersedes, true);
     }
 
     @Override
@@ -150,8 +175,21 @@ public sealed interface SourceOffset {
    *     partition
    */
   record Snapshotting(
-      String feedId, SnapshotParts parts, String lastDocId, long deletedAfter, String supersedes)
+      String feedId,
+      SnapshotParts parts,
+      String lastDocId,
+      long deletedAfter,
+      String supersedes,
+      boolean isTranslated)
       implements SourceOffset {
+    public Snapshotting(
+        String feedId,
+        SnapshotParts parts,
+        String lastDocId,
+        long deletedAfter,
+        String supersedes) {
+      this(feedId, parts, lastDocId, deletedAfter, supersedes, false);
+    }
 
     public Snapshotting(String feedId, SnapshotParts parts, String lastDocId, long deletedAfter) {
       this(feedId, parts, lastDocId, deletedAfter, "");
@@ -169,12 +207,13 @@ public sealed interface SourceOffset {
 
     /** Returns a later position in the same snapshot. */
     public Snapshotting readTo(SnapshotParts parts, String lastDocId) {
-      return new Snapshotting(feedId, parts, lastDocId, deletedAfter, supersedes);
+      return new Snapshotting(feedId, parts, lastDocId, deletedAfter, supersedes, isTranslated);
     }
 
     /** Returns the feed position at which streaming begins after the snapshot. */
     public Streaming end(SnapshotParts parts) {
-      return new Streaming(feedId, parts.firstSeq(), 0, parts, null, null, supersedes);
+      return new Streaming(
+          feedId, parts.firstSeq(), 0, parts, null, null, supersedes, isTranslated);
     }
 
     /** Returns the feed number after which the rest of the snapshot must report deletes. */
@@ -185,12 +224,19 @@ public sealed interface SourceOffset {
 
     @Override
     public Snapshotting superseding(String sourcePartitions) {
-      return new Snapshotting(feedId, parts, lastDocId, deletedAfter, sourcePartitions);
+      return new Snapshotting(
+          feedId, parts, lastDocId, deletedAfter, sourcePartitions, isTranslated);
     }
 
     @Override
     public long deletesReportedTo() {
       return Math.min(deletedAfter, parts.firstSeq());
+    }
+
+    @Override
+    public Snapshotting translated(String otherFeedId, LongUnaryOperator seqs) {
+      long deleted = deletedAfter == Long.MAX_VALUE ? deletedAfter : seqs.applyAsLong(deletedAfter);
+      return new Snapshotting(otherFeedId, parts.map(seqs), lastDocId, deleted, supersedes, true);
     }
 
     @Override
@@ -218,6 +264,9 @@ public sealed interface SourceOffset {
     if (!offset.supersedes().isEmpty()) {
       map.put(SUPERSEDES, offset.supersedes());
     }
+    if (offset.isTranslated()) {
+      map.put(TRANSLATED, true);
+    }
   }
 
   /**
@@ -237,6 +286,7 @@ public sealed interface SourceOffset {
       parts = new SnapshotParts(parts.parts(), FormerShard.parse(text));
     }
     String supersedes = map.get(SUPERSEDES) instanceof String text ? text : "";
+    boolean isTranslated = Boolean.TRUE.equals(map.get(TRANSLATED));
     if (map.get(LAST_DOC_ID) instanceof String lastDocId) {
       if (parts.isEmpty()) {
         throw new IllegalArgumentException(
@@ -244,7 +294,7 @@ public sealed interface SourceOffset {
       }
       long deletedAfter =
           map.get(DELETED_AFTER) instanceof Number number ? number.longValue() : Long.MAX_VALUE;
-      return new Snapshotting(feedId, parts, lastDocId, deletedAfter, supersedes);
+      return new Snapshotting(feedId, parts, lastDocId, deletedAfter, supersedes, isTranslated);
     }
     if (map.get(SEQ) instanceof Number seq && seq.longValue() >= 0) {
       int index = map.get(INDEX) instanceof Number number ? number.intValue() : 0;
@@ -253,7 +303,8 @@ public sealed interface SourceOffset {
           map.get(SEEN_SEQ) instanceof Number seenSeq && map.get(SEEN_TIME) instanceof Number micros
               ? new Seen(seenSeq.longValue(), micros.longValue())
               : null;
-      return new Streaming(feedId, seq.longValue(), index, parts, again, seen, supersedes);
+      return new Streaming(
+          feedId, seq.longValue(), index, parts, again, seen, supersedes, isTranslated);
     }
     throw new IllegalArgumentException("an offset has a seq, which is a number of 0 or more");
   }

@@ -10,11 +10,19 @@ import java.util.Set;
  *
  * @param source the connector's logical name
  * @param shard from 0 to {@code shards - 1}
+ * @param group name of the hub group; empty = that of {@code defradb.url}
  */
-public record SourcePartition(String source, String collection, int shard, int shards) {
+public record SourcePartition(
+    String source, String collection, int shard, int shards, String group) {
   static final String SOURCE = "source";
   static final String COLLECTION = "collection";
   static final String SHARD = "shard";
+  static final String GROUP = "group";
+
+  /** Creates a partition of the unnamed group. */
+  public SourcePartition(String source, String collection, int shard, int shards) {
+    this(source, collection, shard, shards, "");
+  }
 
   /**
    * Returns whether a document can belong to both partitions. All shard counts use the same
@@ -22,6 +30,7 @@ public record SourcePartition(String source, String collection, int shard, int s
    */
   public boolean overlaps(SourcePartition other) {
     return source.equals(other.source)
+        && group.equals(other.group)
         && collection.equals(other.collection)
         && (shard - other.shard) % gcd(shards, other.shards) == 0;
   }
@@ -39,6 +48,9 @@ public record SourcePartition(String source, String collection, int shard, int s
     partition.put(SOURCE, source);
     partition.put(COLLECTION, collection);
     partition.put(SHARD, shard + "/" + shards);
+    if (!group.isEmpty()) {
+      partition.put(GROUP, group);
+    }
     return partition;
   }
 
@@ -47,9 +59,12 @@ public record SourcePartition(String source, String collection, int shard, int s
    * reason.
    */
   public static SourcePartition parse(Map<String, ?> partition) {
-    if (partition == null || !partition.keySet().equals(Set.of(SOURCE, COLLECTION, SHARD))) {
+    if (partition == null
+        || !(partition.keySet().equals(Set.of(SOURCE, COLLECTION, SHARD))
+            || partition.keySet().equals(Set.of(SOURCE, COLLECTION, SHARD, GROUP)))) {
       throw new IllegalArgumentException(
-          "a source partition has the fields source, collection and shard");
+          "a source partition has the fields source, collection and shard, and group for a named"
+              + " group");
     }
     String[] shard = String.valueOf(partition.get(SHARD)).split("/", -1);
     try {
@@ -60,7 +75,8 @@ public record SourcePartition(String source, String collection, int shard, int s
             String.valueOf(partition.get(SOURCE)),
             String.valueOf(partition.get(COLLECTION)),
             number,
-            count);
+            count,
+            partition.containsKey(GROUP) ? String.valueOf(partition.get(GROUP)) : "");
       }
     } catch (NumberFormatException | ArrayIndexOutOfBoundsException e) {
       throw new IllegalArgumentException("a shard is written i/n, such as 0/1", e);

@@ -23,6 +23,9 @@ public final class EventMapper {
   /** The header with the entry's number. */
   public static final String SEQ = "defradb.seq";
 
+  /** The header with the group's name, in topics whose events can come from several feeds. */
+  private static final String GROUP = "defradb.group";
+
   /** The prefix of Debezium's headers that identify a record's sender. */
   private static final String CONTEXT = "__debezium.context.";
 
@@ -208,6 +211,9 @@ public final class EventMapper {
     headers.addLong(SEQ, entry.seq());
     headers.addString("defradb.cid", entry.cid());
     headers.addString("defradb.schemaVersionID", entry.schemaVersionId());
+    if (settings.isOneOfMany() || offset.isTranslated()) {
+      headers.addString(GROUP, settings.group());
+    }
     if (settings.eventFormat().areHeadersExtended()) {
       headers.addString(CONTEXT + "connectorLogicalName", settings.topicPrefix());
       headers.addString(CONTEXT + "connectorName", settings.name());

@@ -21,7 +21,7 @@ public final class SourceConfigDef {
   public static final String SHARDS = "defradb.shards";
   public static final int SHARDS_MAX = 256;
   static final String BATCH_SIZE = "max.batch.size";
-  static final String POLL_INTERVAL = "poll.interval.ms";
+  public static final String POLL_INTERVAL = "poll.interval.ms";
   static final String HEARTBEAT_INTERVAL = "heartbeat.interval.ms";
   static final String QUEUE_SIZE = "max.queue.size";
   static final String QUEUE_BYTES = "max.queue.size.in.bytes";
@@ -65,6 +65,7 @@ public final class SourceConfigDef {
   private static ConfigDef definition() {
     var def = new ConfigDef();
     NodeConfigKeys.define(def);
+    HubGroups.define(def);
     TopicConfigKeys.define(def);
     EventConfigKeys.define(def);
     FilterConfigKeys.define(def);

@@ -16,6 +16,8 @@ import org.apache.kafka.common.config.AbstractConfig;
  * The parsed and validated configuration of a Kafka Connect source task. Immutable.
  *
  * @param name name of the connector
+ * @param group name of the hub group that {@code node} describes; empty = unnamed
+ * @param isOneOfMany whether the events of a topic can come from several feeds
  * @param otherTopics topics in use that belong to no collection, by the setting that names each
  * @param choice configured selection of collections
  * @param collections selected collections: all that were named, or those that the connector has
@@ -25,6 +27,8 @@ import org.apache.kafka.common.config.AbstractConfig;
 public record SourceSettings(
     String name,
     NodeConnectionConfig node,
+    String group,
+    boolean isOneOfMany,
     String topicPrefix,
     TopicNamingStrategy topics,
     Map<String, String> otherTopics,
@@ -82,9 +86,12 @@ public record SourceSettings(
     TopicNamingStrategy topics = TopicConfigKeys.strategy(config);
     CollectionSelector choice = FilterConfigKeys.collections(config);
     EventFormat eventFormat = EventConfigKeys.eventFormat(config);
+    NodeConnectionConfig node = NodeConfigKeys.access(config);
     return new SourceSettings(
         given.getOrDefault("name", prefix),
-        NodeConfigKeys.access(config),
+        node,
+        given.getOrDefault(HubGroups.CURRENT, HubGroups.UNNAMED),
+        node.hasHubs() || !HubGroups.names(given).isEmpty(),
         prefix,
         topics,
         TopicConfigKeys.otherTopics(config, topics),
@@ -117,6 +124,11 @@ public record SourceSettings(
   private static List<String> chosen(Map<String, String> given) {
     String names = given.getOrDefault(CHOSEN, "");
     return names.isEmpty() ? List.of() : List.of(names.split(","));
+  }
+
+  /** Returns a name of the reader of some shards, which stays the same across restarts. */
+  public String readerName(List<Integer> shards) {
+    return name + "-" + (group.isEmpty() ? "" : group + "-") + shards;
   }
 
   public String topic(String collection) {

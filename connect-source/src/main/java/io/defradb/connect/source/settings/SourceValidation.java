@@ -34,6 +34,7 @@ public final class SourceValidation {
     Set<String> known = new HashSet<>(SourceConfigDef.DEF.names());
     known.addAll(strategy.names());
     known.add(KEY_COLUMNS);
+    HubGroups.names(given).forEach(group -> known.add(HubGroups.urlKey(group)));
     if (given.containsKey(KEY_COLUMNS)) {
       ConfigErrors.add(
           config,
@@ -55,6 +56,7 @@ public final class SourceValidation {
     if (ConfigErrors.isNone(config)) {
       TopicConfigKeys.check(config, given);
     }
+    HubGroups.check(config, given);
     return ConfigErrors.isNone(config);
   }
 

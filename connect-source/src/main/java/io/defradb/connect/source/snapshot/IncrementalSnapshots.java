@@ -48,7 +48,7 @@ public final class IncrementalSnapshots {
       Map<String, Change<Struct>> documents) {}
 
   private final SourceSettings settings;
-  private final DefraClient client;
+  private DefraClient client;
   private final EventMapper mapper;
   private final RowReader rows;
   private final SnapshotProgress snapshotProgress;
@@ -106,6 +106,12 @@ public final class IncrementalSnapshots {
     if (!stopped.isEmpty()) {
       snapshotProgress.incrementalStopped(stopped);
     }
+  }
+
+  /** Continues on another hub. The chunk that was read from the former one is read again. */
+  public void continueOn(DefraClient hub) {
+    client = hub;
+    chunk = null;
   }
 
   public void pause() {

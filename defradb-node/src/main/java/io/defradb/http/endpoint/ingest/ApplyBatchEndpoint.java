@@ -40,6 +40,7 @@ final class ApplyBatchEndpoint implements Endpoint {
           ,"adopt":{"type":"boolean"},"upTo":{"type":"integer"},
           "digest":{"type":"string","maxLength":256},"feedId":{"type":"string"},
           "after":{"type":"integer"},
+          "fence":{"type":"object","properties":{"seq":{"type":"integer"},"time":{"type":"string"}}},
           "operations":{"type":"array","maxItems":10000,"items":{"type":"object",
           "required":["op","collection","offset"],"properties":{
           "op":{"enum":["create","update","upsert","delete","increment"]},
@@ -55,7 +56,7 @@ final class ApplyBatchEndpoint implements Endpoint {
           "nextKey":{"type":"object"},"position":{"type":"integer"},
           "unchanged":{"type":"array","items":{"type":"string"}},
           "formerKey":{"type":"object"},"deleteFormer":{"type":"boolean"}}},
-          "encrypt":{"type":"boolean"},
+          "encrypt":{"type":"boolean"},"recordId":{"type":"string"},
           "encryptFields":{"type":"array","items":{"type":"string"}}}}}}}\
           """;
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.db.ingest.BatchFence;
 import io.defradb.db.ingest.IngestBatch;
 import io.defradb.db.ingest.IngestOperation;
 import io.defradb.db.ingest.IngestOperation.ByDocId;
@@ -18,6 +19,8 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.text.HalfSurrogates;
 import io.defradb.v019.json.JsonBody;
 import java.io.IOException;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -53,6 +56,7 @@ final class BatchParser {
   private String digest = "";
   private String feedId = "";
   private long after = -1;
+  private @Nullable BatchFence fence;
 
   private BatchParser(byte[] body, JsonParser json) {
     this.body = body;
@@ -99,6 +103,7 @@ final class BatchParser {
         case "digest" -> digest = text(name);
         case "feedId" -> feedId = text(name);
         case "after" -> after = number(name);
+        case "fence" -> fence = fence();
         case "operations" -> operations = operations();
         default -> throw unknown("body", name);
       }
@@ -114,7 +119,29 @@ final class BatchParser {
         upTo,
         digest,
         feedId,
-        after);
+        after,
+        fence);
+  }
+
+  private BatchFence fence() throws IOException {
+    requireObject("fence");
+    Long seq = null;
+    String time = null;
+    while (json.nextToken() == JsonToken.FIELD_NAME) {
+      String name = json.currentName();
+      json.nextToken();
+      switch (name) {
+        case "seq" -> seq = number(name);
+        case "time" -> time = text(name);
+        default -> throw unknown("fence", name);
+      }
+    }
+    try {
+      return new BatchFence(
+          Math.max(0, required(seq, "seq")), Instant.parse(required(time, "time")));
+    } catch (DateTimeParseException e) {
+      throw wrongType("time", "a time");
+    }
   }
 
   private SourcePartition partition() throws IOException {
@@ -176,6 +203,7 @@ final class BatchParser {
     boolean isEncrypted = false;
     Set<String> encryptedFields = Set.of();
     SourceRow row = SourceRow.UNKNOWN;
+    String recordId = "";
     while (json.nextToken() == JsonToken.FIELD_NAME) {
       String name = json.currentName();
       json.nextToken();
@@ -192,6 +220,7 @@ final class BatchParser {
         case "encrypt" -> isEncrypted = bool(name);
         case "encryptFields" -> encryptedFields = texts(name);
         case "row" -> row = row();
+        case "recordId" -> recordId = text(name);
         default -> throw unknown("operation", name);
       }
     }
@@ -204,7 +233,8 @@ final class BatchParser {
         increments,
         relations,
         new EncryptionChoice(isEncrypted, encryptedFields),
-        row);
+        row,
+        recordId);
   }
 
   private SourceRow row() throws IOException {

@@ -15,6 +15,7 @@ public final class IngestEndpoints {
     return List.of(
         new ApplyBatchEndpoint(ingest),
         new ListPositionsEndpoint(ingest),
+        new MovePositionEndpoint(ingest),
         new ForgetPositionEndpoint(ingest));
   }
 }

@@ -21,7 +21,7 @@ final class ListPositionsEndpoint implements Endpoint {
       "items":{"type":"object","properties":{"sink":{"type":"string"},
       "clusterId":{"type":"string"},"topic":{"type":"string"},"topicId":{"type":"string"},
       "partition":{"type":"integer"},"offset":{"type":"integer"},"digest":{"type":"string"},
-      "time":{"type":"string"}}}}}}\
+      "takeover":{"type":"integer"},"time":{"type":"string"}}}}}}\
       """;
 
   private final Ingest ingest;
@@ -52,6 +52,7 @@ final class ListPositionsEndpoint implements Endpoint {
       PositionJson.write(json.beginObject(), position.partition());
       json.name("offset").number(position.offset());
       json.name("digest").string(position.digest());
+      ingest.takeover(position.partition()).ifPresent(from -> json.name("takeover").number(from));
       json.name("time").string(position.time().toString()).endObject();
     }
     return Response.json(json.endArray().endObject());

@@ -1,6 +1,7 @@
 package io.defradb.http.endpoint.node;
 
 import io.defradb.error.ErrorCode;
+import io.defradb.fleet.Fleet;
 import java.util.Optional;
 
 /**
@@ -25,6 +26,9 @@ public interface NodeControl {
 
   /** Returns STORAGE_FULL, STORAGE_FAILED or CORRUPT if the store does not work fully. */
   Optional<ErrorCode> storeFailure();
+
+  /** Returns the operations of the node's fleet. */
+  Fleet fleet();
 
   /** Returns the metrics page in the Prometheus text format. */
   String metrics();

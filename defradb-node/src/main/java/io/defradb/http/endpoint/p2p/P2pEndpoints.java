@@ -42,8 +42,9 @@ public final class P2pEndpoints {
     return Stream.of(
             PeerRoutes.all(),
             ReplicatorRoutes.all(),
-            SubscriptionRoutes.of("/p2p/collections", "collections", Replication::collections),
-            SubscriptionRoutes.of("/p2p/documents", "documents", Replication::documents),
+            SubscriptionRoutes.of(
+                "/p2p/collections", "collections", Replication::collections, true),
+            SubscriptionRoutes.of("/p2p/documents", "documents", Replication::documents, false),
             SyncRoute.all(),
             FetchRoute.all(),
             DigestRoutes.all())

@@ -15,14 +15,27 @@ import java.util.function.Function;
  * documents.
  */
 final class SubscriptionRoutes {
+  private static final String NEW_ONLY = "new_only";
+
   private SubscriptionRoutes() {}
 
+  /** Returns the routes. {@code hasNewOnly} is true if a subscription can omit the catch-up. */
   static List<P2pRoute> of(
-      String path, String noun, Function<Replication, Subscriptions> subscriptions) {
+      String path,
+      String noun,
+      Function<Replication, Subscriptions> subscriptions,
+      boolean hasNewOnly) {
     String id = "peer_" + noun;
     Operation list =
         P2pEndpoints.api(Method.GET, path, id + "_list", "List " + noun + " with subscriptions");
     Operation add = P2pEndpoints.api(Method.POST, path, id + "_add", "Subscribe to " + noun);
+    if (hasNewOnly) {
+      add =
+          add.query(
+              NEW_ONLY,
+              "Only changes from now on; fetch no existing documents",
+              "{\"type\":\"boolean\"}");
+    }
     Operation remove =
         P2pEndpoints.api(Method.DELETE, path, id + "_remove", "End " + noun + " subscriptions");
     return List.of(
@@ -34,7 +47,12 @@ final class SubscriptionRoutes {
         new P2pRoute(
             add.jsonBody(P2pEndpoints.NAMES),
             (replication, call) -> {
-              subscriptions.apply(replication).add(PeerJson.texts(call.bodyJson()));
+              List<String> names = PeerJson.texts(call.bodyJson());
+              if (call.queryFlag(NEW_ONLY)) {
+                subscriptions.apply(replication).addNewOnly(names);
+              } else {
+                subscriptions.apply(replication).add(names);
+              }
               return new Response.Async(
                   replication.subscriptionsAnnounced().thenApply(done -> Response.empty()));
             }),

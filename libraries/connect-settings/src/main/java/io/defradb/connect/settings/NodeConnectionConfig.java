@@ -10,25 +10,64 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The validated settings of a Kafka connector's HTTP connection to its DefraDB node: URL, timeout,
  * identity and trusted certificates.
  *
+ * @param urls of the node, or of hubs that replicate to each other
  * @param identity identity of the requests; empty = anonymous
  * @param tokenLifetime validity of the token in each request
  * @param trusted the only trusted certificates; empty = those of the platform
  */
 public record NodeConnectionConfig(
-    URI url,
+    List<URI> urls,
     Duration requestTimeout,
     Optional<Identity> identity,
     Duration tokenLifetime,
     Optional<Path> trusted) {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+  static final int HUBS_MAX = 8;
+
+  /** Copies the list. */
+  public NodeConnectionConfig {
+    urls = List.copyOf(urls);
+  }
+
+  /** Creates the connection to a single node. */
+  public NodeConnectionConfig(
+      URI url,
+      Duration requestTimeout,
+      Optional<Identity> identity,
+      Duration tokenLifetime,
+      Optional<Path> trusted) {
+    this(List.of(url), requestTimeout, identity, tokenLifetime, trusted);
+  }
+
+  /** Parses addresses that commas separate. A comma in a path is written {@code %2C}. */
+  static List<URI> urls(String text) {
+    return Stream.of(text.split(",", -1)).map(String::strip).map(URI::create).toList();
+  }
+
+  /** Returns the address of the node, or of the first hub. */
+  public URI url() {
+    return urls.get(0);
+  }
+
+  /** Returns whether there are several hubs, among which the connector fails over. */
+  public boolean hasHubs() {
+    return urls.size() > 1;
+  }
+
+  /** Returns the connection to one hub, with another timeout. */
+  public NodeConnectionConfig to(URI hub, Duration timeout) {
+    return new NodeConnectionConfig(hub, timeout, identity, tokenLifetime, trusted);
+  }
 
   /**
    * Creates the connection from validated values.
@@ -41,7 +80,7 @@ public record NodeConnectionConfig(
     KeyType type = KeyType.byWord(values.apply(NodeSetting.IDENTITY_KEY_TYPE));
     String trusted = values.apply(NodeSetting.TRUSTED);
     return new NodeConnectionConfig(
-        URI.create(values.apply(NodeSetting.URL)),
+        urls(values.apply(NodeSetting.URL)),
         Duration.ofMillis(Long.parseLong(values.apply(NodeSetting.REQUEST_TIMEOUT))),
         key.isEmpty() ? Optional.empty() : Optional.of(Identity.parse(type, key)),
         Duration.ofMillis(Long.parseLong(values.apply(NodeSetting.TOKEN_LIFETIME))),
@@ -57,13 +96,13 @@ public record NodeConnectionConfig(
     DefraClient anonymous = clientWith(() -> "");
     return identity.isEmpty()
         ? anonymous
-        : clientWith(NodeTokens.forNode(url, anonymous, identity.get(), tokenLifetime, clock));
+        : clientWith(NodeTokens.forNode(url(), anonymous, identity.get(), tokenLifetime, clock));
   }
 
   private DefraClient clientWith(Supplier<String> tokens) {
     return new DefraClient(
         new ClientSettings(
-            url,
+            url(),
             tokens,
             CONNECT_TIMEOUT,
             requestTimeout,

@@ -9,6 +9,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import org.apache.kafka.common.config.ConfigDef.Type;
 
 /**
@@ -22,13 +23,20 @@ public enum NodeSetting {
       "http://127.0.0.1:9181",
       "http(s) address",
       "Node URL",
-      "Address of the node's HTTP API, including a gateway's path prefix.") {
+      "Address of the node's HTTP API, including a gateway's path prefix. Several, separated by"
+          + " commas, are hubs that replicate to each other.") {
     @Override
     void check(String value) {
-      URI uri = URI.create(value);
-      String scheme = String.valueOf(uri.getScheme()).toLowerCase(Locale.ROOT);
-      if (uri.getHost() == null || !List.of("http", "https").contains(scheme)) {
-        throw new IllegalArgumentException("it has no host, or is neither http nor https");
+      List<URI> urls = NodeConnectionConfig.urls(value);
+      for (URI uri : urls) {
+        String scheme = String.valueOf(uri.getScheme()).toLowerCase(Locale.ROOT);
+        if (uri.getHost() == null || !List.of("http", "https").contains(scheme)) {
+          throw new IllegalArgumentException("it has no host, or is neither http nor https");
+        }
+      }
+      if (Set.copyOf(urls).size() < urls.size() || urls.size() > NodeConnectionConfig.HUBS_MAX) {
+        throw new IllegalArgumentException(
+            "it lists a hub twice, or more than " + NodeConnectionConfig.HUBS_MAX + " hubs");
       }
     }
   },

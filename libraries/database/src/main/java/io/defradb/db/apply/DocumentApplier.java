@@ -20,6 +20,7 @@ import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -154,22 +155,46 @@ public final class DocumentApplier {
   public void finishLate(Cid cid, Block composite, String fieldName) {
     SortedMap<String, Bytes> after = values();
     if (after != null && !after.equals(before)) {
-      LogEntry entry =
-          target.entry(
-              LogEntry.Kind.DOCUMENT,
-              LogEntry.Op.UPDATE,
-              cid,
-              docId,
-              collection.versionId(),
-              List.of(fieldName),
-              composite.delta().priority(),
-              composite.heads(),
-              null,
-              false,
-              List.of());
-      target.commits().add(new Commit(entry, List.of(), image(entry.fields(), after), key));
+      logUpdate(cid, composite, List.of(fieldName), after);
     }
     before = after;
+  }
+
+  /**
+   * Logs an active document as an update that changes no value, for the readers of the log that had
+   * to skip its commits.
+   *
+   * @param cid of its last commit
+   */
+  public static void logAgain(
+      ApplyContext target, CollectionVersion collection, DocId docId, Cid cid, Block composite) {
+    byte[] key = Objects.requireNonNull(DocumentKey.of(target.shortId(collection), docId));
+    byte[] record = Objects.requireNonNull(target.overlay().get(ColumnFamilies.STATE, key));
+    var applier =
+        new DocumentApplier(target, collection, docId, key, DocumentRecord.decode(record));
+    SortedMap<String, Bytes> values = applier.stored;
+    if (values != null) {
+      applier.logUpdate(cid, composite, List.copyOf(values.keySet()), values);
+      applier.store(violation -> {});
+    }
+  }
+
+  private void logUpdate(
+      Cid cid, Block composite, List<String> fields, SortedMap<String, Bytes> after) {
+    LogEntry entry =
+        target.entry(
+            LogEntry.Kind.DOCUMENT,
+            LogEntry.Op.UPDATE,
+            cid,
+            docId,
+            collection.versionId(),
+            fields,
+            composite.delta().priority(),
+            composite.heads(),
+            null,
+            false,
+            List.of());
+    target.commits().add(new Commit(entry, List.of(), image(entry.fields(), after), key));
   }
 
   private byte[] image(List<String> names, @Nullable SortedMap<String, Bytes> after) {

@@ -13,6 +13,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +53,10 @@ public final class Ingest {
   private IngestResult applyOnce(IngestBatch batch, Principal principal) {
     try (Transaction transaction = database.begin(new Origin.Ingest(batch.partition().sink()));
         Transaction snapshot = database.begin(true)) {
+      BatchFence fence = batch.fence();
+      if (fence != null) {
+        fence.check(snapshot.log(), clock.instant());
+      }
       var applier = new OperationApplier(transaction, snapshot, principal, batch.partition());
       return apply(batch, applier, transaction);
     }
@@ -78,6 +83,32 @@ public final class Ingest {
       transaction.commit();
       return true;
     }
+  }
+
+  /** Returns the offset after which this node's takeover of a partition began; empty: none. */
+  public OptionalLong takeover(SourcePartition partition) {
+    try (Transaction transaction = database.begin(true)) {
+      return SourceOffsetStore.takeover(transaction.local(), partition);
+    }
+  }
+
+  /**
+   * Changes a position without applying records.
+   *
+   * @param meantFeedId the feed of the intended node; empty: any node
+   * @throws PositionMismatchException the stored position belongs to another source
+   */
+  public void move(PositionMove move, String meantFeedId) {
+    requireFeed(meantFeedId);
+    ConflictRetry.OWN.run(
+        () -> {
+          try (Transaction transaction =
+              database.begin(new Origin.Ingest(move.partition().sink()))) {
+            move.apply(transaction.local(), clock.instant());
+            transaction.commit();
+            return true;
+          }
+        });
   }
 
   public String feedId() {

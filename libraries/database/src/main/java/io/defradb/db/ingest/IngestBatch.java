@@ -2,6 +2,7 @@ package io.defradb.db.ingest;
 
 import java.util.List;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A batch of document writes from one partition of an external source, such as a Kafka topic, that
@@ -13,6 +14,7 @@ import java.util.OptionalLong;
  * @param digest of the record at the position, stored for the sender; empty: none
  * @param feedId the feed of the intended node; empty: any node
  * @param after minimum position that must be stored, as far as the sender knows; -1: none
+ * @param fence set by a sender that writes to several hubs; {@code null}: none
  */
 public record IngestBatch(
     SourcePartition partition,
@@ -21,7 +23,8 @@ public record IngestBatch(
     OptionalLong upTo,
     String digest,
     String feedId,
-    long after) {
+    long after,
+    @Nullable BatchFence fence) {
   /** Maximum number of operations in a batch. */
   public static final int OPERATIONS_MAX = 10_000;
 
@@ -30,6 +33,18 @@ public record IngestBatch(
 
   public IngestBatch {
     operations = List.copyOf(operations);
+  }
+
+  /** Creates a batch for a single node. */
+  public IngestBatch(
+      SourcePartition partition,
+      boolean isAdopting,
+      List<IngestOperation> operations,
+      OptionalLong upTo,
+      String digest,
+      String feedId,
+      long after) {
+    this(partition, isAdopting, operations, upTo, digest, feedId, after, null);
   }
 
   /** Creates a batch for any node and any stored position. */

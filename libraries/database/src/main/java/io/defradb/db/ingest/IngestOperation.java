@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param relations business keys of the related documents, by relation
  * @param encryption of the document, if the operation creates it
  * @param row the row of the source; only used if the target is a key
+ * @param recordId identifies the record, so that its increments count once however many nodes apply
+ *     it; empty: none
  */
 public record IngestOperation(
     Kind kind,
@@ -25,10 +27,24 @@ public record IngestOperation(
     @Nullable Bytes increments,
     Map<String, Bytes> relations,
     EncryptionChoice encryption,
-    SourceRow row) {
-
+    SourceRow row,
+    String recordId) {
   public IngestOperation {
     relations = Map.copyOf(relations);
+  }
+
+  /** Creates an operation that only one node applies. */
+  public IngestOperation(
+      Kind kind,
+      String collection,
+      long offset,
+      Target target,
+      @Nullable Bytes document,
+      @Nullable Bytes increments,
+      Map<String, Bytes> relations,
+      EncryptionChoice encryption,
+      SourceRow row) {
+    this(kind, collection, offset, target, document, increments, relations, encryption, row, "");
   }
 
   /** Creates an operation without a description of its row. */

@@ -77,6 +77,10 @@ final class OperationApplier {
       throw new DefraException(
           ErrorCode.INVALID_ARGUMENT, "a document is created by its key, not by a docID");
     }
+    if (hasSharedIncrements(operation, collection)) {
+      throw new DefraException(
+          ErrorCode.UNSUPPORTED, "increments with a recordId need a key, not a docID");
+    }
     Found found = finder.byDocId(collection, new DocId(id));
     if (operation.kind() == Kind.DELETE) {
       return delete(operation, collection, found);
@@ -119,7 +123,17 @@ final class OperationApplier {
         throw notFound(found.docId());
       }
       document.putAll(unchangedValues(collection, row, former));
-      return create(operation, collection, key, found, document);
+      if (!hasSharedIncrements(operation, collection)) {
+        return create(operation, collection, key, found, document);
+      }
+      writer.createByKey(
+          collection.version(),
+          new DocumentWriter.FreeKey(key, found.generation(), found.docId()),
+          document,
+          Map.of(),
+          operation.encryption());
+      updateOnce(operation, collection, key, found, Map.of());
+      return new Outcome(operation.offset(), Status.CREATED, found.docId());
     }
     if (operation.kind() == Kind.CREATE) {
       throw new DefraException(
@@ -132,7 +146,45 @@ final class OperationApplier {
       requireUnchangedValues(collection, row, former, found.live());
     }
     dropped.forEach(name -> document.putIfAbsent(name, Value.NULL));
-    return update(operation, collection, found.live(), document);
+    if (!hasSharedIncrements(operation, collection)) {
+      return update(operation, collection, found.live(), document);
+    }
+    boolean isChanged =
+        updateOnce(
+            operation, collection, key, found, differences(collection, found.live(), document));
+    return new Outcome(
+        operation.offset(), isChanged ? Status.UPDATED : Status.UNCHANGED, found.docId());
+  }
+
+  /** Returns whether other nodes may apply the increments of the same record. */
+  private static boolean hasSharedIncrements(
+      IngestOperation operation, IngestCollection collection) {
+    return !operation.recordId().isEmpty() && !increments(operation, collection).isEmpty();
+  }
+
+  private boolean updateOnce(
+      IngestOperation operation,
+      IngestCollection collection,
+      Map<String, Value> key,
+      Found found,
+      Map<String, Value> changes) {
+    return writer.updateOnce(
+        collection.version(),
+        new DocumentWriter.FreeKey(key, found.generation(), found.docId()),
+        changes,
+        increments(operation, collection),
+        operation.recordId(),
+        transaction.merger()::isApplied);
+  }
+
+  /** Returns the values that differ from the stored ones, in a map that the caller may change. */
+  private static Map<String, Value> differences(
+      IngestCollection collection, StoredDocument stored, Map<String, Value> document) {
+    var changes = new LinkedHashMap<>(document);
+    changes
+        .entrySet()
+        .removeIf(each -> stored.value(collection.position(each.getKey())).equals(each.getValue()));
+    return changes;
   }
 
   /** Finds the document of a key, and rejects a table's row whose document the key misses. */
@@ -219,8 +271,8 @@ final class OperationApplier {
     return new DefraException(
         ErrorCode.DOCUMENT_NOT_FOUND,
         "the record omits unchanged values, and no earlier document of its row provides them: send"
-            + " the row again by a snapshot, and give its table REPLICA IDENTITY FULL; a changed key"
-            + " needs the sink's delete.enabled=true",
+            + " the row again by a snapshot, and give its table REPLICA IDENTITY FULL; a changed"
+            + " key needs the sink's delete.enabled=true",
         "Fields",
         new TreeSet<>(row.unchanged()));
   }
@@ -265,11 +317,7 @@ final class OperationApplier {
       IngestCollection collection,
       StoredDocument stored,
       Map<String, Value> document) {
-    var changes = new LinkedHashMap<>(document);
-    changes
-        .entrySet()
-        .removeIf(
-            change -> stored.value(collection.position(change.getKey())).equals(change.getValue()));
+    Map<String, Value> changes = differences(collection, stored, document);
     changes.putAll(increments(operation, collection));
     if (changes.isEmpty()) {
       return new Outcome(operation.offset(), Status.UNCHANGED, stored.docId());

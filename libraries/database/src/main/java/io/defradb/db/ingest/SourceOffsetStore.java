@@ -9,10 +9,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +69,29 @@ final class SourceOffsetStore {
 
   static void remove(LocalState local, SourcePartition partition) {
     local.delete(Space.INGEST_POSITION, key(partition));
+    removeTakeover(local, partition);
+  }
+
+  /** Returns the offset after which a takeover began, see {@link PositionMove}. */
+  static OptionalLong takeover(LocalState local, SourcePartition partition) {
+    byte[] value = local.get(Space.HUB, takeoverKey(partition));
+    return value == null ? OptionalLong.empty() : OptionalLong.of(ByteBuffer.wrap(value).getLong());
+  }
+
+  static void putTakeover(LocalState local, SourcePartition partition, long offset) {
+    local.put(Space.HUB, takeoverKey(partition), write(out -> out.writeLong(offset)));
+  }
+
+  static void removeTakeover(LocalState local, SourcePartition partition) {
+    local.delete(Space.HUB, takeoverKey(partition));
+  }
+
+  private static byte[] takeoverKey(SourcePartition partition) {
+    return write(
+        out -> {
+          out.writeByte('t');
+          out.write(key(partition));
+        });
   }
 
   private static byte[] key(SourcePartition partition) {

@@ -67,8 +67,7 @@ public record JsonDocuments(
         DeclaredKey.require(
             collection, ValueConverter.EXACT.document(input, new JsonFields(collection)));
     var finder = new KeyFinder(transaction.documents(principal), transaction.local());
-    return Optional.ofNullable(finder.find(collection, key).live())
-        .map(document -> DocumentPrinter.print(collection, document));
+    return Optional.ofNullable(finder.find(collection, key).live()).map(this::print);
   }
 
   /**
@@ -80,7 +79,12 @@ public record JsonDocuments(
     return transaction
         .documents(principal)
         .get(collection, DocIds.parse(docId), isDeletedShown)
-        .map(document -> DocumentPrinter.print(collection, document));
+        .map(this::print);
+  }
+
+  private JsonWriter print(StoredDocument document) {
+    transaction.noteRead(document);
+    return DocumentPrinter.print(collection, document);
   }
 
   /**

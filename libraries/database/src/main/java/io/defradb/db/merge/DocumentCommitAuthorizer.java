@@ -5,9 +5,12 @@ import io.defradb.acp.DocumentAccess.Permission;
 import io.defradb.acp.Principal;
 import io.defradb.crdt.Delta;
 import io.defradb.db.CommitAuthorizer;
+import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.schema.CollectionVersion;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class DocumentCommitAuthorizer implements CommitAuthorizer {
   private final DocumentAccess access;
+  private final Transaction transaction;
+  private final RightsGuard.Check check;
+  private final Map<DocId, Boolean> trusted = new HashMap<>();
   private final String self;
   private final Principal assumedAuthor;
   private final @Nullable DocId fetched;
@@ -33,9 +39,12 @@ final class DocumentCommitAuthorizer implements CommitAuthorizer {
    *
    * @param self this node's DID, whose commits are always accepted; empty if it has none
    */
-  DocumentCommitAuthorizer(DocumentAccess access, String self, MergeRequest request) {
+  DocumentCommitAuthorizer(
+      Transaction transaction, String self, MergeRequest request, RightsGuard.Check check) {
     boolean isForOwner = request.assumedAuthor().isTrusted();
-    this.access = access;
+    this.access = transaction.access();
+    this.transaction = transaction;
+    this.check = check;
     this.self = self;
     this.assumedAuthor = isForOwner ? Principal.ANONYMOUS : request.assumedAuthor();
     this.fetched = isForOwner ? request.docId() : null;
@@ -52,7 +61,9 @@ final class DocumentCommitAuthorizer implements CommitAuthorizer {
     isAsked = true;
     var change =
         new Change(commit.docId(), commit.isDelete() ? Permission.DELETE : Permission.UPDATE);
-    if (commit.docId().equals(fetched) || open.contains(change)) {
+    if (trusted.computeIfAbsent(commit.docId(), docId -> check.isTrusted(transaction, owner, docId))
+        || commit.docId().equals(fetched)
+        || open.contains(change)) {
       return true;
     }
     if (isAllowed(Principal.ANONYMOUS, change, owner)) {
@@ -60,7 +71,9 @@ final class DocumentCommitAuthorizer implements CommitAuthorizer {
       return true;
     }
     String did = signer.get();
-    return isOwn(did) || isAllowed(did == null ? assumedAuthor : new Principal(did), change, owner);
+    return isOwn(did)
+        || isAllowed(did == null ? assumedAuthor : new Principal(did), change, owner)
+        || check.admitsSigner(transaction, owner, commit.docId(), did);
   }
 
   private boolean isAllowed(Principal principal, Change change, CollectionVersion owner) {

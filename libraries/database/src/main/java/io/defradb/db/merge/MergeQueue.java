@@ -21,18 +21,16 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,11 +44,17 @@ public final class MergeQueue {
   private static final int REFUSED_MAX = 10_000;
 
   private final Database database;
-  private final Executor workers;
   private final InstantSource clock;
-  private final int queuedMax;
   private final String self;
-  private final Map<String, Queue<Task>> queues = new HashMap<>();
+  private final DeliveryCheck deliveries;
+
+  /**
+   * The check of {@link #attemptAll}. A commit that it rejects is submitted again and counted then.
+   */
+  private final DeliveryCheck uncounted;
+
+  private final RightsGuard guard;
+  private final DocumentQueues queues;
 
   /**
    * Write-locked while pending blocks are deleted, because commits acknowledged meanwhile may need
@@ -60,10 +64,6 @@ public final class MergeQueue {
 
   /** Commits that can never be applied, with the ID of the collection they were received for. */
   private final Map<Cid, String> refused = new ConcurrentHashMap<>();
-
-  private int queued;
-
-  private record Task(MergeRequest request, CompletableFuture<MergeOutcome> answer) {}
 
   /**
    * Creates a queue for a node that signs nothing.
@@ -81,108 +81,140 @@ public final class MergeQueue {
    */
   public MergeQueue(
       Database database, Executor workers, InstantSource clock, int queuedMax, String self) {
+    this(database, workers, clock, queuedMax, self, DeliveryRules.NONE, RightsGuard.NONE);
+  }
+
+  /** Creates a queue that accepts only the commits that {@code rules} admit. */
+  public MergeQueue(
+      Database database,
+      Executor workers,
+      InstantSource clock,
+      int queuedMax,
+      String self,
+      DeliveryRules rules) {
+    this(database, workers, clock, queuedMax, self, rules, RightsGuard.NONE);
+  }
+
+  /** Creates a queue that obtains the rights of protected documents through {@code guard}. */
+  public MergeQueue(
+      Database database,
+      Executor workers,
+      InstantSource clock,
+      int queuedMax,
+      String self,
+      DeliveryRules rules,
+      RightsGuard guard) {
+    this.guard = guard;
+    this.deliveries = new DeliveryCheck(rules);
     this.self = self;
     this.database = database;
-    this.workers = workers;
+    this.uncounted = new DeliveryCheck(rules);
     this.clock = clock;
-    this.queuedMax = queuedMax;
+    this.queues = new DocumentQueues(workers, queuedMax);
+  }
+
+  /** Returns the check that every merged commit passes. */
+  public DeliveryCheck deliveries() {
+    return deliveries;
   }
 
   /**
    * Queues a merge. The future completes on a worker after the outcome is stored. It fails with a
-   * {@link DefraException}: BUSY, COLLECTION_NOT_FOUND, STORAGE_FULL, or an error of a commit that
-   * is invalid and can never be applied.
+   * {@link DefraException}: BUSY, COLLECTION_NOT_FOUND, NOT_ADMITTED, STORAGE_FULL, or an error of
+   * a commit that is invalid and can never be applied.
    */
   public CompletableFuture<MergeOutcome> submit(MergeRequest request) {
-    var task = new Task(request, new CompletableFuture<>());
     String queueKey;
-    try {
-      queueKey = queueKey(request);
+    try (Transaction transaction = database.begin(true)) {
+      queueKey = queueKey(transaction, request);
     } catch (DefraException e) {
-      task.answer.completeExceptionally(e);
-      return task.answer;
+      return CompletableFuture.failedFuture(e);
     }
-    Queue<Task> opened;
-    synchronized (queues) {
-      if (queued >= queuedMax) {
-        task.answer.completeExceptionally(
-            new DefraException(ErrorCode.BUSY, "too many merges are waiting", "Max", queuedMax));
-        return task.answer;
-      }
-      queued++;
-      Queue<Task> waiting = queues.get(queueKey);
-      if (waiting != null) {
-        waiting.add(task);
-        return task.answer;
-      }
-      opened = new ArrayDeque<>(List.of(task));
-      queues.put(queueKey, opened);
-    }
-    start(queueKey, opened);
-    return task.answer;
+    return guard.merge(request, check -> queues.submit(queueKey, () -> merge(request, check)));
   }
 
-  private String queueKey(MergeRequest request) {
-    try (Transaction transaction = database.begin(true)) {
-      CollectionVersion collection = collection(transaction.catalog(), request.collectionId());
-      return collection.isBranchable() || request.docId() == null
-          ? collection.collectionId()
-          : request.docId().text();
-    }
+  private static String queueKey(Transaction transaction, MergeRequest request) {
+    CollectionVersion collection = collection(transaction.catalog(), request.collectionId());
+    return collection.isBranchable() || request.docId() == null
+        ? collection.collectionId()
+        : request.docId().text();
   }
 
   /**
-   * Submits a document's queue to the workers. If they reject it, all its tasks fail, because
-   * nothing would start them later.
+   * Queues merges of one peer, which share a transaction where possible, with the checks of {@link
+   * #submit}. Only applied commits and those that wait for keys are stored. An outcome is empty
+   * after an error; {@link #submit} reports it. The future completes after the outcomes are stored.
    */
-  private void start(String queueKey, Queue<Task> waiting) {
-    try {
-      workers.execute(() -> run(queueKey, waiting));
-    } catch (RejectedExecutionException full) {
-      List<Task> refused;
-      synchronized (queues) {
-        refused = List.copyOf(waiting);
-        queued -= refused.size();
-        queues.remove(queueKey);
+  public CompletableFuture<List<Optional<MergeOutcome>>> attemptAll(List<MergeRequest> requests) {
+    return guard.prepare(requests).thenCompose(checks -> attemptAll(requests, checks));
+  }
+
+  private CompletableFuture<List<Optional<MergeOutcome>>> attemptAll(
+      List<MergeRequest> requests, Function<MergeRequest, RightsGuard.Check> checks) {
+    List<Map.Entry<String, MergeRequest>> keyed = new ArrayList<>();
+    try (Transaction transaction = database.begin(true)) {
+      for (MergeRequest request : requests) {
+        try {
+          keyed.add(Map.entry(queueKey(transaction, request), request));
+        } catch (DefraException unknownCollection) {
+          keyed.add(Map.entry(request.cid().toString(), request)); // the attempt fails, too
+        }
       }
-      var busy = new DefraException(ErrorCode.BUSY, "too many merges are waiting", full);
-      refused.forEach(task -> task.answer.completeExceptionally(busy));
+    }
+    List<CompletableFuture<Optional<MergeOutcome>>> outcomes =
+        queues.submitAll(
+            keyed,
+            Map.Entry::getKey,
+            group -> attempt(group.stream().map(Map.Entry::getValue).toList(), checks));
+    return CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new))
+        .handle(
+            (done, failure) ->
+                outcomes.stream()
+                    .map(one -> one.exceptionally(busy -> Optional.empty()).join())
+                    .toList());
+  }
+
+  /** Merges commits of one peer together. After an error it halves them to isolate the cause. */
+  private List<Optional<MergeOutcome>> attempt(
+      List<MergeRequest> requests, Function<MergeRequest, RightsGuard.Check> checks) {
+    try {
+      return attemptOnce(requests, checks);
+    } catch (DefraException failure) {
+      if (requests.size() == 1) {
+        return List.of(Optional.empty());
+      }
+      int half = requests.size() / 2;
+      List<Optional<MergeOutcome>> outcomes =
+          new ArrayList<>(attempt(requests.subList(0, half), checks));
+      outcomes.addAll(attempt(requests.subList(half, requests.size()), checks));
+      return outcomes;
     }
   }
 
-  /** Runs one merge, then submits the next one as a separate task, so that documents take turns. */
-  private void run(String queueKey, Queue<Task> waiting) {
-    Task task;
-    synchronized (queues) {
-      task = waiting.element();
-    }
-    MergeOutcome outcome = null;
-    Throwable failure = null;
-    try {
-      outcome = merge(task.request);
-    } catch (RuntimeException | Error e) {
-      failure = e;
-    }
-    boolean isMore;
-    synchronized (queues) {
-      queued--;
-      waiting.remove();
-      isMore = !waiting.isEmpty();
-      if (!isMore) {
-        queues.remove(queueKey);
+  private List<Optional<MergeOutcome>> attemptOnce(
+      List<MergeRequest> requests, Function<MergeRequest, RightsGuard.Check> checks) {
+    List<Optional<MergeOutcome>> outcomes = new ArrayList<>();
+    cleanupLock.readLock().lock();
+    try (Transaction transaction = database.begin(new Origin.Remote(requests.get(0).peerId()))) {
+      for (MergeRequest request : requests) {
+        RightsGuard.Check check = checks.apply(request);
+        var rights = new DocumentCommitAuthorizer(transaction, self, request, check);
+        MergeOutcome outcome = merge(request, request.cid(), transaction, rights, uncounted);
+        check.beforeCommit();
+        if (outcome instanceof MergeOutcome.Applied
+            || outcome instanceof MergeOutcome.MissingKeys) {
+          storeOutcome(request, request.cid(), transaction, outcome);
+        }
+        outcomes.add(Optional.of(outcome));
       }
-    }
-    if (isMore) {
-      start(queueKey, waiting);
-    }
-    if (failure == null) {
-      task.answer.complete(outcome);
-    } else {
-      task.answer.completeExceptionally(failure);
+      transaction.commit();
+      return outcomes;
+    } finally {
+      cleanupLock.readLock().unlock();
     }
   }
 
-  private MergeOutcome merge(MergeRequest request) {
+  private MergeOutcome merge(MergeRequest request, RightsGuard.Check check) {
     Deque<Cid> left = new ArrayDeque<>(List.of(request.cid()));
     List<Refusal> refusals = new ArrayList<>();
     boolean isAuthorized = false;
@@ -190,7 +222,7 @@ public final class MergeQueue {
     while (true) {
       Cid tip = left.getFirst();
       boolean isFree = isAuthorized;
-      Step step = ConflictRetry.OWN.run(() -> mergeOnce(request, tip, isFree));
+      Step step = ConflictRetry.OWN.run(() -> mergeOnce(request, tip, isFree, check));
       MergeOutcome outcome = step.outcome;
       if (outcome instanceof MergeOutcome.Refused refused) {
         refusals.addAll(refused.refusals());
@@ -224,16 +256,20 @@ public final class MergeQueue {
    *
    * @param isFree whether every commit may be applied
    */
-  private Step mergeOnce(MergeRequest request, Cid tip, boolean isFree) {
+  private Step mergeOnce(MergeRequest request, Cid tip, boolean isFree, RightsGuard.Check check) {
     cleanupLock.readLock().lock();
     try (Transaction transaction = database.begin(new Origin.Remote(request.peerId()))) {
-      var rights = new DocumentCommitAuthorizer(transaction.access(), self, request);
-      MergeOutcome outcome = merge(request, tip, transaction, isFree ? null : rights);
+      var rights = new DocumentCommitAuthorizer(transaction, self, request, check);
+      MergeOutcome outcome = merge(request, tip, transaction, isFree ? null : rights, deliveries);
+      check.beforeCommit();
+      storeOutcome(request, tip, transaction, outcome);
       transaction.commit();
       return new Step(outcome, rights.isAsked());
     } catch (DefraException e) {
       if (e.code() == ErrorCode.COLLECTION_NOT_FOUND) {
         keep(request); // gossip announces it once, and the schema version may come later
+      } else if (e.code() == ErrorCode.NOT_ADMITTED) {
+        refuse(request.cid(), request.collectionId()); // the peer still has its blocks
       }
       throw e;
     } finally {
@@ -251,13 +287,21 @@ public final class MergeQueue {
       MergeRequest request,
       Cid tip,
       Transaction transaction,
-      @Nullable DocumentCommitAuthorizer rights) {
+      @Nullable DocumentCommitAuthorizer rights,
+      DeliveryCheck check) {
     BlockMerger merger = transaction.merger();
     CollectionVersion collection = collection(transaction.catalog(), request.collectionId());
-    MergeOutcome outcome =
-        rights == null
-            ? merger.merge(collection, tip, request.fetched(), COMMITS_PER_TRANSACTION)
-            : merger.merge(collection, tip, request.fetched(), COMMITS_PER_TRANSACTION, rights);
+    check.requireReceived(request.peerId(), collection);
+    check.guard(merger, request.peerId());
+    return rights == null
+        ? merger.merge(collection, tip, request.fetched(), COMMITS_PER_TRANSACTION)
+        : merger.merge(collection, tip, request.fetched(), COMMITS_PER_TRANSACTION, rights);
+  }
+
+  /** Updates the pending commits after a merge. */
+  private void storeOutcome(
+      MergeRequest request, Cid tip, Transaction transaction, MergeOutcome outcome) {
+    CollectionVersion collection = collection(transaction.catalog(), request.collectionId());
     if (outcome instanceof MergeOutcome.Applied applied) {
       if (applied.isComplete() && tip.equals(request.cid())) {
         for (PendingCommit.Reason reason : PendingCommit.Reason.values()) {
@@ -271,7 +315,6 @@ public final class MergeQueue {
     } else if (outcome instanceof MergeOutcome.Refused) {
       giveUp(request, collection, transaction);
     }
-    return outcome;
   }
 
   /**

@@ -18,6 +18,7 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -38,6 +39,10 @@ final class MergeSource {
   private final CommitDecoder decoder;
   private final RemovedCommits removed;
   private final Map<Cid, Bytes> appliedHere = new HashMap<>();
+
+  /** Fetched blocks that the store lacks. A merge asks for each of them several times. */
+  private final Set<Cid> absent = new HashSet<>();
+
   private Map<Cid, Bytes> fetched = Map.of();
 
   MergeSource(
@@ -58,13 +63,20 @@ final class MergeSource {
 
   void setFetched(Map<Cid, Bytes> blocks) {
     fetched = blocks;
+    absent.clear();
   }
 
   boolean isApplied(Cid cid) {
     if (appliedHere.containsKey(cid) || own.block(cid) != null) {
       return true;
     }
+    if (absent.contains(cid)) {
+      return false;
+    }
     byte[] location = overlay.getUntracked(ColumnFamilies.CID, BlockLocation.key(cid));
+    if (location == null && fetched.containsKey(cid)) {
+      absent.add(cid);
+    }
     return location != null && !removed.contains(cid, BlockLocation.decode(location).seq());
   }
 

@@ -8,6 +8,7 @@ import io.defradb.dag.EncryptionBlock;
 import io.defradb.dag.SignatureCheck;
 import io.defradb.db.BlockMerger;
 import io.defradb.db.CommitAuthorizer;
+import io.defradb.db.CommitGate;
 import io.defradb.db.CommitReader;
 import io.defradb.db.LocalState;
 import io.defradb.db.MergeOutcome;
@@ -55,6 +56,7 @@ public final class StoreMerger implements BlockMerger {
   private final MergeSource source;
   private final MergeContext context;
   private final CommitDecoder decoder;
+  private @Nullable CommitGate gate;
 
   /** A commit to apply, with its collection. */
   private record Step(Cid cid, Block block, CollectionVersion collection) {}
@@ -110,6 +112,11 @@ public final class StoreMerger implements BlockMerger {
   }
 
   @Override
+  public void guard(CommitGate gate) {
+    this.gate = gate;
+  }
+
+  @Override
   public void drop(Cid cid) {
     target.overlay().delete(ColumnFamilies.PENDING, BlockLocation.key(cid));
   }
@@ -139,7 +146,7 @@ public final class StoreMerger implements BlockMerger {
       BiConsumer<CollectionVersion, Block> check) {
     source.setFetched(fetched);
     MergePlan plan = MergePlan.of(source, tip);
-    MergeOutcome missing = missing(plan);
+    MergeOutcome missing = missing(plan, collection, tip);
     if (missing != null) {
       return missing;
     }
@@ -157,7 +164,7 @@ public final class StoreMerger implements BlockMerger {
       CommitAuthorizer authorizer) {
     source.setFetched(fetched);
     MergePlan plan = MergePlan.of(source, tip);
-    MergeOutcome missing = missing(plan);
+    MergeOutcome missing = missing(plan, collection, tip);
     if (missing != null) {
       return missing;
     }
@@ -179,11 +186,23 @@ public final class StoreMerger implements BlockMerger {
         commitFilter.refusals());
   }
 
-  private static @Nullable MergeOutcome missing(MergePlan plan) {
+  private @Nullable MergeOutcome missing(MergePlan plan, CollectionVersion collection, Cid tip) {
     if (!plan.missing().isEmpty()) {
       return new MergeOutcome.MissingBlocks(plan.missing());
     }
-    return plan.missingKeys().isEmpty() ? null : new MergeOutcome.MissingKeys(plan.missingKeys());
+    if (plan.missingKeys().isEmpty()) {
+      return null;
+    }
+    // Commits that wait for a key are acknowledged, so the gate must see them now.
+    passGate(collection, tip);
+    plan.steps().forEach(step -> passGate(collection, step.cid()));
+    return new MergeOutcome.MissingKeys(plan.missingKeys());
+  }
+
+  private void passGate(CollectionVersion collection, Cid commit) {
+    if (gate != null) {
+      gate.check(collection, context.signer(commit, source.requireBlock(commit)));
+    }
   }
 
   private MergeOutcome apply(MergePlan plan, List<Step> steps, int commitsMax) {
@@ -218,6 +237,7 @@ public final class StoreMerger implements BlockMerger {
   private List<DefraException> apply(List<Step> steps) {
     Map<DocId, Cid> last = new HashMap<>();
     for (Step step : steps) {
+      passGate(step.collection(), step.cid());
       if (step.block().delta() instanceof Delta.Composite delta) {
         last.put(delta.docId(), step.cid());
       }

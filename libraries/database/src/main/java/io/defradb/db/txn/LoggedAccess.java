@@ -14,10 +14,14 @@ import org.jspecify.annotations.Nullable;
  * transactions.
  *
  * @param granted called with the collection and the document
+ * @param revoked called with the collection and the document
  * @param changed called when a relationship is added or removed
  */
 record LoggedAccess(
-    DocumentAccess access, BiConsumer<CollectionVersion, DocId> granted, Runnable changed)
+    DocumentAccess access,
+    BiConsumer<CollectionVersion, DocId> granted,
+    BiConsumer<CollectionVersion, DocId> revoked,
+    Runnable changed)
     implements DocumentAccess {
   @Override
   public boolean isAllowed(
@@ -70,7 +74,9 @@ record LoggedAccess(
   public boolean removeRelationship(
       Principal requester, CollectionVersion collection, Relationship relationship) {
     changed.run();
-    return access.removeRelationship(requester, collection, relationship);
+    boolean hasExisted = access.removeRelationship(requester, collection, relationship);
+    revoked.accept(collection, new DocId(relationship.docId()));
+    return hasExisted;
   }
 
   @Override

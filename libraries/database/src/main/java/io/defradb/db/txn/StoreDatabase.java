@@ -3,6 +3,7 @@ package io.defradb.db.txn;
 import io.defradb.dag.SignatureCheck;
 import io.defradb.db.Catalog;
 import io.defradb.db.Database;
+import io.defradb.db.ReadListener;
 import io.defradb.db.Transaction;
 import io.defradb.db.catalog.CatalogState;
 import io.defradb.db.catalog.CatalogStore;
@@ -26,6 +27,7 @@ import java.util.Comparator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Implements the transactional document database on an ordered key-value store, with optimistic
@@ -54,6 +56,7 @@ public final class StoreDatabase implements Database {
 
   private final WriteScheduler scheduler = new WriteScheduler(lock);
   private final CommittedState state;
+  private volatile @Nullable ReadListener readListener;
   private long lastId;
   private int open;
 
@@ -147,6 +150,20 @@ public final class StoreDatabase implements Database {
   @Override
   public Transaction begin(Origin origin) {
     return begin(false, origin);
+  }
+
+  @Override
+  public void onRead(ReadListener listener) {
+    readListener = listener;
+  }
+
+  @Nullable ReadListener readListener() {
+    return readListener;
+  }
+
+  @Override
+  public void signWholeCommits(boolean isWhole) {
+    settings().blocks().signWholeCommits(isWhole);
   }
 
   private Transaction begin(boolean isReadOnly, Origin origin) {

@@ -3,16 +3,20 @@ package io.defradb.db.txn;
 import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.NodeAccess;
 import io.defradb.acp.Principal;
+import io.defradb.acp.RightsStore;
 import io.defradb.db.BlockMerger;
 import io.defradb.db.Catalog;
 import io.defradb.db.CommitReader;
 import io.defradb.db.DocumentReader;
 import io.defradb.db.DocumentWriter;
 import io.defradb.db.LocalState;
+import io.defradb.db.ReadListener;
+import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.Commit;
 import io.defradb.db.apply.CommitList;
+import io.defradb.db.apply.DocumentApplier;
 import io.defradb.db.catalog.CatalogState;
 import io.defradb.db.catalog.TransactionCatalog;
 import io.defradb.db.fetch.StoreCommits;
@@ -56,6 +60,8 @@ final class StoreTransaction implements Transaction {
   private final LocalAccessStore accessStore;
   private final DocumentAccess access;
   private final ApplyContext target;
+  private @Nullable RightsStore rights;
+  private @Nullable TransactionReads reads;
   private long counted;
   private boolean isClosed;
 
@@ -84,7 +90,8 @@ final class StoreTransaction implements Transaction {
     this.access =
         new LoggedAccess(
             database.settings().access().within(accessStore),
-            this::noteGrant,
+            this::noteAccess,
+            this::noteRevocation,
             accessStore::noteChange);
     this.target =
         new ApplyContext(
@@ -131,6 +138,21 @@ final class StoreTransaction implements Transaction {
   @Override
   public Catalog catalog() {
     return catalog;
+  }
+
+  @Override
+  public void noteRead(StoredDocument document) {
+    if (commitCount() > 0) {
+      return; // the log has the documents that a mutation returns
+    }
+    if (reads == null) {
+      ReadListener listener = database.readListener();
+      if (listener == null || !listener.isListening()) {
+        return;
+      }
+      reads = new TransactionReads(listener, catalog);
+    }
+    reads.add(document);
   }
 
   TransactionCatalog ownCatalog() {
@@ -259,7 +281,28 @@ final class StoreTransaction implements Transaction {
     commits.add(Commit.ofEntry(entry));
   }
 
-  private void noteGrant(CollectionVersion collection, DocId docId) {
+  /** Logs a revocation if other nodes must learn of it. */
+  private void noteRevocation(CollectionVersion collection, DocId docId) {
+    if (rights().isShared()) {
+      noteAccess(collection, docId);
+    }
+  }
+
+  private void noteReceivedRights(
+      CollectionVersion collection, DocId docId, boolean isOwnerReplaced) {
+    CommitReader.Tip tip = reader.tip(collection, docId).orElse(null);
+    if (tip == null) {
+      return;
+    }
+    accessStore.noteChange();
+    noteAccess(collection, docId);
+    if (isOwnerReplaced) {
+      Cid head = tip.heads().get(0);
+      DocumentApplier.logAgain(target, collection, docId, head, reader.block(head).orElseThrow());
+    }
+  }
+
+  private void noteAccess(CollectionVersion collection, DocId docId) {
     reader
         .tip(collection, docId) // a document can be registered without being stored on this node
         .map(
@@ -277,6 +320,18 @@ final class StoreTransaction implements Transaction {
   @Override
   public DocumentAccess access() {
     return access;
+  }
+
+  @Override
+  public RightsStore rights() {
+    if (rights == null) {
+      rights =
+          database
+              .settings()
+              .access()
+              .rights(new SnapshotAccessStore(local()), this::noteReceivedRights);
+    }
+    return rights;
   }
 
   @Override
@@ -320,6 +375,9 @@ final class StoreTransaction implements Transaction {
         overlay.close();
       } finally {
         database.ended(this);
+      }
+      if (reads != null) {
+        reads.report();
       }
     }
   }

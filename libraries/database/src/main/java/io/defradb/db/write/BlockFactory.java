@@ -27,6 +27,7 @@ public final class BlockFactory {
   private final @Nullable String did;
   private final Bytes identity;
   private final String type;
+  private volatile boolean signsFields = true;
 
   /**
    * Prepares the signing of blocks.
@@ -46,6 +47,16 @@ public final class BlockFactory {
    */
   public IdleCoreExecutor idleCores() {
     return idleCoreExecutor;
+  }
+
+  /** See {@link io.defradb.db.Database#signWholeCommits}. */
+  public void signWholeCommits(boolean isWhole) {
+    signsFields = !isWhole;
+  }
+
+  /** Returns whether mutations sign the first block of each field in addition to the commit. */
+  boolean signsFields() {
+    return signsFields;
   }
 
   /** Returns the signer's DID, or {@code null} if blocks are not signed. */

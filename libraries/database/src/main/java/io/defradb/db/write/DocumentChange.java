@@ -16,10 +16,12 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,6 +123,32 @@ final class DocumentChange {
   void commit(Iterable<FieldInput.Written> fields, long status, CommitStyle style) {
     writeFields(fields, style);
     finish(status, style);
+  }
+
+  /** Applies a commit that was made elsewhere, unless the document has it already. */
+  void apply(SharedIncrement.Shared commit, Predicate<Cid> isApplied) {
+    if (isApplied.test(commit.made().cid())) {
+      return;
+    }
+    List<Commit.Encoded> encoded = new ArrayList<>();
+    for (SharedIncrement.Field field : commit.fields()) {
+      if (!isApplied.test(field.made().cid())) {
+        field.made().addTo(encoded);
+        applier.state().applyField(field.made().cid(), field.block(), field.plain());
+      }
+    }
+    commit.made().addTo(encoded);
+    applier.finish(commit.made().cid(), commit.block(), encoded, null, List.of());
+  }
+
+  /** Returns whether new commits of the document, or of one of these fields, are encrypted. */
+  boolean isEncrypted(Collection<FieldInput.Written> fields) {
+    return tools.chainKeys().inherited(applier.state().heads().heads()) != null
+        || fields.stream()
+            .anyMatch(
+                field ->
+                    tools.chainKeys().inherited(applier.state().heads(field.number()).heads())
+                        != null);
   }
 
   /** See {@link DocumentApplier#skipKeyCheck}. */

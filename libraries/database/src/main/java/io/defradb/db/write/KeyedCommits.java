@@ -83,7 +83,7 @@ record KeyedCommits(
   }
 
   /** Returns a version on which nodes agree even if some of them have added more fields. */
-  private String oldestVersionWith(Set<String> fields) {
+  String oldestVersionWith(Set<String> fields) {
     CollectionVersion oldest = collection;
     Set<String> seen = new HashSet<>(); // migrations can link versions in a circle
     while (seen.add(oldest.versionId())) {

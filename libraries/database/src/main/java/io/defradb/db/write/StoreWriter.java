@@ -25,12 +25,14 @@ import io.defradb.db.migrate.Migrations;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
+import io.defradb.document.FieldKind;
 import io.defradb.document.FieldKinds;
 import io.defradb.document.Value;
 import io.defradb.document.ValueCbor;
 import io.defradb.embedding.Embedder;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -38,7 +40,10 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Creates, updates and deletes documents in one transaction on the key-value store, recording each
@@ -84,6 +89,7 @@ public final class StoreWriter implements DocumentWriter {
       Principal principal,
       Migrations migrations) {
     this.migrations = migrations;
+
     this.target = target;
     this.finder = finder;
     this.random = settings.random();
@@ -103,10 +109,11 @@ public final class StoreWriter implements DocumentWriter {
    * Returns the style of an ordinary commit. It signs the first block of each field as the Go node
    * does, because the same mutation must result in the same CIDs on every node. Ingested records
    * get the commit's signature alone, which covers the field blocks by their CIDs ({@code
-   * docs/decisions}, 0019).
+   * docs/decisions}, 0019). Mutations get the same after {@link BlockFactory#signWholeCommits}.
    */
   private CommitStyle style(CollectionVersion collection, boolean isCreate) {
-    boolean signsFields = !(target.origin() instanceof Origin.Ingest);
+    boolean signsFields =
+        tools.blocks().signsFields() && !(target.origin() instanceof Origin.Ingest);
     return new CommitStyle(
         collection.versionId(), true, signsFields, isCreate ? () -> 0 : random::counterNonce);
   }
@@ -354,6 +361,88 @@ public final class StoreWriter implements DocumentWriter {
 
   @Override
   public void update(CollectionVersion collection, DocId docId, Map<String, Value> changes) {
+    update(collection, docId, changes, change -> {});
+  }
+
+  @Override
+  public boolean updateOnce(
+      CollectionVersion collection,
+      FreeKey key,
+      Map<String, Value> changes,
+      Map<String, Value> increments,
+      String recordId,
+      Predicate<Cid> isApplied) {
+    DocId docId = key.docId();
+    Map<String, FieldInput.Written> amounts = FieldInput.resolve(collection, increments, false);
+    requireShared(collection.policy() == null, "the collection has a policy");
+    requireShared(
+        amounts.values().stream().allMatch(field -> field.kind() == FieldKind.INT),
+        "the counter is not an Int");
+    requireShared(
+        docId.equals(Generations.docId(collection, key.values(), key.generation())),
+        "the DocID is not derived from the key");
+    var shared =
+        SharedIncrement.of(
+            tools.blocks(),
+            docId,
+            FieldInput.resolve(collection, Generations.content(collection, key), false),
+            amounts,
+            recordId,
+            new KeyedCommits(collection, catalog, random, EncryptionChoice.NONE)
+                ::oldestVersionWith);
+    if (isApplied.test(shared.increment().made().cid())) {
+      if (!changes.isEmpty()) {
+        update(collection, docId, changes);
+      }
+      return !changes.isEmpty();
+    }
+    Map<String, Value> merging = new LinkedHashMap<>(changes);
+    amounts
+        .keySet()
+        .forEach(name -> merging.put(name, new Value.Int(0))); // joins the counter's heads
+    update(
+        collection,
+        docId,
+        merging,
+        change -> {
+          requireShared(!change.isEncrypted(amounts.values()), "the document is encrypted");
+          var before =
+              new RecordView(
+                  Objects.requireNonNull(
+                      overlay.get(ColumnFamilies.STATE, key(collection, docId))));
+          amounts.values().forEach(field -> checkIncrement(collection, docId, before, field));
+          change.apply(shared.root(), isApplied);
+          change.apply(shared.increment(), isApplied);
+        });
+    return true;
+  }
+
+  private static void requireShared(boolean isPossible, String reason) {
+    if (!isPossible) {
+      throw new DefraException(
+          ErrorCode.UNSUPPORTED,
+          "the increment could count twice on several hubs",
+          "Reason",
+          reason);
+    }
+  }
+
+  private static void checkIncrement(
+      CollectionVersion collection, DocId docId, RecordView before, FieldInput.Written field) {
+    String name = field.field().name();
+    try {
+      Counter.checkIncrement(field.kind(), value(collection, before, name), field.value());
+    } catch (DefraException rejected) {
+      throw rejected.with("Field", name).with("DocID", docId);
+    }
+  }
+
+  /** Updates a document. {@code first} may apply other commits, which the new one then follows. */
+  private void update(
+      CollectionVersion collection,
+      DocId docId,
+      Map<String, Value> changes,
+      Consumer<DocumentChange> first) {
     requireChangeable(collection);
     byte[] key = DocumentKey.of(catalog.shortId(collection.collectionId()), docId);
     byte[] stored = key == null ? null : overlay.get(ColumnFamilies.STATE, key);
@@ -373,11 +462,7 @@ public final class StoreWriter implements DocumentWriter {
       if (DeclaredKey.includes(collection, name)) {
         DeclaredKey.checkChange(collection, name, value(collection, before, name), field.value());
       } else if (field.crdt().isCounter()) {
-        try {
-          Counter.checkIncrement(field.kind(), value(collection, before, name), field.value());
-        } catch (DefraException rejected) {
-          throw rejected.with("Field", name).with("DocID", docId);
-        }
+        checkIncrement(collection, docId, before, field);
       }
     }
     fields.putAll(vectors(collection, fields, name -> value(collection, before, name)));
@@ -393,6 +478,7 @@ public final class StoreWriter implements DocumentWriter {
                 .values(collection, docId, new RecordView(stored))
                 .ifPresent(change::keepLocally);
           }
+          first.accept(change);
           change.commit(fields.values(), Delta.Composite.ACTIVE, style(collection, false));
           change.store();
         });

@@ -41,6 +41,9 @@ final class RowWriter {
   }
 
   void write(List<Output> outputs, Row row, JsonWriter out) {
+    if (row instanceof DocumentRow returned) {
+      executionContext.transaction().noteRead(returned.document());
+    }
     out.beginObject();
     for (int i = 0; i < outputs.size(); i++) {
       Output output = outputs.get(i);

@@ -6,6 +6,7 @@ import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.peer.PeerStore;
 import io.defradb.libp2p.transport.EventLoop;
+import io.defradb.libp2p.transport.Traffic;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -69,6 +70,14 @@ public interface Host extends AutoCloseable {
 
   void listen(ConnectionListener listener);
 
+  /**
+   * Makes a gate check every further connection. Open connections stay open. The default
+   * implementation throws {@code UnsupportedOperationException}.
+   */
+  default void guard(ConnectionGate gate) {
+    throw new UnsupportedOperationException("this host cannot check its connections");
+  }
+
   /** Returns a snapshot of the open connections. A peer may have more than one. */
   Collection<Connection> connections();
 
@@ -103,6 +112,11 @@ public interface Host extends AutoCloseable {
   default boolean isLimited(PeerId peer) {
     List<Connection> open = connections(peer);
     return !open.isEmpty() && open.stream().allMatch(Connection::isLimited);
+  }
+
+  /** Returns the totals of sent and received bytes. An implementation may count nothing. */
+  default Traffic traffic() {
+    return new Traffic();
   }
 
   /** Closes every connection to the peer. */

@@ -43,6 +43,9 @@ final class HostConnection implements Connection, Muxer.Listener {
   private volatile boolean isOpen = true;
   private volatile int streamCount;
 
+  /** Not {@code null} from the start of a gate's check until the connection is admitted. */
+  private @Nullable GateCheck check;
+
   /** Creates the connection on the link's event loop, which also calls {@code onClose}, once. */
   HostConnection(
       SecuredConnection secured,
@@ -61,8 +64,23 @@ final class HostConnection implements Connection, Muxer.Listener {
     this.muxer = secured.muxer().apply(this);
   }
 
-  void start() {
+  /** Starts the multiplexer for a gate's check only. Call it on the link's event loop. */
+  CompletionStage<Void> check(ConnectionGate gate) {
+    var started = new GateCheck(gate);
+    check = started;
     muxer.start();
+    return started.start(this, settings.handshakeLimit());
+  }
+
+  /** Starts to serve all protocols. */
+  void start() {
+    GateCheck passed = check;
+    check = null;
+    if (passed == null) {
+      muxer.start();
+    } else {
+      passed.held().forEach(this::serve);
+    }
   }
 
   @Override
@@ -193,6 +211,9 @@ final class HostConnection implements Connection, Muxer.Listener {
   }
 
   private void serve(HostStream stream) {
+    if (check != null && check.hold(stream)) {
+      return;
+    }
     streamCount = muxer.streamCount();
     Optional<StreamHandler> handler = handlers.handler(stream.protocol());
     if (handler.isPresent()) {
@@ -205,6 +226,9 @@ final class HostConnection implements Connection, Muxer.Listener {
   @Override
   public void closed(DefraException cause) {
     isOpen = false;
+    if (check != null) {
+      check.fail(cause);
+    }
     LOG.atDebug()
         .addKeyValue("Peer", peer)
         .addKeyValue("Address", remoteAddress())

@@ -14,6 +14,7 @@ import io.defradb.libp2p.security.Security;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.libp2p.transport.Link;
 import io.defradb.libp2p.transport.Pipe;
+import io.defradb.libp2p.transport.Traffic;
 import io.defradb.libp2p.transport.Transport;
 import io.defradb.logging.Loggers;
 import java.time.Duration;
@@ -49,13 +50,15 @@ public final class NetworkHost implements Host {
   private final HostSettings settings;
   private final PeerStore peers = new PeerStore(this::isServed);
   private final HandlerTable handlers = new HandlerTable();
+  private final Traffic traffic = new Traffic();
   private final ConnectionTable table = new ConnectionTable();
-  private final InboundConnectionLimiter gate;
+  private final InboundConnectionLimiter inbound;
   private final PeerSearches searches = new PeerSearches();
   private final List<ConnectionListener> listeners = new CopyOnWriteArrayList<>();
   private final List<Predicate<PeerId>> needs = new CopyOnWriteArrayList<>();
   private final OwnAddresses own = new OwnAddresses();
   private volatile @Nullable PeerRouting routing;
+  private volatile @Nullable ConnectionGate gate;
   private volatile boolean isClosed;
 
   /**
@@ -76,7 +79,7 @@ public final class NetworkHost implements Host {
     this.outbound = new OutboundConnections(loop, settings, peers, dialer, this::admit);
     this.muxer = muxer;
     this.settings = settings;
-    this.gate = new InboundConnectionLimiter(settings);
+    this.inbound = new InboundConnectionLimiter(settings);
   }
 
   /**
@@ -223,6 +226,18 @@ public final class NetworkHost implements Host {
     needs.add(isNeeded);
   }
 
+  @Override
+  public void guard(ConnectionGate checker) {
+    gate = checker;
+    keepConnected(checker::isNeeded);
+  }
+
+  private boolean isFull() {
+    ConnectionGate checker = gate;
+    return table.count()
+        >= Math.max(settings.connectionsMax(), checker == null ? 0 : checker.connectionsMax());
+  }
+
   private boolean isNeeded(PeerId peer) {
     return needs.stream().anyMatch(need -> need.test(peer));
   }
@@ -235,6 +250,11 @@ public final class NetworkHost implements Host {
   @Override
   public List<Connection> connections(PeerId peer) {
     return List.copyOf(table.of(peer));
+  }
+
+  @Override
+  public Traffic traffic() {
+    return traffic;
   }
 
   @Override
@@ -495,8 +515,8 @@ public final class NetworkHost implements Host {
 
   /** Returns whether a handshake may begin. If not, the connection is closed. */
   private boolean mayEnter(Link link) {
-    boolean hasRoom = !isClosed && table.count() < settings.connectionsMax();
-    boolean mayEnter = hasRoom && gate.enter(link.remoteAddress(), link.loop().nanoTime());
+    boolean hasRoom = !isClosed && !isFull();
+    boolean mayEnter = hasRoom && inbound.enter(link.remoteAddress(), link.loop().nanoTime());
     if (!mayEnter) {
       link.close();
     }
@@ -506,10 +526,10 @@ public final class NetworkHost implements Host {
   private void enter(Link link, CompletionStage<SecuredConnection> handshake) {
     Multiaddr remote = link.remoteAddress();
     handshake
-        .whenComplete((secured, failure) -> gate.leave(remote))
         .thenCompose(secured -> admit(secured, false))
         .whenComplete(
             (connection, failure) -> {
+              inbound.leave(remote);
               if (failure != null) {
                 LOG.atDebug()
                     .addKeyValue("Address", remote)
@@ -520,10 +540,13 @@ public final class NetworkHost implements Host {
   }
 
   /**
-   * Adds the connection to the table and notifies the listeners. Only then its muxer starts, so
-   * that no handler sees a stream of an unknown connection.
+   * Has the gate check a connection, adds it to the table and notifies the listeners. Only then its
+   * streams are served, so that no handler sees a stream of an unknown connection.
    */
   private CompletionStage<HostConnection> admit(SecuredConnection secured, boolean isOutbound) {
+    if (!secured.link().remoteAddress().isRelayed()) { // the relay's connection counts the others
+      secured.link().meter().countIn(traffic);
+    }
     EventLoop own = secured.link().loop();
     if (!own.isInside()) { // actions added to a completed stage run on the thread that adds them
       return CompletableFuture.supplyAsync(() -> admit(secured, isOutbound), own)
@@ -533,17 +556,36 @@ public final class NetworkHost implements Host {
         new HostConnection(
             secured, isOutbound, handlers, settings, closed -> loop.execute(() -> remove(closed)));
     secured.link().onMoved(() -> tellIfOpen(connection, listener -> listener.moved(connection)));
+    ConnectionGate checker = gate;
+    if (checker == null) {
+      return add(connection, secured.link());
+    }
+    return connection
+        .check(checker)
+        .whenComplete(
+            (admitted, failure) -> {
+              if (failure != null) {
+                connection.close();
+              }
+            })
+        .thenCompose(admitted -> add(connection, secured.link()));
+  }
+
+  private CompletionStage<HostConnection> add(HostConnection connection, Link link) {
     var admitted = new CompletableFuture<HostConnection>();
     loop.execute(
         () -> {
           int ofPeer = table.of(connection.remotePeer()).size();
-          boolean isTooMany =
-              table.count() >= settings.connectionsMax()
-                  || ofPeer >= settings.connectionsOfPeerMax();
-          if (isClosed || (isTooMany && !isOutbound)) {
-            secured.link().loop().run(secured.link()::close);
+          boolean isTooMany = isFull() || ofPeer >= settings.connectionsOfPeerMax();
+          if (isClosed || (isTooMany && !connection.isOutbound())) {
+            link.loop().run(link::close);
             admitted.completeExceptionally(
                 new DefraException(ErrorCode.BUSY, "too many connections"));
+            return;
+          }
+          if (!connection.isOpen()) {
+            admitted.completeExceptionally(
+                new DefraException(ErrorCode.PEER_CLOSED, "the connection is closed"));
             return;
           }
           table.add(connection);

@@ -49,7 +49,8 @@ final class QuicMuxer implements Muxer {
   private final KeepAlive keepAlive = new KeepAlive(this);
   private final UnreadEstimate unread;
   private long passedOnBytes;
-  private long meteredBytes;
+  private long sentBytes;
+  private long receivedBytes;
   private int inboundCount;
   private int resetCount;
   private boolean isStarted;
@@ -81,9 +82,12 @@ final class QuicMuxer implements Muxer {
   private void measure() {
     QuicConnectionStats stats = end == null ? channel.collectStats().getNow() : null;
     if (stats != null) {
-      long bytes = stats.recvBytes() + stats.sentBytes();
-      link.meter().transferred(bytes - meteredBytes);
-      meteredBytes = bytes;
+      long sent = stats.sentBytes() - sentBytes;
+      long received = stats.recvBytes() - receivedBytes;
+      link.meter().transferred(sent + received);
+      link.meter().count(sent, received);
+      sentBytes += sent;
+      receivedBytes += received;
       link.loop().schedule(METER_INTERVAL, this::measure);
     }
   }

@@ -12,6 +12,7 @@ public final class TransferMeter {
   private static final int PROGRESS_BYTES = 2048;
 
   private final EventLoop loop;
+  private Traffic traffic = new Traffic();
   private long bytesSinceProgress;
   private volatile long progressNanos;
   private volatile long receivedNanos;
@@ -26,7 +27,19 @@ public final class TransferMeter {
   public void received(int bytes) {
     receivedNanos = loop.nanoTime();
 
+    traffic.add(0, bytes);
     transferred(bytes);
+  }
+
+  /** Adds bytes to the totals only; unlike {@link #transferred}, they are no sign of progress. */
+  public void count(long sentBytes, long receivedBytes) {
+    traffic.add(sentBytes, receivedBytes);
+  }
+
+  /** Adds the bytes so far, and all later ones, to the totals of a host. Call it once. */
+  public void countIn(Traffic totals) {
+    totals.add(traffic.sentBytes(), traffic.receivedBytes());
+    traffic = totals;
   }
 
   /** Counts bytes that have crossed the link, in either direction. */

@@ -265,7 +265,8 @@ class NetworkHostTest {
     hosts.await(one.connect(MemoryHosts.addresses(two)));
     hosts.network().schedule().runFor(Duration.ofSeconds(1));
     hosts.network().part("one", "two");
-    runUntil(() -> one.connections().isEmpty() && two.connections().isEmpty());
+    BooleanSupplier isEnded = () -> one.connections().isEmpty() && two.connections().isEmpty();
+    assertThat(hosts.network().schedule().runUntil(isEnded, Duration.ofSeconds(86))).isTrue();
   }
 
   @Test

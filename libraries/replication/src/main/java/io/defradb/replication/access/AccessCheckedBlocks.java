@@ -13,6 +13,7 @@ import io.defradb.libp2p.protocol.bitswap.BlockSource;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.replicator.ReplicatorTargets;
+import io.defradb.replication.scope.Scopes;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,10 +28,11 @@ import org.jspecify.annotations.Nullable;
  * may not read. Encryption keys are not served, as they are stored separately. Commits of protected
  * documents are served only to peers whose identity may read them, and to trusted replicator
  * targets, which may read what is pushed to them. A peer's identity is requested only when a
- * decision needs it. Without any policies, no block is checked.
+ * decision needs it. Without any policies or enforced {@link Scopes}, no block is checked.
  */
 public final class AccessCheckedBlocks implements BlockSource {
   private final Database database;
+  private final Scopes scopes;
   private final PeerIdentities identities;
   private final Executor workers;
   private volatile Policies policies = new Policies(-1, false);
@@ -41,7 +43,9 @@ public final class AccessCheckedBlocks implements BlockSource {
   /** The result of a read; {@code null} if the peer's identity is required. */
   private record ReadResult(@Nullable List<Optional<Bytes>> blocks) {}
 
-  public AccessCheckedBlocks(Database database, PeerIdentities identities, Executor workers) {
+  public AccessCheckedBlocks(
+      Database database, Scopes scopes, PeerIdentities identities, Executor workers) {
+    this.scopes = scopes;
     this.database = database;
     this.identities = identities;
     this.workers = workers;
@@ -73,11 +77,16 @@ public final class AccessCheckedBlocks implements BlockSource {
     List<Optional<Bytes>> blocks = new ArrayList<>();
     int bytes = 0;
     try (Transaction transaction = database.begin(true)) {
-      boolean isGuarded = hasPolicies(transaction);
+      boolean isGuarded = hasPolicies(transaction) && !scopes.sharesRights(peer);
+      SharedBlocks shared =
+          scopes.isEnforced() ? new SharedBlocks(transaction, scopes, peer) : null;
       for (Cid cid : cids) {
         Bytes block = transaction.commits().raw(cid);
-        if (block != null && isGuarded) {
-          Verdict verdict = decide(transaction, peer, principal, block);
+        if (block != null) {
+          Verdict verdict = shared == null ? Verdict.YES : shared.decide(cid, principal);
+          if (verdict == Verdict.YES && isGuarded) {
+            verdict = decide(transaction, peer, principal, block);
+          }
           if (verdict == Verdict.IDENTITY_REQUIRED) {
             return new ReadResult(null);
           }
@@ -103,13 +112,6 @@ public final class AccessCheckedBlocks implements BlockSource {
       policies = last;
     }
     return last.exist;
-  }
-
-  private enum Verdict {
-    YES,
-    NO,
-    /** The decision depends on the peer's identity. */
-    IDENTITY_REQUIRED
   }
 
   private static Verdict decide(

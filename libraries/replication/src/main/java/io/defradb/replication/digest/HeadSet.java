@@ -24,6 +24,11 @@ public final class HeadSet {
     this.isListed = isListed;
   }
 
+  /** Returns a set without documents. */
+  public static HeadSet empty() {
+    return new HeadSet(new SumIndex(), (range, visitor) -> {}, any -> false);
+  }
+
   public HeadSum sum(DocIdRange range) {
     return index.sum(range, heads);
   }

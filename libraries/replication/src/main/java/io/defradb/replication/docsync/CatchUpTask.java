@@ -203,12 +203,20 @@ final class CatchUpTask {
       List<LocalChanges.Newest> changes = new ArrayList<>();
       for (String name : names) {
         LocalChanges.Newest newest = LocalChanges.newest(transaction, name, services.self);
-        if (newest != null) {
+        if (newest != null && isShared(transaction, newest.log())) {
           changes.add(newest);
         }
       }
       return new Step(next.seq(), isMore, changes);
     }
+  }
+
+  /**
+   * Returns whether a document may be named to the peer. A collection's heads are not requested.
+   */
+  private boolean isShared(Transaction transaction, PushLog log) {
+    DocId docId = log.docId();
+    return docId == null || services.subscribers.scopes().isShared(transaction, peer, docId);
   }
 
   /** Returns the changes to which the peer subscribes, by itself or as part of a collection. */

@@ -18,6 +18,7 @@ import io.defradb.schema.CollectionVersion;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -100,7 +101,19 @@ final class PeerFetch {
         failures.put(document, refused);
       }
     }
-    fetchMore();
+    Map<Cid, DocId> heads = new LinkedHashMap<>();
+    for (Head head : waiting) {
+      if (head.document.docId != null) {
+        heads.put(head.cid, head.document.docId);
+      }
+    }
+    fetcher
+        .fetchAndMergeAll(collection.collectionId(), heads, peer)
+        .thenAccept(
+            merged -> {
+              waiting.removeIf(head -> merged.contains(head.cid));
+              fetchMore();
+            });
     return fetched.thenApplyAsync(done -> results(), workers);
   }
 

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class DocumentSubset {
   static final DocumentSubset ALL = new DocumentSubset(null);
+
+  /** Selects all documents of the ranges in which this node has any. */
+  static final DocumentSubset OWN = new DocumentSubset(null);
 
   /** Number of selected documents up to which a range is replaced by one range for each. */
   private static final int SINGLE_MAX = 8;
@@ -28,6 +32,20 @@ final class DocumentSubset {
 
   static DocumentSubset of(Collection<DocId> documents) {
     return new DocumentSubset(new TreeSet<>(documents));
+  }
+
+  @Override
+  @SuppressWarnings("ReferenceEquality") // the constants differ only in their identity
+  public boolean equals(@Nullable Object other) {
+    return this == other
+        || other instanceof DocumentSubset that
+            && documents != null
+            && documents.equals(that.documents);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hashCode(documents);
   }
 
   boolean isEmpty() {

@@ -11,10 +11,10 @@ import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.multiformats.Bytes;
-import io.defradb.replication.Sharing;
 import io.defradb.replication.digest.HeadSelection;
 import io.defradb.replication.digest.HeadSets;
 import io.defradb.replication.replicator.ReplicatorTargets;
+import io.defradb.replication.scope.Scopes;
 import io.defradb.replication.topic.SubscribedTopics;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -51,8 +52,10 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
   private final Host host;
   private final SubscribedTopics subscriptions;
   private final HeadSets sets;
+  private final Scopes scopes;
   private final VisibleHeads heads;
   private final MissingDocuments missing;
+  private final ChangeWatches watches;
   private final ExchangeProtocol protocol;
   private final DocumentCollections documentCollections = new DocumentCollections();
 
@@ -75,16 +78,18 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
       Database database,
       SubscribedTopics subscriptions,
       HeadSets sets,
-      Sharing sharing,
+      Scopes scopes,
       Function<PeerId, CompletionStage<Principal>> identities,
       DocumentFetcher fetcher,
       Executor workers) {
     this.host = host;
     this.subscriptions = subscriptions;
     this.sets = sets;
-    this.heads = new VisibleHeads(sets, sharing, identities);
+    this.heads = new VisibleHeads(sets, scopes, identities);
+    this.scopes = scopes;
     this.missing = new MissingDocuments(database, fetcher, workers, host.loop());
     this.protocol = new ExchangeProtocol(host, this::respond);
+    this.watches = new ChangeWatches(host, sets);
     host.listen(this);
   }
 
@@ -99,8 +104,11 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
     if (!protocols.contains(PROTOCOL)) {
       stop(peer);
     } else if (!isClosed && !schedules.containsKey(peer)) {
-      var rounds = new CollectionRounds(host.loop(), collection -> exchange(peer, collection));
-      var schedule = new ExchangeSchedule(host.loop(), () -> exchange(peer, rounds));
+      Set<String> offered = ConcurrentHashMap.newKeySet();
+      var rounds =
+          new CollectionRounds(host.loop(), collection -> exchange(peer, collection, offered));
+      var quiet = new QuietRounds(watches, host.loop(), peer);
+      var schedule = new ExchangeSchedule(host.loop(), () -> exchange(peer, rounds, quiet));
       schedules.put(peer, schedule);
       missing.retryFailed();
       schedule.start();
@@ -164,13 +172,19 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
    * fetch anything. False while this node subscribes to single documents, so that their changes
    * never wait for a longer pause.
    */
-  private CompletionStage<Boolean> exchange(PeerId peer, CollectionRounds rounds) {
-    return sets.query(transaction -> collections(transaction, peer))
+  private CompletionStage<Boolean> exchange(
+      PeerId peer, CollectionRounds rounds, QuietRounds quiet) {
+    return sets.query(
+            transaction ->
+                Map.entry(collections(transaction, peer), transaction.catalog().generation()))
         .thenCompose(
-            collections -> {
+            found -> {
+              List<ExchangedCollection> collections = found.getKey();
               boolean isOfDocuments =
                   collections.stream().anyMatch(next -> next.compared() != DocumentSubset.ALL);
-              return rounds.run(collections).thenApply(isNow -> isNow && !isOfDocuments);
+              return quiet
+                  .run(collections, found.getValue(), () -> rounds.run(collections))
+                  .thenApply(isNow -> isNow && !isOfDocuments);
             });
   }
 
@@ -179,7 +193,7 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
     var documents =
         new FollowedDocuments(
             transaction, followed, subscriptions.documentIds(transaction), documentCollections);
-    Set<String> replicated = ReplicatorTargets.collections(transaction, peer);
+    Set<String> replicated = ReplicatorTargets.collections(transaction, peer, scopes.isEnforced());
     Set<String> withheld = ReplicatorTargets.withheld(transaction, peer);
     return transaction.catalog().active().stream()
         .map(CollectionVersion::collectionId)
@@ -188,18 +202,35 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
         .toList();
   }
 
-  private CompletionStage<Boolean> exchange(PeerId peer, ExchangedCollection collection) {
+  /**
+   * Reconciles a collection. If rights are enforced, one that is only pushed is offered once per
+   * connection: the peer usually has further documents, and the replicator delivers later changes.
+   *
+   * @param offered the IDs of the collections that were offered on this connection
+   */
+  private CompletionStage<Boolean> exchange(
+      PeerId peer, ExchangedCollection collection, Set<String> offered) {
+    if (!scopes.isEnforced() || !collection.followed().isEmpty()) {
+      return exchange(peer, collection, collection.compared());
+    }
+    if (offered.contains(collection.collectionId())) {
+      return CompletableFuture.completedFuture(false);
+    }
+    return exchange(peer, collection, DocumentSubset.OWN)
+        .thenApply(
+            isFruitless -> {
+              offered.add(collection.collectionId());
+              return false;
+            });
+  }
+
+  private CompletionStage<Boolean> exchange(
+      PeerId peer, ExchangedCollection collection, DocumentSubset compared) {
     var transfer = new Transfer(missing, protocol, peer, collection);
     VisibleHeads.Use use =
         collection.isReplicated() ? VisibleHeads.Use.PUSH : VisibleHeads.Use.PULL;
     return new CollectionComparison(
-            heads,
-            protocol,
-            peer,
-            collection.collectionId(),
-            collection.compared(),
-            use,
-            transfer::take)
+            heads, protocol, peer, collection.collectionId(), compared, use, transfer::take)
         .run()
         .exceptionally(
             failure -> {

@@ -115,10 +115,15 @@ final class RangeComparison {
       if (part.isEmpty() || !range.contains(part.from())) {
         throw fault("wrong parts of a range");
       }
-      if (selection.isIn(part) && !own.sum(part).fingerprint().equals(parts.get(i).fingerprint())) {
+      if (selection.isIn(part) && differs(own.sum(part), parts.get(i))) {
         waiting.addLast(part);
       }
     }
+  }
+
+  private boolean differs(HeadSum own, RangeResult.Part theirs) {
+    return (selection != DocumentSubset.OWN || own.chains() > 0)
+        && !own.fingerprint().equals(theirs.fingerprint());
   }
 
   private List<HeadDifference> compare(DocIdRange range, RangeResult.Listed listed, HeadSet own) {

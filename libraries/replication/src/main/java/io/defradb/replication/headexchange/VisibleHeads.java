@@ -13,6 +13,8 @@ import io.defradb.replication.digest.HeadSelection;
 import io.defradb.replication.digest.HeadSet;
 import io.defradb.replication.digest.HeadSets;
 import io.defradb.replication.replicator.ReplicatorTargets;
+import io.defradb.replication.scope.Scope;
+import io.defradb.replication.scope.Scopes;
 import io.defradb.schema.CollectionVersion;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -27,7 +29,7 @@ import java.util.function.Predicate;
  */
 public final class VisibleHeads {
   private final HeadSets sets;
-  private final Sharing sharing;
+  private final Scopes scopes;
   private final Function<PeerId, CompletionStage<Principal>> identities;
 
   /** The direction of a transfer. It decides whether documents without an owner are visible. */
@@ -44,10 +46,18 @@ public final class VisibleHeads {
     PULL
   }
 
+  /** What a peer may learn of a collection. */
+  private enum Access {
+    NONE,
+    OPEN,
+    /** The documents depend on the peer's identity. */
+    PROTECTED
+  }
+
   VisibleHeads(
-      HeadSets sets, Sharing sharing, Function<PeerId, CompletionStage<Principal>> identities) {
+      HeadSets sets, Scopes scopes, Function<PeerId, CompletionStage<Principal>> identities) {
     this.sets = sets;
-    this.sharing = sharing;
+    this.scopes = scopes;
     this.identities = identities;
   }
 
@@ -57,22 +67,76 @@ public final class VisibleHeads {
    */
   <T> CompletionStage<T> read(
       PeerId peer, String collectionId, Use use, Function<HeadSet, T> task) {
-    return sets.query(transaction -> isOpen(transaction, peer, compared(transaction, collectionId)))
+    return sets.query(transaction -> access(transaction, peer, collectionId))
         .thenCompose(
-            isOpen ->
-                isOpen
-                    ? CompletableFuture.completedFuture(Principal.ANONYMOUS)
-                    : identities.apply(peer))
-        .thenCompose(
-            principal ->
-                sets.read(
-                    transaction -> select(transaction, peer, principal, collectionId, use), task));
+            access ->
+                switch (access) {
+                  case NONE -> CompletableFuture.completedFuture(task.apply(HeadSet.empty()));
+                  case OPEN -> read(peer, Principal.ANONYMOUS, collectionId, use, task);
+                  case PROTECTED ->
+                      identities
+                          .apply(peer)
+                          .thenCompose(principal -> read(peer, principal, collectionId, use, task));
+                });
   }
 
-  /** Returns a collection that is sent unfiltered. Throws COLLECTION_NOT_FOUND for any other. */
-  private CollectionVersion compared(Transaction transaction, String collectionId) {
+  private <T> CompletionStage<T> read(
+      PeerId peer, Principal principal, String collectionId, Use use, Function<HeadSet, T> task) {
+    return sets.read(
+        transaction ->
+            scoped(
+                transaction,
+                peer,
+                use,
+                select(transaction, scopes, peer, principal, collectionId, use)),
+        task);
+  }
+
+  private Access access(Transaction transaction, PeerId peer, String collectionId) {
+    CollectionVersion collection = compared(transaction, peer, collectionId);
+    if (scopes.of(transaction, peer, collectionId).equals(Scope.EMPTY)) {
+      return Access.NONE;
+    }
+    return isOpen(transaction, scopes, peer, collection) ? Access.OPEN : Access.PROTECTED;
+  }
+
+  /** Limits a selection to the peer's scope, and to the filter of the replicator that offers it. */
+  private HeadSelection scoped(
+      Transaction transaction, PeerId peer, Use use, HeadSelection selection) {
+    if (!scopes.isEnforced()) {
+      return selection;
+    }
+    CollectionVersion collection = selection.collection();
+    Scope readable = scopes.of(transaction, peer, collection.collectionId());
+    Scope pushed =
+        use == Use.PUSH
+            ? scopes.matching(
+                transaction,
+                collection,
+                ReplicatorTargets.filter(transaction, peer, collection.collectionId()))
+            : Scope.WHOLE;
+    if (readable.isWhole() && pushed.isWhole()) {
+      return selection;
+    }
+    return new HeadSelection(
+        collection,
+        String.join(
+            "\n", selection.viewer(), collection.versionId(), readable.filter(), pushed.filter()),
+        docId ->
+            readable.contains(docId) && pushed.contains(docId) && selection.isVisible().test(docId),
+        selection.isListed());
+  }
+
+  /**
+   * Returns a collection that is sent unfiltered, or exchanged in any way if rights are enforced.
+   * Throws COLLECTION_NOT_FOUND for any other.
+   */
+  private CollectionVersion compared(Transaction transaction, PeerId peer, String collectionId) {
     CollectionVersion collection = collection(transaction, collectionId);
-    if (sharing.sentFilter(collection).filter(Sharing.UNFILTERED::equals).isEmpty()) {
+    Sharing sharing = scopes.sharing();
+    if (sharing.isEnforced()
+        ? !sharing.includes(peer, collection)
+        : sharing.sentFilter(peer, collection).filter(Sharing.UNFILTERED::equals).isEmpty()) {
       throw new DefraException(ErrorCode.COLLECTION_NOT_FOUND, "collection not found");
     }
     return collection;
@@ -80,8 +144,12 @@ public final class VisibleHeads {
 
   /** Returns a test for the documents that may be named to a peer that fetches them. */
   public static Predicate<DocId> listedTo(
-      Transaction transaction, PeerId peer, Principal principal, String collectionId) {
-    HeadSelection selection = select(transaction, peer, principal, collectionId, Use.PULL);
+      Transaction transaction,
+      Scopes scopes,
+      PeerId peer,
+      Principal principal,
+      String collectionId) {
+    HeadSelection selection = select(transaction, scopes, peer, principal, collectionId, Use.PULL);
     return selection.isVisible().and(selection.isListed());
   }
 
@@ -95,16 +163,22 @@ public final class VisibleHeads {
   }
 
   private static boolean isOpen(
-      Transaction transaction, PeerId peer, CollectionVersion collection) {
+      Transaction transaction, Scopes scopes, PeerId peer, CollectionVersion collection) {
     return collection.policy() == null
+        || scopes.sharesRights(peer)
         || ReplicatorTargets.areTrusted(
             transaction, peer, collection.collectionId(), ChainHeads.COLLECTION);
   }
 
   private static HeadSelection select(
-      Transaction transaction, PeerId peer, Principal principal, String collectionId, Use use) {
+      Transaction transaction,
+      Scopes scopes,
+      PeerId peer,
+      Principal principal,
+      String collectionId,
+      Use use) {
     CollectionVersion collection = collection(transaction, collectionId);
-    if (isOpen(transaction, peer, collection)) {
+    if (isOpen(transaction, scopes, peer, collection)) {
       return HeadSelection.all(collection);
     }
     Predicate<DocId> isTrusted = ReplicatorTargets.areTrusted(transaction, peer, collectionId);

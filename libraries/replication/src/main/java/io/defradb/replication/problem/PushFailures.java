@@ -1,5 +1,6 @@
 package io.defradb.replication.problem;
 
+import io.defradb.db.merge.DeliveryCheck;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.transport.LinkException;
@@ -18,7 +19,8 @@ public final class PushFailures {
   private static final Pattern MERGE_TYPE =
       Pattern.compile("type does not match its field(?:\\. Field: (\\w+))?");
   private static final String SAME_TYPE =
-      "The receiving node needs the type as it was first added on the sending node, followed by the same changes";
+      "The receiving node needs the type as it was first added on the sending node, followed by the"
+          + " same changes";
 
   private PushFailures() {}
 
@@ -33,7 +35,8 @@ public final class PushFailures {
       String field = Objects.requireNonNullElse(mergeType.group(1), "");
       return new Problem(Cause.MERGE_TYPE, "", "", field, "", CommitProblems.OTHER_MERGE_TYPE);
     }
-    if (failure instanceof DefraException known && known.code() == ErrorCode.FORBIDDEN) {
+    if ((failure instanceof DefraException known && known.code() == ErrorCode.FORBIDDEN)
+        || text.contains(DeliveryCheck.MESSAGE)) {
       return Problem.ofConnection(Cause.NOT_AUTHORIZED, text);
     }
     if (text.contains("collection not found")) {
@@ -54,13 +57,15 @@ public final class PushFailures {
                       Problem.ofConnection(
                           Cause.OTHER_PEER,
                           text
-                              + ". Correct the address, or replace the replicator if the node has a new key");
+                              + ". Correct the address, or replace the replicator if the node has a"
+                              + " new key");
                   case CLOCK -> Problem.ofConnection(Cause.WRONG_CLOCK, text);
                   case RELAY_LIMIT ->
                       Problem.ofConnection(
                           Cause.RELAY_LIMIT,
                           text
-                              + ". Connect the nodes directly, or upgrade the peer so that it fetches large values in parts");
+                              + ". Connect the nodes directly, or upgrade the peer so that it"
+                              + " fetches large values in parts");
                 })
         .orElseGet(() -> Problem.ofConnection(Cause.UNREACHABLE, text));
   }

@@ -1,6 +1,5 @@
 package io.defradb.replication.pull;
 
-import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.DocumentFilter;
 import io.defradb.db.log.LogEntry;
@@ -8,6 +7,7 @@ import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.digest.ChainHeads;
 import io.defradb.replication.replicator.DocumentMatcher;
+import io.defradb.replication.scope.Scope;
 import io.defradb.schema.CollectionVersion;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,6 +24,7 @@ final class ListedCollection {
 
   private final Transaction transaction;
   private final CollectionVersion collection;
+  private final Scope scope;
   private final Predicate<DocId> isVisible;
   private final Map<String, DocumentFilter.Test> filters;
   private final Map<DocId, ChainHeads> matching = new LinkedHashMap<>();
@@ -34,10 +35,12 @@ final class ListedCollection {
   ListedCollection(
       Transaction transaction,
       CollectionVersion collection,
+      Scope scope,
       Predicate<DocId> isVisible,
       Map<String, DocumentFilter.Test> filters) {
     this.transaction = transaction;
     this.collection = collection;
+    this.scope = scope;
     this.isVisible = isVisible;
     this.filters = filters;
   }
@@ -59,7 +62,7 @@ final class ListedCollection {
                 return false;
               }
               if (isVisible.test(docId) && matches(docId)) {
-                add(matching, docId, heads, budget);
+                add(matching, docId, scope.sharedHeads(docId, heads), budget);
               }
               return true;
             });
@@ -88,7 +91,7 @@ final class ListedCollection {
     } else if (!matching.containsKey(docId) && isVisible.test(docId)) {
       if (matches(docId)) {
         add(matching, docId, heads(docId), budget);
-      } else if (concernsFormerMatch(entry)) {
+      } else if (concernsFormerMatch(entry) && entry.seq() <= scope.lastSharedSeq(docId)) {
         add(others, docId, heads(docId), budget);
       }
     }
@@ -110,7 +113,10 @@ final class ListedCollection {
 
   /** Adds the commits of a branchable collection itself, which name all its documents. */
   private void addOwnChain(PageBudget budget) {
-    if (collection.isBranchable() && filters.isEmpty() && isVisible.test(ChainHeads.COLLECTION)) {
+    if (collection.isBranchable()
+        && filters.isEmpty()
+        && scope.isWhole()
+        && isVisible.test(ChainHeads.COLLECTION)) {
       add(
           matching,
           ChainHeads.COLLECTION,
@@ -130,7 +136,7 @@ final class ListedCollection {
     return transaction
         .commits()
         .tip(collection, docId)
-        .map(CommitReader.Tip::heads)
+        .map(tip -> scope.sharedHeads(docId, tip.heads()))
         .orElse(List.of());
   }
 

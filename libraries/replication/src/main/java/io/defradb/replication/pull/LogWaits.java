@@ -2,82 +2,156 @@ package io.defradb.replication.pull;
 
 import io.defradb.event.EventBus;
 import io.defradb.libp2p.host.Connection;
+import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.transport.EventLoop;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets requests wait until the log grows or the collections change. A connection has at most one
- * waiting request. Thread-safe and non-blocking.
+ * Lets requests wait until a log entry concerns them, or the collections or the sharing change. A
+ * connection has at most one waiting request. Thread-safe and non-blocking.
  */
-final class LogWaits implements AutoCloseable {
+final class LogWaits implements ConnectionListener, AutoCloseable {
+  /** Delay between a change and its scan, so that a scan covers several commits. */
+  private static final Duration DELAY = Duration.ofMillis(4);
+
+  /** Further delay for each waiting request, which limits the share of time spent on scans. */
+  private static final Duration DELAY_PER_WAIT = Duration.ofNanos(50_000);
+
   private final EventLoop loop;
+  private final Executor workers;
+  private final WaitScan scan;
   private final EventBus.Subscription subscription;
-  private final AtomicLong events = new AtomicLong();
-  private final AtomicBoolean isWakeNeeded = new AtomicBoolean();
-  private final Map<Connection, Wait> waiting = new ConcurrentHashMap<>();
+  private final Map<Connection, LogWait> waiting = new LinkedHashMap<>();
+  private Version version = new Version(0, 0);
+  private boolean isScanning;
 
-  private record Wait(CompletableFuture<Void> change, CompletableFuture<Boolean> result) {}
+  /** Counts the changes of the store, and the calls of {@link #wakeAll}. */
+  record Version(long store, long sharing) {}
 
-  LogWaits(EventLoop loop, EventBus bus) {
+  LogWaits(EventLoop loop, EventBus bus, Executor workers, WaitScan scan) {
     this.loop = loop;
+    this.workers = workers;
+    this.scan = scan;
     this.subscription = bus.subscribe(advanced -> changed());
   }
 
-  /**
-   * Returns the number of changes so far. Read it before the log, and pass it to {@link #await}.
-   */
-  long count() {
-    return events.get();
+  /** Returns the current version. Read it before the log, and pass it to {@link #await}. */
+  synchronized Version version() {
+    return version;
   }
 
-  /**
-   * Completes with true {@code delay} after a change, and with false after the timeout or the
-   * connection's next request.
-   */
-  CompletionStage<Boolean> await(
-      Connection connection, long count, Duration delay, Duration timeout) {
-    var wait = new Wait(new CompletableFuture<>(), new CompletableFuture<>());
-    end(waiting.put(connection, wait));
-    EventLoop.Timer timer = loop.schedule(timeout, () -> end(wait));
-    var unused = wait.change.thenRun(() -> loop.schedule(delay, () -> wait.result.complete(true)));
-    isWakeNeeded.set(true);
-    if (events.get() != count) {
-      wait.change.complete(null);
+  /** Returns the {@link LogWait#result} of a new wait, which also ends after the timeout. */
+  CompletionStage<Long> await(
+      Connection connection, Poll.Interest interest, Version read, Duration timeout) {
+    var wait = new LogWait(interest);
+    LogWait earlier;
+    Version current;
+    synchronized (this) {
+      earlier = waiting.put(connection, wait);
+      current = version;
+    }
+    abandon(earlier);
+    EventLoop.Timer timer = loop.schedule(timeout, wait::wake);
+    if (!connection.isOpen()) {
+      abandon(wait);
+    } else if (current.sharing != read.sharing) {
+      wait.result.complete(interest.seq());
+    } else if (current.store != read.store) {
+      changed();
     }
     return wait.result.whenComplete(
-        (isChanged, never) -> {
+        (seq, never) -> {
           timer.cancel();
-          waiting.remove(connection, wait);
+          remove(connection, wait);
         });
+  }
+
+  private synchronized void remove(Connection connection, LogWait wait) {
+    waiting.remove(connection, wait);
   }
 
   /** Ends the wait of a connection's earlier request, which its client has abandoned. */
   void cancel(Connection connection) {
-    end(waiting.get(connection));
+    LogWait wait;
+    synchronized (this) {
+      wait = waiting.get(connection);
+    }
+    abandon(wait);
   }
 
-  private static void end(@Nullable Wait wait) {
+  @Override
+  public void disconnected(Connection connection) {
+    cancel(connection);
+  }
+
+  private static void abandon(@Nullable LogWait wait) {
     if (wait != null) {
-      wait.result.complete(false);
+      wait.result.complete(LogWait.ENDED);
     }
   }
 
-  private void changed() {
-    events.incrementAndGet();
-    if (isWakeNeeded.getAndSet(false)) {
-      loop.execute(() -> waiting.values().forEach(wait -> wait.change.complete(null)));
+  /** Lets all waiting requests read their pages again. */
+  void wakeAll() {
+    synchronized (this) {
+      version = new Version(version.store, version.sharing + 1);
+    }
+    waits().forEach(LogWait::wake);
+  }
+
+  private synchronized List<LogWait> waits() {
+    return List.copyOf(waiting.values());
+  }
+
+  private synchronized void changed() {
+    version = new Version(version.store + 1, version.sharing);
+    if (!isScanning) {
+      scanLater();
+    }
+  }
+
+  private synchronized void scanLater() {
+    isScanning = !waiting.isEmpty();
+    if (isScanning) {
+      loop.schedule(DELAY.plus(DELAY_PER_WAIT.multipliedBy(waiting.size())), this::submitScan);
+    }
+  }
+
+  private void submitScan() {
+    try {
+      workers.execute(this::runScan);
+    } catch (RejectedExecutionException full) {
+      scanLater();
+    }
+  }
+
+  private void runScan() {
+    Version scanned = version();
+    List<LogWait> waits = waits();
+    boolean isMore = false;
+    try {
+      isMore = scan.run(waits);
+    } catch (RuntimeException failure) {
+      waits.forEach(LogWait::wake); // each request then reads the entries, and reports its failure
+    } finally {
+      synchronized (this) {
+        isScanning = false;
+        if (isMore || !version.equals(scanned)) {
+          scanLater();
+        }
+      }
     }
   }
 
   @Override
   public void close() {
     subscription.close();
+    waits().forEach(LogWaits::abandon);
   }
 }

@@ -3,21 +3,36 @@ package io.defradb.replication.pull;
 import io.defradb.acp.Principal;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
-import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
-import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.LogPosition;
-import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.digest.ChainHeads;
+import io.defradb.replication.pacing.FlowGroup;
+import io.defradb.replication.pacing.FlowPacer;
 import io.defradb.replication.replicator.FilterCompiler;
+import io.defradb.replication.scope.Scopes;
+import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the responses of the pull protocol from the store, each from one snapshot. Thread-safe. */
-public record PageReader(Database database, Sharing sharing, FilterCompiler compiler) {
+public record PageReader(
+    Database database, Scopes scopes, FilterCompiler compiler, FlowPacer pacer) {
+  /**
+   * A page that was read.
+   *
+   * @param pause time for which only rate limits keep the page empty; otherwise zero
+   */
+  record Paced(PullPage page, Duration pause) {}
+
+  Sharing sharing() {
+    return scopes.sharing();
+  }
+
   /** Returns whether the response depends on the identity of the client. */
   boolean isProtected(PullRequest request) {
     try (Transaction transaction = database.begin(true)) {
@@ -36,7 +51,7 @@ public record PageReader(Database database, Sharing sharing, FilterCompiler comp
     }
   }
 
-  PullPage changes(
+  Paced changes(
       PeerId peer, Principal principal, List<PullRequest.Selection> selections, Bytes after) {
     try (Transaction transaction = database.begin(true)) {
       var selection = new PageSelection(this, transaction, peer, principal, selections);
@@ -51,17 +66,23 @@ public record PageReader(Database database, Sharing sharing, FilterCompiler comp
                 0,
                 ChainHeads.COLLECTION);
       }
-      var budget = new PageBudget();
-      position = addExisting(selection, selections, position, budget);
-      long seq = addChanged(transaction, selection, LogPosition.seq(position.log(), log), budget);
-      var next =
-          new PullPosition(
-              position.selection(),
-              LogPosition.after(seq, log),
-              position.collection(),
-              position.next());
-      boolean isMore = next.collection() < selections.size() || seq < log.newestSeq();
-      return new PullPage(start, next.encode(), isMore, selection.parts());
+      List<String> ids =
+          selections.stream().map(PullRequest.Selection::collectionId).distinct().toList();
+      List<PullPosition.Progress> before =
+          position.progress(ids.size(), LogPosition.seq(position.log(), log));
+      Map<String, PullPosition.Progress> progress = new LinkedHashMap<>();
+      ids.forEach(id -> progress.put(id, before.get(progress.size())));
+      var plan = new PagePlan(transaction, selection, progress);
+      for (FlowGroup group : pacer.groups(peer, ids, transaction.catalog(), after.hashCode())) {
+        pacer.selected(peer, group, plan.add(group));
+      }
+      var next = PullPosition.of(position.selection(), List.copyOf(progress.values()), log);
+      long newest = log.newestSeq();
+      boolean isMore =
+          progress.values().stream().anyMatch(one -> one.next() != null || one.seq() < newest);
+      return new Paced(
+          new PullPage(start, next.encode(), isMore, selection.parts()),
+          start == PullPage.Start.RESUMED ? plan.pause() : Duration.ZERO);
     }
   }
 
@@ -76,40 +97,5 @@ public record PageReader(Database database, Sharing sharing, FilterCompiler comp
     return position.selection().equals(selection)
         ? PullPage.Start.RESUMED
         : PullPage.Start.NEW_SELECTION;
-  }
-
-  private static PullPosition addExisting(
-      PageSelection selection,
-      List<PullRequest.Selection> selections,
-      PullPosition position,
-      PageBudget budget) {
-    DocId from = position.next();
-    for (int i = position.collection(); i < selections.size(); i++) {
-      ListedCollection list = selection.list(selections.get(i).collectionId());
-      DocId unexamined = list == null ? null : list.addExisting(from, budget);
-      if (unexamined != null) {
-        return new PullPosition(position.selection(), position.log(), i, unexamined);
-      }
-      from = ChainHeads.COLLECTION;
-    }
-    return new PullPosition(position.selection(), position.log(), selections.size(), from);
-  }
-
-  /** Returns the sequence number of the last entry that was examined. */
-  private static long addChanged(
-      Transaction transaction, PageSelection selection, long after, PageBudget budget) {
-    long seq = after;
-    try (LogReader.Entries entries = transaction.log().after(after)) {
-      for (LogEntry entry = entries.next();
-          entry != null && budget.tryExamine();
-          entry = entries.next()) {
-        seq = entry.seq();
-        ListedCollection list = selection.list(LoggedCollection.id(transaction, entry));
-        if (list != null) {
-          list.addChanged(entry, budget);
-        }
-      }
-    }
-    return seq;
   }
 }

@@ -54,13 +54,17 @@ final class PageSelection {
   private Supplier<PullPage.Part> resolve(PullRequest.Selection selection) {
     String id = selection.collectionId();
     CollectionVersion collection =
-        transaction.catalog().activeById(id).filter(reader.sharing()::includes).orElse(null);
+        transaction
+            .catalog()
+            .activeById(id)
+            .filter(found -> reader.sharing().includes(peer, found))
+            .orElse(null);
     hashed.text(id).text(selection.filter());
     if (collection == null) {
       return unlisted(false, "");
     }
-    boolean isAccepted = reader.sharing().receives(collection);
-    String ownFilter = reader.sharing().sentFilter(collection).orElse("");
+    boolean isAccepted = reader.sharing().receives(peer, collection);
+    String ownFilter = reader.sharing().sentFilter(peer, collection).orElse("");
     hashed.text(collection.versionId()).text(ownFilter);
     if (ownFilter.isEmpty() || selection.filter().isEmpty()) {
       return unlisted(isAccepted, "");
@@ -79,7 +83,8 @@ final class PageSelection {
         new ListedCollection(
             transaction,
             collection,
-            VisibleHeads.listedTo(transaction, peer, principal, id),
+            reader.scopes().of(transaction, peer, id),
+            VisibleHeads.listedTo(transaction, reader.scopes(), peer, principal, id),
             filters);
     lists.put(id, list);
     return () -> list.toPart(isAccepted);

@@ -32,6 +32,11 @@ public record PullClient(Connection connection) {
     return send(request, TIMEOUT, ChainCodec::chains);
   }
 
+  /** Returns which of some commits the peer lacks, and the end of its log. */
+  public CompletionStage<CheckResult> check(PullRequest.Check request) {
+    return send(request, TIMEOUT, CheckResult::read);
+  }
+
   private <T> CompletionStage<T> send(
       PullRequest request, Duration timeout, Function<ByteSource, T> decoder) {
     return connection

@@ -41,7 +41,8 @@ public record PullPage(Start start, Bytes position, boolean isMore, List<Part> p
       String error,
       List<ChainHeads> matching,
       List<ChainHeads> others) {
-    boolean isEmpty() {
+    /** Returns whether the part names no document. */
+    public boolean isEmpty() {
       return matching.isEmpty() && others.isEmpty();
     }
   }

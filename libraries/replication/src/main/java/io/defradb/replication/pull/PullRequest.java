@@ -4,6 +4,7 @@ import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.headexchange.ChainCodec;
 import java.time.Duration;
@@ -17,7 +18,8 @@ public sealed interface PullRequest {
   int FILTER_BYTES_MAX = 64 << 10;
   int COLLECTIONS_MAX = 512;
   int DOCUMENTS_MAX = 256;
-  Duration WAIT_MAX = Duration.ofSeconds(50);
+  int COMMITS_MAX = 512;
+  Duration WAIT_MAX = Duration.ofMinutes(15);
 
   /**
    * Selects documents of a collection.
@@ -31,23 +33,33 @@ public sealed interface PullRequest {
    *
    * @param position from the last page; empty = all documents
    * @param timeout how long the server waits for a change, at most {@link #WAIT_MAX}
+   * @param omitsOwn whether to leave out the documents whose heads the client has sent
    */
-  record Changes(List<Selection> selections, Bytes position, Duration timeout)
+  record Changes(List<Selection> selections, Bytes position, Duration timeout, boolean omitsOwn)
       implements PullRequest {
     private static final int KIND = 1;
+
+    /** Creates a request that omits no document. */
+    public Changes(List<Selection> selections, Bytes position, Duration timeout) {
+      this(selections, position, timeout, false);
+    }
 
     @Override
     public Bytes encode() {
       var out = new ByteSink().octet(KIND).varint(selections.size());
       selections.forEach(next -> out.text(next.collectionId()).text(next.filter()));
-      return Bytes.wrap(out.prefixed(position).varint(timeout.toMillis()).toBytes());
+      return Bytes.wrap(
+          out.prefixed(position).varint(timeout.toMillis()).octet(omitsOwn ? 1 : 0).toBytes());
     }
 
     private static Changes read(ByteSource in) {
       List<Selection> selections =
           list(in, COLLECTIONS_MAX, any -> new Selection(in.text(), in.text()));
       return new Changes(
-          selections, in.prefixed(), Duration.ofMillis(Math.min(in.small(), WAIT_MAX.toMillis())));
+          selections,
+          in.prefixed(),
+          Duration.ofMillis(Math.min(in.small(), WAIT_MAX.toMillis())),
+          !in.isAtEnd() && in.octet() == 1);
     }
   }
 
@@ -68,6 +80,30 @@ public sealed interface PullRequest {
     }
   }
 
+  /**
+   * Asks which of at most {@value #COMMITS_MAX} commits the server lacks.
+   *
+   * @param position from an earlier {@link CheckResult}; may be empty
+   */
+  record Check(Bytes position, List<Cid> commits) implements PullRequest {
+    /** Only shows that the server responds. */
+    public static final Check EMPTY = new Check(Bytes.EMPTY, List.of());
+
+    private static final int KIND = 3;
+
+    @Override
+    public List<Selection> selections() {
+      return List.of();
+    }
+
+    @Override
+    public Bytes encode() {
+      var out = new ByteSink().octet(KIND).prefixed(position).varint(commits.size());
+      commits.forEach(out::cid);
+      return Bytes.wrap(out.toBytes());
+    }
+  }
+
   /** Returns the collections that the request reads. */
   List<Selection> selections();
 
@@ -79,6 +115,7 @@ public sealed interface PullRequest {
     return switch (in.octet()) {
       case Changes.KIND -> Changes.read(in);
       case Heads.KIND -> new Heads(in.text(), list(in, DOCUMENTS_MAX, ChainCodec::docId));
+      case Check.KIND -> new Check(in.prefixed(), list(in, COMMITS_MAX, ByteSource::cid));
       default -> throw ChainCodec.fault();
     };
   }

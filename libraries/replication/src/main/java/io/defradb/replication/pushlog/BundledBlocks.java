@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * to a size limit. Not thread-safe.
  */
 public final class BundledBlocks {
-  private static final int COMMITS_MAX = 16;
+  private static final int COMMITS_MAX = 64;
   private static final int CALL_BYTES_MAX = 64 << 10;
 
   /** This limit is smaller, because a message on a topic arrives from several peers. */
@@ -70,7 +70,7 @@ public final class BundledBlocks {
         if (!cid.equals(tip)) {
           add(raw);
         }
-        Block commit = BlockCodec.decode(raw.unsafeArray());
+        Block commit = BlockCodec.read(raw.unsafeArray());
         addParts(commit);
         commit.heads().stream().filter(isLacking).forEach(open::add);
       }
@@ -82,7 +82,7 @@ public final class BundledBlocks {
     for (DagLink link : commit.links()) {
       Bytes part = add(link.cid());
       if (part != null) {
-        add(BlockCodec.decode(part.unsafeArray()).signature());
+        add(BlockCodec.read(part.unsafeArray()).signature());
       }
     }
   }

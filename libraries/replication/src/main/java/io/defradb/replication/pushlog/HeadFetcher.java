@@ -4,6 +4,9 @@ import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -22,4 +25,13 @@ public interface HeadFetcher {
    */
   CompletionStage<Void> fetchAndMerge(
       String collectionId, @Nullable DocId docId, Cid head, PeerId from, List<Cid> below);
+
+  /**
+   * Fetches and merges those of many heads that are cheap to get together, and returns them. Never
+   * fails and must not block. The caller passes the others to {@link #fetchAndMerge}.
+   */
+  default CompletionStage<Set<Cid>> fetchAndMergeAll(
+      String collectionId, Map<Cid, DocId> heads, PeerId from) {
+    return CompletableFuture.completedFuture(Set.of());
+  }
 }

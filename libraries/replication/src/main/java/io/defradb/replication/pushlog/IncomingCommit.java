@@ -119,6 +119,7 @@ final class IncomingCommit {
       CollectionVersion version =
           MergeQueue.collection(transaction.catalog(), commit.collectionId());
       collection = version;
+      services.merges.deliveries().requireReceived(commit.owner().toString(), version);
       boolean mayBePending = bundled.isEmpty(); // only a merge removes a pending commit
       if (!mayBePending && transaction.merger().isApplied(commit.cid())) {
         succeed(new CommitProblems(transaction, version).of(commit.docId(), commit.cid()));

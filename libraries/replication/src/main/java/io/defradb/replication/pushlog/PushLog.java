@@ -64,6 +64,20 @@ public record PushLog(
     return new PushLog(docId, cid, collectionId, creator, block, below.subList(0, count));
   }
 
+  /** Returns this message without further blocks. */
+  public PushLog headOnly() {
+    return new PushLog(docId, cid, collectionId, creator, block);
+  }
+
+  /** Returns the size of all blocks in the message. */
+  public long blockBytes() {
+    long bytes = block.length();
+    for (Bytes next : below) {
+      bytes += next.length();
+    }
+    return bytes;
+  }
+
   /** Returns the ID of the chain that the commit belongs to: the DocID or the collection ID. */
   public String chain() {
     return docId == null ? collectionId : docId.text();

@@ -4,6 +4,7 @@ import io.defradb.acp.Principal;
 import io.defradb.dag.BlockCodec;
 import io.defradb.db.Database;
 import io.defradb.db.merge.MergeQueue;
+import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
@@ -16,10 +17,12 @@ import io.defradb.replication.subdag.SubDags;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles a commit that a peer pushes or announces: fetches its missing ancestors and other linked
@@ -38,6 +41,8 @@ public final class PushLogReceiver {
   private final UnauthorizedCommits unauthorized = new UnauthorizedCommits(System::nanoTime);
   private final ReceivedProblems problems;
   private final IncomingCommits incoming;
+  private final DagFetch.Services fetching;
+  private final BundleIntake bundles;
   private final CommitRetries retries;
 
   /**
@@ -77,12 +82,12 @@ public final class PushLogReceiver {
     var roundRobin = new RetryRoundRobin(merges);
     var peerMerges = new PeerMerges(merges, proof, unauthorized);
     var encrypted = new EncryptedCommits(merges, peerMerges, roundRobin, keys, workers);
-    var fetching =
+    this.fetching =
         new DagFetch.Services(database, subDags, workers, new FetchMemoryBudget(cidsMax));
-    this.incoming =
-        new IncomingCommits(
-            new IncomingCommit.Services(
-                fetching, exchange, merges, peerMerges, encrypted, problems));
+    var services =
+        new IncomingCommit.Services(fetching, exchange, merges, peerMerges, encrypted, problems);
+    this.incoming = new IncomingCommits(services);
+    this.bundles = new BundleIntake(services);
     this.retries = new CommitRetries(incoming, merges, roundRobin, encrypted, workers);
   }
 
@@ -136,8 +141,27 @@ public final class PushLogReceiver {
    *     documents in every way, else {@link Principal#ANONYMOUS}
    */
   public HeadFetcher fetcher(Principal assumedAuthor) {
-    return (collectionId, docId, head, from, below) ->
-        fetch(new ReportedCommit(collectionId, docId, head, from, assumedAuthor), from, below);
+    return new HeadFetcher() {
+      @Override
+      public CompletionStage<Void> fetchAndMerge(
+          String collectionId, @Nullable DocId docId, Cid head, PeerId from, List<Cid> below) {
+        return fetch(
+            new ReportedCommit(collectionId, docId, head, from, assumedAuthor), from, below);
+      }
+
+      @Override
+      public CompletionStage<Set<Cid>> fetchAndMergeAll(
+          String collectionId, Map<Cid, DocId> heads, PeerId from) {
+        return heads.size() > 1 && subDags.isSupportedBy(from)
+            ? new BundleFetch(fetching, bundles, from, assumedAuthor).run(collectionId, heads)
+            : CompletableFuture.completedFuture(Set.of());
+      }
+    };
+  }
+
+  /** Returns the entry point for many commits that arrive with their blocks. */
+  public BundleIntake bundles() {
+    return bundles;
   }
 
   private CompletionStage<Void> fetch(ReportedCommit reportedCommit, PeerId from, List<Cid> below) {
@@ -171,9 +195,9 @@ public final class PushLogReceiver {
     return incoming.overloadRejections();
   }
 
-  /** Returns the number of commits rejected because their signers may not change the document. */
+  /** Returns the number of commits rejected because their signers or senders lack rights. */
   public long countUnauthorizedCommits() {
-    return unauthorized.count();
+    return unauthorized.count() + merges.deliveries().countRejections();
   }
 
   /** Returns the number of received commits that cannot be applied yet. Reads the store. */

@@ -33,17 +33,19 @@ final class ReceivedProblems {
   /** Returns the problems of a commit that is applied or waits for a key. Reads the store. */
   List<Problem> find(ReportedCommit commit, MergeOutcome outcome) {
     try (Transaction transaction = database.begin(true)) {
-      var problems =
-          new CommitProblems(
-              transaction, MergeQueue.collection(transaction.catalog(), commit.collectionId()));
-      List<Problem> found = new ArrayList<>(problems.of(commit.docId(), commit.cid()));
-      if (outcome instanceof MergeOutcome.Applied applied) {
-        applied
-            .violations()
-            .forEach(violation -> found.add(problems.of(commit.docId(), violation)));
-      }
-      return found;
+      return find(transaction, commit, outcome);
     }
+  }
+
+  List<Problem> find(Transaction transaction, ReportedCommit commit, MergeOutcome outcome) {
+    var problems =
+        new CommitProblems(
+            transaction, MergeQueue.collection(transaction.catalog(), commit.collectionId()));
+    List<Problem> found = new ArrayList<>(problems.of(commit.docId(), commit.cid()));
+    if (outcome instanceof MergeOutcome.Applied applied) {
+      applied.violations().forEach(violation -> found.add(problems.of(commit.docId(), violation)));
+    }
+    return found;
   }
 
   /** Logs problems, except lost writes: they are ordinary, and the change feed reports them. */

@@ -128,7 +128,7 @@ public final class Backlog {
     collections.values().forEach(pushed -> addExisting(pushed, add));
     if (peer != null && state != null) {
       addFailed(peer, add);
-      addChanged(new Origin.Remote(peer.toString()), state.cursor(), lastSeq, add);
+      addChanged(new Origin.Remote(peer.toString()), state, lastSeq, add);
     }
     return found;
   }
@@ -158,15 +158,18 @@ public final class Backlog {
     }
   }
 
-  private void addChanged(Origin fromPeer, long cursor, long lastSeq, Predicate<DocId> add) {
+  private void addChanged(
+      Origin fromPeer, ReplicatorState progress, long lastSeq, Predicate<DocId> add) {
     Set<DocId> received = new HashSet<>(); // the peer has them, even if they have ceased to match
-    try (LogReader.Entries entries = transaction.log().after(cursor)) {
+    try (LogReader.Entries entries = transaction.log().after(progress.cursor())) {
       for (LogEntry entry = entries.next();
           entry != null && entry.seq() <= lastSeq;
           entry = entries.next()) {
         DocId docId = entry.docId();
         Pushed pushed = collections.get(LoggedCollection.id(transaction, entry));
-        if (docId == null || pushed == null) {
+        if (docId == null
+            || pushed == null
+            || entry.seq() <= progress.position(pushed.version.collectionId())) {
           continue;
         }
         if (entry.origin().equals(fromPeer)) {

@@ -7,6 +7,7 @@ import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
 import io.defradb.replication.problem.PushFailures;
 import io.defradb.replication.pushlog.PushLog;
+import io.defradb.replication.pushlog.Receipt;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -23,10 +25,11 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pushes one batch of documents' commits to a peer, several concurrently, and reports which
- * documents the peer did not acknowledge. Stops early if the peer is unreachable. Guarded by
- * itself.
+ * Pushes one batch of documents' commits to a peer: all at once if the peer takes batches, and the
+ * rest one by one, several concurrently. It reports which documents the peer did not acknowledge.
+ * Stops early if the peer is unreachable. Guarded by itself.
  */
+@SuppressWarnings("FutureReturnValueIgnored") // failures are part of the result
 final class BatchDelivery {
   private static final int AT_ONCE = 32;
 
@@ -52,6 +55,7 @@ final class BatchDelivery {
 
   private final PushTarget target;
   private final PeerId peer;
+  private final Duration limit;
   private final BooleanSupplier isStopped;
   private final Queue<DeliveryProgress> waiting = new ArrayDeque<>();
   private final Set<String> unfinished = new HashSet<>();
@@ -63,6 +67,7 @@ final class BatchDelivery {
   private int weight;
   private int stages;
   private boolean isUnreachable;
+  private boolean isCancelled;
   private @Nullable Throwable failure;
 
   /** One of the pushes that deliver an item. */
@@ -75,6 +80,14 @@ final class BatchDelivery {
       boolean isPush) {
     boolean isStage() {
       return weight == 0;
+    }
+
+    /** Returns whether the commit comes with its parts, so that the peer may need nothing else. */
+    boolean isBundled() {
+      return isPush
+          && weight == 1
+          && deliveryProgress.stages.isEmpty()
+          && (!log.below().isEmpty() || log.parts().isEmpty());
     }
   }
 
@@ -141,6 +154,7 @@ final class BatchDelivery {
       BooleanSupplier isStopped) {
     this.target = target;
     this.peer = peer;
+    this.limit = limit;
     this.isStopped = isStopped;
     for (PushItem pushItem : items) {
       if (!pushItem.logs().isEmpty()) {
@@ -151,8 +165,67 @@ final class BatchDelivery {
   }
 
   CompletableFuture<Result> start() {
-    fill();
+    return start(CompletableFuture.completedFuture(null));
+  }
+
+  /**
+   * Starts the delivery. Call it on a worker.
+   *
+   * @param previous single pushes wait for it, because a peer accepts only so many at a time
+   */
+  CompletableFuture<Result> start(CompletableFuture<?> previous) {
+    List<Item> items = new ArrayList<>();
+    if (target.takesBatches(peer) && !isStopped.getAsBoolean()) {
+      waiting.forEach(next -> next.logs.stream().filter(Item::isBundled).forEach(items::add));
+    }
+    List<CompletionStage<Receipt>> receipts =
+        items.isEmpty()
+            ? List.of()
+            : target.pushAll(peer, items.stream().map(Item::log).toList(), limit);
+    List<CompletableFuture<?>> awaited = new ArrayList<>(List.of(previous));
+    for (int i = 0; i < items.size(); i++) {
+      Item item = items.get(i);
+      awaited.add(
+          receipts
+              .get(i)
+              .whenComplete((receipt, thrown) -> received(item, receipt, thrown))
+              .toCompletableFuture());
+    }
+    CompletableFuture.allOf(awaited.toArray(CompletableFuture[]::new))
+        .whenComplete(
+            (done, thrown) -> {
+              synchronized (this) {
+                waiting.removeIf(next -> next.logs.isEmpty());
+              }
+              fill();
+            });
     return result;
+  }
+
+  /** Handles the result of a commit in a batch. One that was not stored is pushed alone later. */
+  private synchronized void received(
+      Item item, @Nullable Receipt receipt, @Nullable Throwable thrown) {
+    DeliveryProgress progress = item.deliveryProgress();
+    if (!progress.logs.removeIf(next -> next.log().cid().equals(item.log().cid()))) {
+      return; // another head of the document has failed
+    }
+    if (receipt == null) {
+      noteFailure(item, cause(Objects.requireNonNull(thrown)));
+    } else if (receipt.status() == Receipt.Status.STORED) {
+      note(item, receipt.problems());
+    } else {
+      PushLog log =
+          receipt.status() == Receipt.Status.INCOMPLETE ? item.log().headOnly() : item.log();
+      progress.logs.add(new Item(progress, log, item.last(), item.limit(), item.weight(), true));
+    }
+    if (progress.logs.isEmpty()) {
+      unfinished.remove(progress.name);
+    }
+  }
+
+  /** Starts no further push. */
+  synchronized void cancel() {
+    isCancelled = true;
   }
 
   /**
@@ -187,7 +260,7 @@ final class BatchDelivery {
     while (true) {
       Item next;
       synchronized (this) {
-        if (isStopped.getAsBoolean() || isUnreachable || result.isDone()) {
+        if (isStopped.getAsBoolean() || isUnreachable || isCancelled || result.isDone()) {
           waiting.clear();
         }
         if (underWay == 0 && waiting.isEmpty()) {
@@ -251,17 +324,7 @@ final class BatchDelivery {
         deliveryProgress.logs.remove(); // the peer has it already
       }
       if (thrown != null && item.isPush()) {
-        Throwable cause = cause(thrown);
-        note(item, List.of(PushFailures.ofCommit(cause)));
-        if (cause instanceof DefraException known && known.code() == ErrorCode.FORBIDDEN) {
-
-          rejected.add(deliveryProgress.name); // the peer may accept its other heads
-        } else {
-          failure = failure == null ? cause : failure;
-          isUnreachable |= isOfConnection(cause);
-          failed.add(deliveryProgress.name);
-          deliveryProgress.logs.clear();
-        }
+        noteFailure(item, cause(thrown));
       }
       if (deliveryProgress.stages.isEmpty()
           && deliveryProgress.openStages == 0
@@ -272,6 +335,20 @@ final class BatchDelivery {
       }
     }
     fill();
+  }
+
+  /** Guarded by this. */
+  private void noteFailure(Item item, Throwable cause) {
+    DeliveryProgress deliveryProgress = item.deliveryProgress();
+    note(item, List.of(PushFailures.ofCommit(cause)));
+    if (cause instanceof DefraException known && known.code() == ErrorCode.FORBIDDEN) {
+      rejected.add(deliveryProgress.name); // the peer may accept its other heads
+    } else {
+      failure = failure == null ? cause : failure;
+      isUnreachable |= isOfConnection(cause);
+      failed.add(deliveryProgress.name);
+      deliveryProgress.logs.clear();
+    }
   }
 
   /** Returns the exception with which a stage failed, without its wrapper. */

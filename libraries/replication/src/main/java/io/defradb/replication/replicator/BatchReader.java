@@ -16,10 +16,13 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.LoggedCollection;
+import io.defradb.replication.pacing.FlowGroup;
+import io.defradb.replication.pacing.FlowPacer;
 import io.defradb.replication.pushlog.BundledBlocks;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.replication.replicator.DocumentSelection.Occasion;
 import io.defradb.schema.CollectionVersion;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -27,8 +30,10 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +54,12 @@ final class BatchReader {
   private final boolean isReplicator;
   private final PushAuthorizer recipient;
   private final DocumentMatcher matcher;
-  private boolean isLogNext;
+  private final FlowPacer pacer;
+
+  /** The collections whose last batch had existing documents, so that the log comes next. */
+  private final Set<String> logNext = new HashSet<>();
+
+  private int turn;
 
   /**
    * Creates a reader for a peer without a replicator, which receives field values only on request.
@@ -74,8 +84,9 @@ final class BatchReader {
     this.self = self;
     this.peer = peer;
     this.target = target;
+    this.pacer = target.pacer();
     this.isReplicator = replicators != null;
-    this.recipient = new PushAuthorizer(database, peer, replicators);
+    this.recipient = new PushAuthorizer(database, target.scopes(), peer, replicators);
     this.matcher = new DocumentMatcher(filterCompiler);
   }
 
@@ -84,20 +95,59 @@ final class BatchReader {
     recipient.identify(setting, failed, next);
   }
 
-  /** Returns the next batch, or {@code null} if the whole log was processed. Not thread-safe. */
-  @Nullable PushBatch next(ReplicatorState state) {
+  /**
+   * Returns the next batch of the collections with the highest priority, or {@code null} if nothing
+   * can be pushed now. Not thread-safe.
+   *
+   * @param state the state after the batches that are being pushed
+   * @param stored the state before them
+   * @param onLimited receives the delay of collections that wait for their rate limit
+   */
+  @Nullable PushBatch next(
+      ReplicatorState state, ReplicatorState stored, Consumer<Duration> onLimited) {
     try (Transaction transaction = database.begin(true)) {
-      Optional<String> collectionId =
-          state.backfill().keySet().stream()
-              .filter(id -> !isPaused(id, state, transaction))
-              .findFirst();
-      if (collectionId.isEmpty()) {
-        return fromLog(state, transaction);
+      PushBatch batch = null;
+      for (FlowGroup group : pacer.groups(peer, state.flows(), transaction.catalog(), turn++)) {
+        if (group.isLimited() && isBeingPushed(group, state, stored)) {
+          continue; // its bytes are known when the peer has fetched everything
+        }
+        if (!group.delay().isZero()) {
+          onLimited.accept(group.delay());
+          continue;
+        }
+        PushBatch next = next(group, state, transaction);
+        if (next != null) {
+          batch = batch == null ? next : batch.followedBy(next);
+          if (next.isFull() || !next.items().isEmpty()) {
+            break;
+          }
+        }
       }
-      PushBatch unread = isLogNext ? fromLog(state, transaction) : null;
-      isLogNext = !isLogNext;
-      return unread == null ? older(collectionId.get(), state, transaction) : unread;
+      return batch;
     }
+  }
+
+  private static boolean isBeingPushed(
+      FlowGroup group, ReplicatorState state, ReplicatorState stored) {
+    return group.collectionIds().stream()
+        .anyMatch(
+            id ->
+                state.position(id) != stored.position(id)
+                    || !Objects.equals(state.backfill().get(id), stored.backfill().get(id)));
+  }
+
+  private @Nullable PushBatch next(
+      FlowGroup group, ReplicatorState state, Transaction transaction) {
+    Optional<String> collectionId =
+        state.backfill().keySet().stream()
+            .filter(id -> group.collectionIds().contains(id) && !isPaused(id, state, transaction))
+            .findFirst();
+    if (collectionId.isEmpty()) {
+      return fromLog(group, state, transaction, false);
+    }
+    boolean isLogNext = !logNext.add(collectionId.get()) && logNext.remove(collectionId.get());
+    PushBatch unread = isLogNext ? fromLog(group, state, transaction, true) : null;
+    return unread == null ? older(group, collectionId.get(), state, transaction) : unread;
   }
 
   /** Returns whether a collection waits until its filter fits its active version again. */
@@ -155,7 +205,12 @@ final class BatchReader {
           items.add(new PushItem(name, List.of()));
         } else if (collection == null) {
           Set<Cid> known = Set.copyOf(peerHeads.getOrDefault(docId, List.of()));
-          items.add(document(docId, transaction, known, below -> !known.contains(below)));
+          items.add(
+              document(
+                  docId,
+                  transaction,
+                  (all, shared) -> shared.stream().filter(head -> !known.contains(head)).toList(),
+                  below -> !known.contains(below)));
         } else {
           items.add(chain(collection, transaction));
         }
@@ -164,7 +219,9 @@ final class BatchReader {
     }
   }
 
-  private PushBatch older(String collectionId, ReplicatorState state, Transaction transaction) {
+  private PushBatch older(
+      FlowGroup group, String collectionId, ReplicatorState state, Transaction transaction) {
+    int max = Math.min(DOCUMENTS_MAX, group.changesMax());
     String after = state.backfill().getOrDefault(collectionId, "");
     CollectionVersion collection = active(transaction, collectionId);
     var selection = new DocumentSelection(transaction, peer, state, recipient, matcher);
@@ -177,61 +234,93 @@ final class BatchReader {
               .documents(Principal.NODE)
               .scan(collection, after.isEmpty() ? null : new DocId(after), true)) {
         for (StoredDocument next = documents.next();
-            next != null && count < DOCUMENTS_MAX;
-            next = count < DOCUMENTS_MAX ? documents.next() : null) {
+            next != null && count < max;
+            next = count < max ? documents.next() : null) {
           last = next.docId();
           count++;
           if (recipient.mayRead(transaction, collectionId, last)
               && selection.selects(collection, next, Occasion.EXISTING)) {
-            items.add(document(last, collection, transaction.commits()));
+            items.add(document(last, collection, transaction));
           }
         }
       }
     }
-    boolean isDone = count < DOCUMENTS_MAX;
+    boolean isDone = count < max;
     if (isDone
         && collection != null
         && collection.isBranchable()
         && !state.isFiltered(collectionId)) {
       items.add(chain(collection, transaction));
     }
+    pacer.selected(peer, group, count);
     String position = isDone || last == null ? null : last.text();
     return new PushBatch(
         items,
         current -> current.withPushed(collectionId, state, position),
         selection.entering(),
-        selection.leaving());
+        selection.leaving(),
+        !isDone);
   }
 
-  private @Nullable PushBatch fromLog(ReplicatorState state, Transaction transaction) {
-    Map<DocId, Set<Cid>> documents = new LinkedHashMap<>();
+  /** Reads the log. {@code hasExisting} is true if existing documents remain to be pushed. */
+  private @Nullable PushBatch fromLog(
+      FlowGroup group, ReplicatorState state, Transaction transaction, boolean hasExisting) {
+    Map<DocId, LogChanges> documents = new LinkedHashMap<>();
     Set<DocId> received = new HashSet<>();
     Set<String> chains = new LinkedHashSet<>();
-    long last = state.cursor();
+    Set<String> flows = group.collectionIds();
+    long last = flows.stream().mapToLong(state::position).min().orElseThrow();
     int count = 0;
-    try (LogReader.Entries entries = transaction.log().after(state.cursor())) {
-      for (LogEntry entry = entries.next();
-          entry != null && count < ENTRIES_MAX && documents.size() < DOCUMENTS_MAX;
+    int changes = 0;
+    LogEntry entry;
+    try (LogReader.Entries entries = transaction.log().after(last)) {
+      for (entry = entries.next();
+          entry != null
+              && count < ENTRIES_MAX
+              && documents.size() < DOCUMENTS_MAX
+              && changes < group.changesMax();
           entry = entries.next()) {
         last = entry.seq();
         count++;
+        DocId docId = entry.docId();
+        String flow =
+            docId != null && state.docIds().contains(docId.text())
+                ? ReplicatorState.SINGLE_DOCUMENTS
+                : LoggedCollection.id(transaction, entry);
+        if (!flows.contains(flow) || last <= state.position(flow)) {
+          continue;
+        }
         if (!isFromPeer(entry)) {
-          note(entry, state, transaction, documents, chains);
-        } else if (entry.docId() != null && !state.filters().isEmpty()) {
-          received.add(entry.docId());
+          note(entry, flow, state, documents, chains);
+          changes++;
+        } else if (docId != null && !state.filters().isEmpty()) {
+          received.add(docId);
         }
       }
     }
     if (count == 0) {
       return null;
     }
+    long end = last;
     var selection = new DocumentSelection(transaction, peer, state, recipient, matcher);
     List<PushItem> items = new ArrayList<>();
+    boolean takesBatches = entry != null && target.takesBatches(peer);
     documents.forEach(
-        (docId, cids) -> {
+        (docId, changed) -> {
           boolean isReceived = received.remove(docId);
+          int leaving = selection.leaving().size();
           if (selection.selects(docId, isReceived ? Occasion.RECEIVED : Occasion.CHANGED)) {
-            items.add(document(docId, transaction, Set.of(), cids::contains));
+            // A document that leaves its filter has no later push.
+            boolean isStepwise = takesBatches && selection.leaving().size() == leaving;
+            items.add(
+                document(
+                    docId,
+                    transaction,
+                    (all, shared) ->
+                        isStepwise && shared.equals(all)
+                            ? changed.headsAtEnd(all, end, transaction.commits())
+                            : shared,
+                    changed::contains));
           }
         });
     received.forEach(docId -> selection.selects(docId, Occasion.RECEIVED)); // nothing to push
@@ -241,12 +330,13 @@ final class BatchReader {
         items.add(chain(collection, transaction));
       }
     }
-    long cursor = last;
+    pacer.selected(peer, group, changes);
     return new PushBatch(
         items,
-        current -> current.withCursor(Math.max(cursor, current.cursor())).again(selection.paused()),
+        current -> current.withPosition(flows, end).again(selection.paused()),
         selection.entering(),
-        selection.leaving());
+        selection.leaving(),
+        entry != null || hasExisting);
   }
 
   private boolean isFromPeer(LogEntry entry) {
@@ -254,28 +344,24 @@ final class BatchReader {
         && remote.peerId().equals(peer.toString());
   }
 
-  private void note(
+  private static void note(
       LogEntry entry,
+      String flow,
       ReplicatorState state,
-      Transaction transaction,
-      Map<DocId, Set<Cid>> documents,
+      Map<DocId, LogChanges> documents,
       Set<String> chains) {
     DocId docId = entry.docId();
-    if (docId != null && state.docIds().contains(docId.text())) {
-      note(docId, entry, documents);
-      return;
-    }
-    String collectionId = LoggedCollection.id(transaction, entry);
-    if (!state.collectionIds().contains(collectionId)
-        || isAhead(docId, state.backfill().get(collectionId))) {
+    if (flow.equals(ReplicatorState.SINGLE_DOCUMENTS)
+        ? docId == null || !state.docIds().contains(docId.text()) // a dropped collection
+        : isAhead(docId, state.backfill().get(flow))) {
       return;
     }
     if (entry.kind() == LogEntry.Kind.COLLECTION) {
-      if (!state.isFiltered(collectionId)) { // it names all documents
-        chains.add(collectionId);
+      if (!state.isFiltered(flow)) { // it names all documents
+        chains.add(flow);
       }
     } else if (docId != null) {
-      note(docId, entry, documents);
+      documents.computeIfAbsent(docId, id -> new LogChanges()).add(entry);
     }
   }
 
@@ -290,16 +376,12 @@ final class BatchReader {
     return last != null && (docId == null || docId.text().compareTo(last) > 0);
   }
 
-  private static void note(DocId docId, LogEntry entry, Map<DocId, Set<Cid>> documents) {
-    Set<Cid> cids = documents.computeIfAbsent(docId, id -> new HashSet<>());
-    Cid cid = entry.cid();
-    if (cid != null) {
-      cids.add(cid);
-    }
-  }
-
+  /** Reads a document. {@code choice} maps all its heads and the shared ones to those to push. */
   private PushItem document(
-      DocId docId, Transaction transaction, Set<Cid> peerHeads, Predicate<Cid> isLacking) {
+      DocId docId,
+      Transaction transaction,
+      BinaryOperator<List<Cid>> choice,
+      Predicate<Cid> isLacking) {
     return transaction
         .commits()
         .heads(docId)
@@ -309,17 +391,22 @@ final class BatchReader {
                 document(
                     docId,
                     heads.collectionId(),
-                    heads.composite().stream().filter(head -> !peerHeads.contains(head)).toList(),
+                    choice.apply(
+                        heads.composite(),
+                        recipient.sharedHeads(
+                            transaction, heads.collectionId(), docId, heads.composite())),
                     transaction.commits(),
                     isLacking))
         .orElseGet(() -> new PushItem(docId.text(), List.of()));
   }
 
-  private PushItem document(DocId docId, CollectionVersion collection, CommitReader commits) {
+  private PushItem document(DocId docId, CollectionVersion collection, Transaction transaction) {
+    CommitReader commits = transaction.commits();
+    List<Cid> heads = commits.tip(collection, docId).map(CommitReader.Tip::heads).orElse(List.of());
     return document(
         docId,
         collection.collectionId(),
-        commits.tip(collection, docId).map(CommitReader.Tip::heads).orElse(List.of()),
+        recipient.sharedHeads(transaction, collection.collectionId(), docId, heads),
         commits,
         below -> true);
   }

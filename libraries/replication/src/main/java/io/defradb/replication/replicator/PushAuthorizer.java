@@ -9,7 +9,11 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.scope.Scope;
+import io.defradb.replication.scope.Scopes;
 import io.defradb.schema.CollectionVersion;
+import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +30,8 @@ final class PushAuthorizer {
 
   private final Database database;
   private final PeerId peer;
+  private final Scopes scopes;
+  private final @Nullable PushedScopes pushedScopes;
   private final @Nullable ReplicatorStore replicators;
   private volatile Known known = new Known(-1, false, false, Principal.ANONYMOUS);
   private volatile boolean isWithholdingLogged;
@@ -43,7 +49,11 @@ final class PushAuthorizer {
    * Creates the check. {@code replicators} stores whether the peer is trusted, {@code null} = it is
    * not.
    */
-  PushAuthorizer(Database database, PeerId peer, @Nullable ReplicatorStore replicators) {
+  PushAuthorizer(
+      Database database, Scopes scopes, PeerId peer, @Nullable ReplicatorStore replicators) {
+    this.scopes = scopes;
+    this.pushedScopes =
+        replicators == null ? null : new PushedScopes(database, replicators, scopes, peer);
     this.database = database;
     this.peer = peer;
     this.replicators = replicators;
@@ -60,7 +70,9 @@ final class PushAuthorizer {
         hasPolicies && replicators != null ? replicators.find(peer).orElse(null) : null;
     boolean isTrusted = state != null && state.isTrusted();
     known = new Known(known.generation, hasPolicies, isTrusted, known.identity);
-    if (!hasPolicies || isTrusted) {
+    boolean needsIdentity = hasPolicies && !isTrusted;
+    // The scope of a peer is certain only after the peer has been admitted and has responded.
+    if (!needsIdentity && !scopes.isEnforced()) {
       next.run();
       return;
     }
@@ -76,7 +88,12 @@ final class PushAuthorizer {
                           if (failure != null) {
                             throw unavailable(failure);
                           }
-                          use(identity);
+                          if (needsIdentity) {
+                            use(identity);
+                          }
+                          if (pushedScopes != null && scopes.isEnforced()) {
+                            pushedScopes.update();
+                          }
                           next.run();
                         }));
   }
@@ -117,8 +134,31 @@ final class PushAuthorizer {
    * collection's own chain, which names all its documents.
    */
   boolean mayRead(Transaction transaction, String collectionId, @Nullable DocId docId) {
+    Scope scope = scope(transaction, collectionId);
+    return (docId == null ? scope.isWhole() : scope.lastSharedSeq(docId) > 0)
+        && isPermitted(transaction, collectionId, docId);
+  }
+
+  /** Returns the commits to push instead of a document's heads, if it has left the peer's scope. */
+  List<Cid> sharedHeads(
+      Transaction transaction, String collectionId, DocId docId, List<Cid> heads) {
+    return scope(transaction, collectionId).sharedHeads(docId, heads);
+  }
+
+  private Scope scope(Transaction transaction, String collectionId) {
+    Scope scope = scopes.of(transaction, peer, collectionId);
+    if (pushedScopes != null
+        && !scope.isWhole()
+        && transaction.catalog().activeById(collectionId).isPresent()) {
+      pushedScopes.requireStored(collectionId, scope);
+    }
+    return scope;
+  }
+
+  /** Applies the collection's policy. */
+  private boolean isPermitted(Transaction transaction, String collectionId, @Nullable DocId docId) {
     Known now = known;
-    if (!now.hasPolicies || (now.isTrusted && isExposureLogged)) {
+    if (!now.hasPolicies || scopes.sharesRights(peer) || (now.isTrusted && isExposureLogged)) {
       return true;
     }
     CollectionVersion collection = collection(transaction, collectionId);
@@ -141,7 +181,8 @@ final class PushAuthorizer {
           .addKeyValue("Collection", collection.name())
           .addKeyValue("DocID", docId)
           .log(
-              "Pushing protected documents without their owners. They are public on the peer, unless they are registered there");
+              "Pushing protected documents outside a fleet. A trusted Java node closes them to its"
+                  + " users; on any other peer they are public");
     }
     if (!mayRead && !isWithholdingLogged && replicators != null) {
       isWithholdingLogged = true;

@@ -2,6 +2,7 @@ package io.defradb.replication.replicator;
 
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * A batch of commits that a replicator pushes to its peer next, with the progress to store
@@ -11,12 +12,14 @@ import java.util.function.UnaryOperator;
  * @param progress the state change to store once every item is acknowledged or pending
  * @param entering documents that are stored as updated before the push
  * @param leaving documents that are stored as no longer updated, together with {@code progress}
+ * @param isFull whether more was left to read
  */
 record PushBatch(
     List<PushItem> items,
     UnaryOperator<ReplicatorState> progress,
     List<SentDocument> entering,
-    List<SentDocument> leaving) {
+    List<SentDocument> leaving,
+    boolean isFull) {
   PushBatch {
     items = List.copyOf(items);
     entering = List.copyOf(entering);
@@ -25,7 +28,17 @@ record PushBatch(
 
   /** Creates a batch of pending items, which changes nothing but what is pending. */
   static PushBatch ofPending(List<PushItem> items) {
-    return new PushBatch(items, state -> state, List.of(), List.of());
+    return new PushBatch(items, state -> state, List.of(), List.of(), false);
+  }
+
+  /** Returns this batch together with one that was read after it. */
+  PushBatch followedBy(PushBatch next) {
+    return new PushBatch(
+        Stream.concat(items.stream(), next.items.stream()).toList(),
+        state -> next.progress.apply(progress.apply(state)),
+        Stream.concat(entering.stream(), next.entering.stream()).toList(),
+        Stream.concat(leaving.stream(), next.leaving.stream()).toList(),
+        next.isFull);
   }
 
   /** Returns the items whose push takes so long that it runs beside the others. */

@@ -5,9 +5,13 @@ import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
+import io.defradb.replication.pacing.FlowPacer;
 import io.defradb.replication.pushlog.PushLog;
+import io.defradb.replication.pushlog.Receipt;
+import io.defradb.replication.scope.Scopes;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -61,6 +65,29 @@ public interface PushTarget {
    * fails.
    */
   CompletionStage<Void> awaitIdentified(PeerId peer);
+
+  /** Returns whether the peer currently accepts {@link #pushAll}. */
+  default boolean takesBatches(PeerId peer) {
+    return false;
+  }
+
+  /**
+   * Pushes many commits at once, and returns the receipt of each. A receipt fails like {@link
+   * #push} if the peer is unreachable, busy or does not respond. Call it on a worker.
+   */
+  default List<CompletionStage<Receipt>> pushAll(PeerId peer, List<PushLog> logs, Duration limit) {
+    return Collections.nCopies(logs.size(), CompletableFuture.completedFuture(Receipt.DECLINED));
+  }
+
+  /** Returns the priorities and rate limits of the collections. */
+  default FlowPacer pacer() {
+    return FlowPacer.none();
+  }
+
+  /** Returns what each peer may obtain. */
+  default Scopes scopes() {
+    return Scopes.ALL;
+  }
 
   /** Completes when the peer is connected. Fails if it is unreachable. */
   default CompletionStage<?> connect(PeerId peer) {

@@ -4,6 +4,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.replication.Problem;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -16,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * example because it has got their key. It pushes their newest commits again, without the blocks
  * below them: a few documents at a time, and all of them once the first ones are shown.
  *
- * <p>While no such document is known, it occasionally asks the peer for them. The peer can have got
- * commits in other ways than by a push, or have changed its schema.
+ * <p>While no such document is known, it asks the peer for them, with growing pauses. The peer can
+ * have got commits in other ways than by a push, or have changed its schema.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures are handled at the end of the chain
 final class RecheckTask {
@@ -27,6 +28,8 @@ final class RecheckTask {
   private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(20);
   private static final Duration PAUSE_IDLE = Duration.ofMinutes(10);
+
+  private static final Duration PAUSE_IDLE_MAX = Duration.ofHours(3);
 
   private final PeerId peer;
   private final ReplicatorStore store;
@@ -166,7 +169,8 @@ final class RecheckTask {
 
   private void request() {
     synchronized (this) {
-      requestDelay = PAUSE_IDLE;
+      Duration longer = Collections.max(List.of(PAUSE_IDLE, requestDelay.multipliedBy(2)));
+      requestDelay = Collections.min(List.of(longer, PAUSE_IDLE_MAX));
     }
 
     CompletionStage<?> done = CompletableFuture.completedFuture(null);

@@ -82,7 +82,8 @@ final class ReplicatorChanges {
         backfill,
         known.isTrusted(),
         known.reader(),
-        known.filters());
+        known.filters(),
+        known.ahead());
   }
 
   static ReplicatorState removed(
@@ -113,6 +114,7 @@ final class ReplicatorChanges {
         backfill,
         known.isTrusted(),
         known.reader(),
-        filters);
+        filters,
+        known.ahead());
   }
 }

@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -32,6 +33,12 @@ import org.jspecify.annotations.Nullable;
  * | count, (collection ID text, filter as JSON text, whole before u8)*
  * </pre>
  *
+ * <p>If some collections are ahead of the cursor, either version continues with
+ *
+ * <pre>
+ * | count, (collection ID text, position varint)*
+ * </pre>
+ *
  * @param addresses multiaddrs as text
  * @param collectionIds collections that are pushed completely
  * @param docIds documents that are pushed individually
@@ -46,6 +53,8 @@ import org.jspecify.annotations.Nullable;
  *     not asked yet
  * @param filters by collection ID, also removed ones until the existing documents were pushed; the
  *     other collections are pushed whole
+ * @param ahead log positions beyond {@code cursor} that collections have reached, because others
+ *     have a lower priority or a rate limit
  */
 record ReplicatorState(
     List<String> addresses,
@@ -57,7 +66,11 @@ record ReplicatorState(
     SortedMap<String, String> backfill,
     boolean isTrusted,
     @Nullable String reader,
-    SortedMap<String, CollectionFilter> filters) {
+    SortedMap<String, CollectionFilter> filters,
+    SortedMap<String, Long> ahead) {
+  /** Stands for the individually pushed documents where a collection ID is expected. */
+  static final String SINGLE_DOCUMENTS = "";
+
   private static final int VERSION = 1;
   private static final int VERSION_WITH_FILTERS = 2;
 
@@ -67,6 +80,7 @@ record ReplicatorState(
     docIds = Collections.unmodifiableSortedSet(new TreeSet<>(docIds));
     backfill = Collections.unmodifiableSortedMap(new TreeMap<>(backfill));
     filters = Collections.unmodifiableSortedMap(new TreeMap<>(filters));
+    ahead = Collections.unmodifiableSortedMap(new TreeMap<>(ahead));
   }
 
   /**
@@ -91,15 +105,12 @@ record ReplicatorState(
         backfill,
         false,
         null,
+        new TreeMap<>(),
         new TreeMap<>());
   }
 
   ReplicatorState withActive(boolean active, Instant now) {
     return active == isActive ? this : with(active, now, cursor, backfill, isTrusted, reader);
-  }
-
-  ReplicatorState withCursor(long newCursor) {
-    return with(isActive, since, newCursor, backfill, isTrusted, reader);
   }
 
   ReplicatorState withBackfill(SortedMap<String, String> newBackfill) {
@@ -131,7 +142,42 @@ record ReplicatorState(
         newBackfill,
         trusted,
         newReader,
-        filters);
+        filters,
+        ahead);
+  }
+
+  /** Returns the IDs of the collections, and {@link #SINGLE_DOCUMENTS} if there are any. */
+  List<String> flows() {
+    List<String> flows = new ArrayList<>(collectionIds);
+    if (!docIds.isEmpty()) {
+      flows.add(SINGLE_DOCUMENTS);
+    }
+    return flows;
+  }
+
+  /** Returns the log position up to which one of the {@link #flows} was pushed. */
+  long position(String flow) {
+    return Math.max(cursor, ahead.getOrDefault(flow, 0L));
+  }
+
+  /** Returns the state after the log was pushed up to {@code seq} for some of the flows. */
+  ReplicatorState withPosition(Set<String> pushed, long seq) {
+    var positions = new TreeMap<String, Long>();
+    flows().forEach(id -> positions.put(id, Math.max(position(id), pushed.contains(id) ? seq : 0)));
+    long least = positions.values().stream().min(Long::compare).orElse(cursor);
+    positions.values().removeIf(position -> position == least);
+    return new ReplicatorState(
+        addresses,
+        collectionIds,
+        docIds,
+        isActive,
+        since,
+        least,
+        backfill,
+        isTrusted,
+        reader,
+        filters,
+        positions);
   }
 
   /**
@@ -174,7 +220,8 @@ record ReplicatorState(
         backfill,
         isTrusted,
         reader,
-        newFilters);
+        newFilters,
+        ahead);
   }
 
   /** Restarts pushing the existing documents of those collections that are pushed completely. */
@@ -222,6 +269,10 @@ record ReplicatorState(
           (collectionId, filter) ->
               out.text(collectionId).text(filter.json()).octet(filter.wasWhole() ? 1 : 0));
     }
+    if (!ahead.isEmpty()) {
+      out.varint(ahead.size());
+      ahead.forEach((collectionId, position) -> out.text(collectionId).varint(position));
+    }
     return out.toBytes();
   }
 
@@ -255,6 +306,10 @@ record ReplicatorState(
         filters.put(in.text(), new CollectionFilter(in.text(), in.octet() == 1));
       }
     }
+    var ahead = new TreeMap<String, Long>();
+    for (int i = in.isAtEnd() ? 0 : in.count(); i > 0; i--) {
+      ahead.put(in.text(), in.varint());
+    }
     return new ReplicatorState(
         addresses,
         collectionIds,
@@ -265,7 +320,8 @@ record ReplicatorState(
         backfill,
         isTrusted,
         isReaderKnown ? reader : null,
-        filters);
+        filters,
+        ahead);
   }
 
   private static List<String> texts(ByteSource in) {

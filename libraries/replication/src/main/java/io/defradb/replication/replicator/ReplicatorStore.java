@@ -159,6 +159,7 @@ final class ReplicatorStore {
         List.of(
             pendingPrefix(peer),
             rejectedPrefix(peer),
+            PushedScopes.prefix(peer),
             ProblemStore.unshownPrefix(peer),
             ProblemStore.listedPrefix(peer))) {
       local

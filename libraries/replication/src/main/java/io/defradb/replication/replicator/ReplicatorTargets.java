@@ -6,6 +6,7 @@ import io.defradb.db.log.LogReader;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -27,6 +28,23 @@ public final class ReplicatorTargets {
   public static boolean isTrusted(Transaction transaction, PeerId peer) {
     ReplicatorState state = ReplicatorStore.read(transaction.local(), peer);
     return state != null && state.isTrusted();
+  }
+
+  /**
+   * Describes which documents of a collection a trusted replicator pushes, by its filter and its
+   * single documents. Returns empty if the peer is not trusted with any.
+   */
+  public static Optional<String> describeTrust(
+      Transaction transaction, PeerId peer, String collectionId) {
+    ReplicatorState state = ReplicatorStore.read(transaction.local(), peer);
+    if (state == null || !state.isTrusted()) {
+      return Optional.empty();
+    }
+    boolean isCovered = state.covers(collectionId, null);
+    String filter = isCovered ? filter(transaction, peer, collectionId) : "";
+    return isCovered || !state.docIds().isEmpty()
+        ? Optional.of(filter + state.docIds())
+        : Optional.empty();
   }
 
   /** Returns whether the peer is trusted and a replicator pushes the document to it. */
@@ -73,16 +91,26 @@ public final class ReplicatorTargets {
    * Returns the IDs of the collections whose heads are exchanged with the peer: those that a
    * replicator pushes completely, without those whose existing documents it is still pushing for
    * the first time. Returns none while the replicator is far behind.
+   *
+   * @param isFilteredIncluded whether collections with a filter are returned, too
    */
-  public static Set<String> collections(Transaction transaction, PeerId peer) {
+  public static Set<String> collections(
+      Transaction transaction, PeerId peer, boolean isFilteredIncluded) {
     ReplicatorState state = ReplicatorStore.read(transaction.local(), peer);
     if (state == null || transaction.log().newestSeq() - state.cursor() > BACKLOG_MAX) {
       return Set.of();
     }
     Set<String> collectionIds = new TreeSet<>(state.collectionIds());
     collectionIds.removeAll(state.backfill().keySet());
-    collectionIds.removeIf(state::isFiltered);
+    collectionIds.removeIf(id -> !isFilteredIncluded && state.isFiltered(id));
     return collectionIds;
+  }
+
+  /** Returns the filter with which a replicator pushes a collection to the peer, as JSON. */
+  public static String filter(Transaction transaction, PeerId peer, String collectionId) {
+    ReplicatorState state = ReplicatorStore.read(transaction.local(), peer);
+    CollectionFilter filter = state == null ? null : state.filters().get(collectionId);
+    return filter == null ? CollectionFilter.NONE : filter.json();
   }
 
   /** Returns the IDs of all collections that replicators push completely to any peer. */

@@ -12,6 +12,7 @@ import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -20,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The background task that replicates to one peer: pushes the existing documents and each new
  * commit of the node's log until it is stopped. Meanwhile a {@link RetryTask} retries failures. It
- * works in steps on worker threads; the result of each step is stored before the next one starts. A
- * document that fails or takes long becomes pending and does not delay others. If the peer is
- * unreachable, the delay between attempts grows.
+ * works in steps on worker threads; a backlog is read ahead within a {@link PushWindow}, and
+ * results are stored in order. A document that fails or takes long becomes pending and does not
+ * delay others. If the peer is unreachable, the delay between attempts grows.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures are handled at the end of the chain
 final class ReplicatorTask {
@@ -37,6 +38,9 @@ final class ReplicatorTask {
 
   /** Time after which the last pushes of a batch are left to the {@link RetryTask}. */
   private static final Duration SLOW = Duration.ofSeconds(5);
+
+  /** Longest wait before a rate limit is read again, because it can change. */
+  private static final Duration RATE_PAUSE_MAX = Duration.ofSeconds(5);
 
   private static final RetryTask.Pace RETRY_PACE =
       new RetryTask.Pace(Duration.ofSeconds(1), Duration.ofMinutes(5));
@@ -57,6 +61,7 @@ final class ReplicatorTask {
   private final ReplicatorProblems problems;
   private final RecheckTask recheckTask;
   private final Backoff backoff;
+  private final PushWindow window = new PushWindow();
 
   /** Whether the connection broke during the last batch. Used by the running step only. */
   private boolean wasInterrupted;
@@ -66,6 +71,11 @@ final class ReplicatorTask {
   private boolean isStopped;
 
   private EventLoop.@Nullable Timer timer;
+
+  /** Wakes the task when a rate limit allows more. */
+  private EventLoop.@Nullable Timer rateTimer;
+
+  private long rateDueNanos;
 
   /**
    * The services and settings shared by all replicators.
@@ -169,8 +179,35 @@ final class ReplicatorTask {
     begin();
   }
 
-  /** Starts a step when the peer's protocols are known, as they determine how to push. */
+  /** Starts a step, which first stores the results that have arrived. */
   private void begin() {
+    if (window.isEmpty()) {
+      identify();
+    } else {
+      setting.onWorker(this::failed, this::storeResults);
+    }
+  }
+
+  private void storeResults() {
+    long now = setting.loop().nanoTime();
+    for (var flight = window.takeEnded(now); flight != null; flight = window.takeEnded(now)) {
+      if (isStopped() || !delivered(flight.batch(), flight.result().join())) {
+        return;
+      }
+    }
+    if (canRead()) {
+      identify();
+    } else {
+      endStep();
+    }
+  }
+
+  private boolean canRead() {
+    return window.isEmpty() || window.isOpen() && setting.target().takesBatches(peer);
+  }
+
+  /** Continues when the peer's protocols are known, as they determine how to push. */
+  private void identify() {
     setting
         .target()
         .awaitIdentified(peer)
@@ -218,8 +255,11 @@ final class ReplicatorTask {
   }
 
   private void step() {
-    ReplicatorState state = store.find(peer).orElse(null);
-    PushBatch pushBatch = state == null || isStopped() ? null : reader.next(state);
+    ReplicatorState stored = store.find(peer).orElse(null);
+    PushBatch pushBatch =
+        stored == null || isStopped()
+            ? null
+            : reader.next(window.after(stored), stored, this::awaitRate);
     if (pushBatch == null) {
       endStep();
     } else if (pushBatch.entering().isEmpty()) {
@@ -232,6 +272,25 @@ final class ReplicatorTask {
               (done, failure) ->
                   setting.onWorker(this::failed, () -> deliverNew(pushBatch, failure)));
     }
+  }
+
+  private synchronized void awaitRate(Duration delay) {
+    Duration pause = delay.compareTo(RATE_PAUSE_MAX) < 0 ? delay : RATE_PAUSE_MAX;
+    long dueNanos = setting.loop().nanoTime() + pause.toNanos();
+    if (rateTimer == null || dueNanos - rateDueNanos < 0) {
+      if (rateTimer != null) {
+        rateTimer.cancel();
+      }
+      rateDueNanos = dueNanos;
+      rateTimer = setting.loop().schedule(pause, this::rateDue);
+    }
+  }
+
+  private void rateDue() {
+    synchronized (this) {
+      rateTimer = null;
+    }
+    wake();
   }
 
   /**
@@ -251,14 +310,20 @@ final class ReplicatorTask {
   private void deliver(PushBatch pushBatch) {
     var delivery =
         new BatchDelivery(setting.target(), peer, pushBatch.others(), LIMIT, this::isStopped);
+    long now = setting.loop().nanoTime();
+    CompletableFuture<BatchDelivery.Result> result = delivery.start(window.ended());
+    window.add(new PushWindow.Flight(pushBatch, delivery, result, now));
     EventLoop.Timer slow = setting.loop().schedule(SLOW, () -> leaveSlowPushes(delivery));
-    delivery
-        .start()
-        .whenComplete(
-            (result, failure) -> {
-              slow.cancel();
-              setting.onWorker(this::failed, () -> delivered(pushBatch, result));
-            });
+    result.thenRun(
+        () -> {
+          slow.cancel();
+          wake();
+        });
+    if (canRead()) {
+      begin();
+    } else {
+      endStep();
+    }
   }
 
   /** Leaves the pushes to other implementations alone, because their stages would be repeated. */
@@ -280,10 +345,8 @@ final class ReplicatorTask {
     return store.find(peer).map(ReplicatorState::isActive).orElse(false);
   }
 
-  private void delivered(PushBatch pushBatch, BatchDelivery.Result result) {
-    if (isStopped()) {
-      return;
-    }
+  /** Stores the result of a batch. Returns false if the step has failed instead. */
+  private boolean delivered(PushBatch pushBatch, BatchDelivery.Result result) {
     // A batch that breaks two connections may contain a document that cannot pass.
     boolean isInterruptedAgain = wasInterrupted && result.isInterrupted();
     wasInterrupted = result.isInterrupted();
@@ -291,13 +354,13 @@ final class ReplicatorTask {
         && !isInterruptedAgain
         && !LinkException.isCausedBy(result.failure(), LinkException.Reason.RELAY_LIMIT)) {
       failed(result.failure());
-      return;
+      return false;
     }
     Set<String> pending = new HashSet<>(result.failed());
     pushBatch.longItems().forEach(pushItem -> pending.add(pushItem.name()));
     if (!store.canAdd(peer, pending, PENDING_MAX)) {
       failed(new DefraException(ErrorCode.BUSY, "too many pending documents", "Max", PENDING_MAX));
-      return;
+      return false;
     }
     progress.reported(pushBatch.others(), result);
     boolean isAll = result.failure() == null;
@@ -316,14 +379,15 @@ final class ReplicatorTask {
     synchronized (this) {
       backoff.reset();
     }
-    begin();
+    return true;
   }
 
   /**
-   * Handles a step whose items could not be pushed or whose result could not be stored. The whole
-   * step is repeated later.
+   * Handles a step whose items could not be pushed or whose result could not be stored. All batches
+   * in the window are repeated later.
    */
   private void failed(@Nullable Throwable failure) {
+    window.abandon();
     progress.unreachable(failure);
     synchronized (this) {
       isStepRunning = false;

@@ -17,6 +17,8 @@ import io.defradb.replication.PeerStatus;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Replicator;
 import io.defradb.replication.pushlog.PushLog;
+import io.defradb.replication.scope.Scope;
+import io.defradb.replication.scope.Scopes;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  * filters agrees with the stored state.
  */
 public final class Replicators implements AutoCloseable {
+  private static final Duration RIGHTS_PAUSE = Duration.ofSeconds(30);
+
   private final Database database;
   private final Host host;
   private final ReplicatorStore store;
@@ -78,6 +82,17 @@ public final class Replicators implements AutoCloseable {
   /** Resumes the stored replicators. */
   public void start() {
     store.all().forEach(this::run);
+    host.loop().schedule(RIGHTS_PAUSE, this::checkRights);
+  }
+
+  /** Lets replicators notice changed rights of their peers, which add nothing to the log. */
+  private void checkRights() {
+    if (!isClosed) {
+      if (setting.target().scopes().isEnforced()) {
+        tasks.values().forEach(ReplicatorTask::wake);
+      }
+      host.loop().schedule(RIGHTS_PAUSE, this::checkRights);
+    }
   }
 
   private void run(PeerId peer, ReplicatorState state) {
@@ -376,6 +391,22 @@ public final class Replicators implements AutoCloseable {
     return null;
   }
 
+  /** Returns which collection of a replicator its peer may not read, {@code null} = none. */
+  private @Nullable String withholding(PeerId peer, ReplicatorState state) {
+    Scopes scopes = setting.target().scopes();
+    if (!scopes.isEnforced()) {
+      return null;
+    }
+    try (Transaction transaction = database.begin(true)) {
+      return state.collectionIds().stream()
+          .filter(id -> scopes.of(transaction, peer, id).equals(Scope.EMPTY))
+          .flatMap(id -> transaction.catalog().activeById(id).stream())
+          .map(collection -> collection.name() + " is not pushed, as the peer may not read it")
+          .findFirst()
+          .orElse(null);
+    }
+  }
+
   /** Returns the progress of each replicator. */
   public List<PeerStatus> status() {
     long lastSeq;
@@ -392,6 +423,9 @@ public final class Replicators implements AutoCloseable {
               ReplicatorTask task = tasks.get(peer);
               List<Problem> problems = task == null ? List.of() : task.problems();
               String failure = pause(state);
+              if (failure == null && connected.contains(peer)) {
+                failure = withholding(peer, state);
+              }
               if (failure == null && task != null) {
                 failure = problems.isEmpty() ? task.lastFailure() : problems.get(0).text();
               }

@@ -54,6 +54,9 @@ final class RetryTask {
   private boolean isRunning;
   private boolean isStopped;
 
+  /** Whether names may have become pending since the running round has read them. */
+  private boolean isWoken;
+
   private EventLoop.@Nullable Timer timer;
 
   /** Whether the timer waits for postponed names only, so that new ones need not wait for it. */
@@ -88,6 +91,7 @@ final class RetryTask {
   /** Pushes the pending names, unless that is already running or scheduled. */
   void wake() {
     synchronized (this) {
+      isWoken = true;
       if (isRunning || isStopped || timer != null) {
         return;
       }
@@ -198,6 +202,7 @@ final class RetryTask {
     synchronized (pendingLock) {
       synchronized (this) {
         failedMeanwhile.clear();
+        isWoken = false;
         List<String> waiting = List.copyOf(urgent);
         urgent.clear();
         if (!waiting.isEmpty() && !backoff.left().isZero()) {
@@ -300,7 +305,7 @@ final class RetryTask {
     Duration postponed = retryQueue.postponed();
     synchronized (this) {
       isRunning = false;
-      if (timer == null && !failedMeanwhile.isEmpty()) {
+      if (timer == null && (isWoken || !failedMeanwhile.isEmpty())) {
         await(pace.initialDelay());
       } else if (timer == null && postponed != null) {
         await(postponed);

@@ -7,6 +7,7 @@ import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.libp2p.peer.PeerId;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,31 @@ final class SentDocuments {
           Space.REPLICATOR,
           ascii(prefix(peer, document.collectionId()) + document.docId()),
           new byte[] {(byte) (document.isUpdated() ? 1 : 0)});
+    }
+  }
+
+  /** Gives a peer the entries that another peer has in a snapshot, in several transactions. */
+  static void copy(Database database, LocalState snapshot, PeerId from, PeerId to, String id) {
+    byte[] prefix = ascii(prefix(from, id));
+    byte[] next = prefix;
+    while (true) {
+      List<SentDocument> page = new ArrayList<>();
+      for (LocalState.Entry entry :
+          snapshot.list(Space.REPLICATOR, prefix, next, REMOVED_AT_ONCE)) {
+        String key = new String(entry.key(), StandardCharsets.US_ASCII);
+        page.add(new SentDocument(id, key.substring(prefix.length), entry.value()[0] == 1));
+        next = ascii(key + '\0');
+      }
+      if (page.isEmpty()) {
+        return;
+      }
+      ConflictRetry.OWN.execute(
+          () -> {
+            try (Transaction transaction = database.begin(false)) {
+              put(transaction.local(), to, page);
+              transaction.commit();
+            }
+          });
     }
   }
 

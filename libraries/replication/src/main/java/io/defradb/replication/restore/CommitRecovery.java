@@ -47,6 +47,9 @@ public final class CommitRecovery implements ConnectionListener {
   private static final Duration PAUSE_MAX = Duration.ofHours(1);
   private static final Duration POSITION_PAUSE = Duration.ofMinutes(10);
 
+  /** Number of pauses after which the position advances although this node has not changed. */
+  private static final int IDLE_PAUSES = 12;
+
   private final Database database;
   private final Host host;
   private final Replicators replicators;
@@ -119,6 +122,8 @@ public final class CommitRecovery implements ConnectionListener {
     private boolean isResumed;
     private long dueNanos = host.loop().nanoTime();
     private Duration pause = PAUSE_MIN;
+    private volatile long advancedSeq;
+    private int idlePauses;
 
     Target(PeerId peer) {
       this.peer = peer;
@@ -167,10 +172,23 @@ public final class CommitRecovery implements ConnectionListener {
     }
 
     private CompletionStage<Duration> advance() {
+      return CompletableFuture.completedFuture(peer)
+          .thenComposeAsync(any -> advanceIfDue(), workers)
+          .thenApply(stored -> POSITION_PAUSE);
+    }
+
+    private CompletionStage<Void> advanceIfDue() {
+      long seq;
+      try (Transaction transaction = database.begin(true)) {
+        seq = transaction.log().newestSeq();
+      }
+      if (seq == advancedSeq && ++idlePauses % IDLE_PAUSES != 0) {
+        return CompletableFuture.completedFuture(null);
+      }
       return sentCommits
           .end(peer)
           .thenAcceptAsync(this::store, workers)
-          .thenApply(stored -> POSITION_PAUSE);
+          .thenRun(() -> advancedSeq = seq);
     }
 
     private CompletionStage<Duration> recover() {

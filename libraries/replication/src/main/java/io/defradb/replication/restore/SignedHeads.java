@@ -21,6 +21,7 @@ import io.defradb.replication.Problem;
 import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.docsync.PeerHeads;
 import io.defradb.replication.replicator.Replicators;
+import io.defradb.replication.scope.Scopes;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,6 +53,7 @@ public final class SignedHeads {
   private static final Duration BLOCK_LIMIT = Duration.ofSeconds(10);
 
   private final Database database;
+  private final Scopes scopes;
   private final PeerHeads heads;
   private final BlockExchange exchange;
   private final Replicators replicators;
@@ -62,12 +64,14 @@ public final class SignedHeads {
   /** Creates the service. {@code self} is this node's DID, empty if it has none. */
   public SignedHeads(
       Database database,
+      Scopes scopes,
       PeerHeads heads,
       BlockExchange exchange,
       Replicators replicators,
       String self,
       Executor workers) {
     this.database = database;
+    this.scopes = scopes;
     this.heads = heads;
     this.exchange = exchange;
     this.replicators = replicators;
@@ -118,7 +122,8 @@ public final class SignedHeads {
               && !isNew
               && !(entry.origin() instanceof Origin.Remote)
               && requested.get(entry.docId()) == null
-              && everybody.isVisible(entry.docId())) {
+              && everybody.isVisible(entry.docId())
+              && scopes.isShared(transaction, peer, entry.docId())) {
             documents.add(entry.docId());
           }
         }
@@ -196,7 +201,9 @@ public final class SignedHeads {
                                     head.document(),
                                     "",
                                     head.cid().toString(),
-                                    "a write may not have won: the peer has a higher concurrent commit. Fetch the document with `p2p document sync` and write again"));
+                                    "a write may not have won: the peer has a higher concurrent"
+                                        + " commit. Fetch the document with `p2p document sync` and"
+                                        + " write again"));
                           }
                           return isOwn ? Optional.of(head) : Optional.<SentCommit>empty();
                         },

@@ -44,15 +44,19 @@ public record SchemaServer(
                 request ->
                     identities
                         .apply(stream.remotePeer())
-                        .thenApplyAsync(principal -> respond(principal, request), workers)));
+                        .thenApplyAsync(
+                            principal -> respond(stream.remotePeer(), principal, request),
+                            workers)));
   }
 
-  private Bytes respond(Principal principal, Bytes request) {
+  private Bytes respond(PeerId peer, Principal principal, Bytes request) {
     try (Transaction transaction = database.begin(true)) {
       requireRelationship(transaction.nodeAccess(), principal);
       return SchemaMessages.response(
           SchemaOffer.select(
-              transaction.catalog().all(), SchemaMessages.readRequest(request), sharing::includes));
+              transaction.catalog().all(),
+              SchemaMessages.readRequest(request),
+              collection -> sharing.includes(peer, collection)));
     } catch (DefraException error) {
       if (!SchemaMessages.ERRORS.contains(error.code())) {
         throw error;

@@ -27,7 +27,12 @@ final class AnnouncingServices implements AutoCloseable {
             database, host, pushing.target, topics::subscriptions, workers, context.clock());
     var subscribers =
         new HostSubscribers(
-            host, blocks.subDags, blocks.requestTracker, pushing.replicators, pusher);
+            host,
+            blocks.subDags,
+            blocks.requestTracker,
+            pushing.replicators,
+            pusher,
+            blocks.scopes);
     announcer =
         new CommitAnnouncer(
             database, topics, host.id(), context.events(), workers, host.loop(), subscribers);

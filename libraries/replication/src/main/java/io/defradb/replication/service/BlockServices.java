@@ -1,6 +1,8 @@
 package io.defradb.replication.service;
 
 import io.defradb.db.Database;
+import io.defradb.graphql.GraphqlParser;
+import io.defradb.graphql.execution.JsonFilters;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.protocol.bitswap.Bitswap;
 import io.defradb.libp2p.protocol.bitswap.BitswapSettings;
@@ -9,11 +11,15 @@ import io.defradb.replication.access.AccessCheckedHeads;
 import io.defradb.replication.access.AccessCheckedKeys;
 import io.defradb.replication.access.PeerIdentities;
 import io.defradb.replication.keyexchange.KeyExchange;
+import io.defradb.replication.pacing.FlowPacer;
 import io.defradb.replication.pushlog.BlockRequestTracker;
 import io.defradb.replication.pushlog.KeySource;
+import io.defradb.replication.replicator.FilterCompiler;
 import io.defradb.replication.rpc.RpcClient;
 import io.defradb.replication.schema.SchemaServer;
+import io.defradb.replication.scope.Scopes;
 import io.defradb.replication.subdag.SubDags;
+import io.defradb.v019.json.JsonBody;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * them.
  */
 final class BlockServices implements AutoCloseable {
+  final FilterCompiler filters;
+  final Scopes scopes;
+  final FlowPacer pacer;
   final RpcClient client;
   final PeerIdentities identities;
   final AccessCheckedHeads visibleHeads;
@@ -35,11 +44,16 @@ final class BlockServices implements AutoCloseable {
     Database database = context.database();
     Executor workers = context.workers();
     PeerPolicy policy = context.settings().policy();
+    var json = new JsonFilters(new GraphqlParser());
+    filters =
+        (collection, filter, catalog) -> json.compile(collection, JsonBody.parse(filter), catalog);
+    scopes = new Scopes(context.sharing(), filters::compile);
+    pacer = new FlowPacer(context.sharing(), host.loop()::nanoTime);
     client = new RpcClient(host);
     identities = new PeerIdentities(client, host.id(), policy.provenIdentity(), context.clock());
     host.listen(identities);
-    visibleHeads = new AccessCheckedHeads(database, context.sharing(), identities::of, workers);
-    var guard = new AccessCheckedKeys(database, identities, workers);
+    visibleHeads = new AccessCheckedHeads(database, scopes, identities::of, workers);
+    var guard = new AccessCheckedKeys(database, scopes, identities, workers);
     keys =
         policy.hasKeyExchange()
             ? new KeyExchange(
@@ -52,10 +66,10 @@ final class BlockServices implements AutoCloseable {
                 workers,
                 context.random())
             : null;
-    var blocks = new AccessCheckedBlocks(database, identities, workers);
+    var blocks = new AccessCheckedBlocks(database, scopes, identities, workers);
     requestTracker = new BlockRequestTracker(blocks, host.loop());
     bitswap = new Bitswap(host, requestTracker, BitswapSettings.DEFAULT);
-    subDags = new SubDags(host, blocks);
+    subDags = new SubDags(host, blocks, pacer);
     new SchemaServer(database, context.sharing(), identities::of, workers).serve(host);
   }
 

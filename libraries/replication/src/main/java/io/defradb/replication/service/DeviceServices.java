@@ -8,27 +8,19 @@ import io.defradb.engine.DaemonThreads;
 import io.defradb.event.EventBus;
 import io.defradb.libp2p.TcpHost;
 import io.defradb.libp2p.address.Multiaddr;
-import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.host.NetworkHost;
-import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.identify.Identify;
 import io.defradb.libp2p.protocol.ping.Ping;
 import io.defradb.libp2p.protocol.relay.RelayTransport;
-import io.defradb.replication.Problem;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.docsync.PeerHeads;
-import io.defradb.replication.headexchange.DocumentFetcher;
-import io.defradb.replication.headexchange.HeadReports;
-import io.defradb.replication.replicator.FilterCompiler;
-import io.defradb.replication.replicator.Replicators;
 import io.defradb.replication.schema.SchemaPuller;
 import io.defradb.schema.CollectionVersion;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
@@ -51,6 +43,7 @@ public final class DeviceServices implements AutoCloseable {
   private final BlockServices blocks;
   private final ReceivingServices receiving;
   private final PushingServices pushing;
+  private final LinkServices links;
   private final PeriodicTasks periodicTasks;
 
   /** Creates the services; no peer is contacted yet. */
@@ -78,8 +71,9 @@ public final class DeviceServices implements AutoCloseable {
             random);
     gossip = new GossipServices(context);
     blocks = new BlockServices(context, gossip);
-    receiving = new ReceivingServices(context, gossip, blocks);
+    receiving = new ReceivingServices(context, gossip, blocks, true);
     pushing = new PushingServices(context, gossip, blocks, receiving);
+    links = new LinkServices(context, receiving, pushing);
     periodicTasks =
         new PeriodicTasks(
             host.loop(),
@@ -105,30 +99,8 @@ public final class DeviceServices implements AutoCloseable {
     }
   }
 
-  public Host host() {
-    return context.host();
-  }
-
-  public FilterCompiler filters() {
-    return pushing.filters;
-  }
-
-  public Replicators replicators() {
-    return pushing.replicators;
-  }
-
-  /** Pushes collections to a peer. {@code filters} has a filter for the name of each. */
-  public void push(PeerAddresses peer, Map<String, String> filters) {
-    pushing.replicators.set(peer, List.copyOf(filters.keySet()), List.of(), null, filters);
-    pushing.recovery.resume(peer.id());
-  }
-
-  /** Returns the problems of the pushes to a peer. */
-  public List<Problem> pushProblems(PeerId peer) {
-    return pushing.status().stream()
-        .filter(status -> status.peerId().equals(peer.toString()))
-        .flatMap(status -> status.problems().stream())
-        .toList();
+  public LinkServices links() {
+    return links;
   }
 
   /** Receives the commits of a collection that connected peers announce by gossip. Idempotent. */
@@ -136,7 +108,7 @@ public final class DeviceServices implements AutoCloseable {
     gossip.commitTopics.join(
         collectionId,
         message ->
-            ReceivedCollections.check(context, message.data())
+            ReceivedCollections.check(context, message.sender(), message.data())
                 .thenCompose(accepted -> receiving.receiveAnnounced(message)));
   }
 
@@ -149,14 +121,11 @@ public final class DeviceServices implements AutoCloseable {
             List.of(name),
             movesDocuments,
             did.isEmpty() ? Principal.ANONYMOUS : new Principal(did));
-    return new SchemaPuller(host(), context.database(), context.workers())
+    return new SchemaPuller(context.host(), context.database(), context.workers())
         .pull(peer, request)
         .thenApplyAsync(
             result -> {
-              if (!result.droppedIds().isEmpty()) {
-                pushing.replicators.forget(result.droppedIds());
-                receiving.reports.forget(result.droppedIds());
-              }
+              links.forget(result.droppedIds());
               return result;
             },
             context.workers());
@@ -164,14 +133,6 @@ public final class DeviceServices implements AutoCloseable {
 
   public PeerHeads peerHeads() {
     return gossip.heads;
-  }
-
-  public DocumentFetcher fetcher() {
-    return receiving::fetch;
-  }
-
-  public HeadReports reports() {
-    return receiving.reports;
   }
 
   @Override

@@ -40,8 +40,11 @@ final class GossipServices implements AutoCloseable {
   private static GossipSub newGossip(PeerContext context) {
     Instant now = context.clock().instant();
     long firstSeqno = TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano();
-    return new GossipSub(
-        context.host(), context.key(), firstSeqno, context.random(), GossipSettings.DEFAULT);
+    var gossip =
+        new GossipSub(
+            context.host(), context.key(), firstSeqno, context.random(), GossipSettings.DEFAULT);
+    gossip.limitToOneHop(context.sharing()::isEnforced);
+    return gossip;
   }
 
   @Override

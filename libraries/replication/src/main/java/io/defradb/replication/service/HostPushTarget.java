@@ -8,14 +8,18 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
 import io.defradb.replication.access.PeerIdentities;
+import io.defradb.replication.batch.BatchSender;
 import io.defradb.replication.docsync.PeerHeads;
 import io.defradb.replication.headexchange.HeadExchange;
 import io.defradb.replication.headexchange.UnshownDocuments;
+import io.defradb.replication.pacing.FlowPacer;
 import io.defradb.replication.pushlog.BlockRequestTracker;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.replication.pushlog.PushLogSender;
+import io.defradb.replication.pushlog.Receipt;
 import io.defradb.replication.pushlog.ResumingPushes;
 import io.defradb.replication.replicator.PushTarget;
+import io.defradb.replication.scope.Scopes;
 import io.defradb.replication.subdag.SubDags;
 import java.time.Duration;
 import java.util.Collection;
@@ -33,7 +37,10 @@ record HostPushTarget(
     BlockRequestTracker requestTracker,
     PeerHeads heads,
     PeerIdentities identities,
-    UnshownDocuments unshown)
+    UnshownDocuments unshown,
+    Scopes scopes,
+    BatchSender batches,
+    FlowPacer pacer)
     implements PushTarget {
   @Override
   public CompletionStage<?> connect(PeerId peer) {
@@ -47,7 +54,18 @@ record HostPushTarget(
 
   @Override
   public CompletionStage<List<Problem>> push(PeerId peer, PushLog log, Duration limit) {
+    pacer.sent(peer, log.collectionId(), log.blockBytes());
     return pushes.push(peer, log, limit);
+  }
+
+  @Override
+  public boolean takesBatches(PeerId peer) {
+    return takesBlocks(peer) && batches.reaches(peer);
+  }
+
+  @Override
+  public List<CompletionStage<Receipt>> pushAll(PeerId peer, List<PushLog> logs, Duration limit) {
+    return batches.send(peer, logs, limit);
   }
 
   @Override

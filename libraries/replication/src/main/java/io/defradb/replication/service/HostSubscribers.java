@@ -7,6 +7,7 @@ import io.defradb.replication.pushlog.BlockRequestTracker;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.replication.replicator.Replicators;
 import io.defradb.replication.replicator.SubscriberPusher;
+import io.defradb.replication.scope.Scopes;
 import io.defradb.replication.subdag.SubDags;
 import io.defradb.replication.topic.ConnectedSubscribers;
 import java.util.Collection;
@@ -22,7 +23,8 @@ record HostSubscribers(
     SubDags subDags,
     BlockRequestTracker requestTracker,
     Replicators replicators,
-    SubscriberPusher pusher)
+    SubscriberPusher pusher,
+    Scopes scopes)
     implements ConnectedSubscribers {
   @Override
   public boolean isEmpty() {

@@ -41,7 +41,11 @@ import org.slf4j.Logger;
  */
 public final class PeerNetwork implements AutoCloseable {
   private static final Logger LOG = Loggers.get("net");
-  static final String AGENT = "defradb-jvm@0.2.0";
+
+  /** The version that this software reports to peers. */
+  public static final String VERSION = "0.2.0";
+
+  static final String AGENT = "defradb-jvm@" + VERSION;
   private static final int LOOPS_MAX = 4;
 
   private final NetworkHost host;

@@ -24,6 +24,7 @@ import io.defradb.replication.PeerStatus;
 import io.defradb.replication.Replication;
 import io.defradb.replication.Replicator;
 import io.defradb.replication.ReplicatorTarget;
+import io.defradb.replication.Sharing;
 import io.defradb.replication.Subscriptions;
 import io.defradb.replication.docsync.DocumentSync;
 import io.defradb.replication.headexchange.HeadReports;
@@ -59,6 +60,7 @@ final class PeerReplication implements Replication {
   private final PushingServices pushing;
   private final HeadReports reports;
   private final ExecutorService workers;
+  private final Sharing sharing;
   private final Ping ping;
 
   PeerReplication(
@@ -68,6 +70,7 @@ final class PeerReplication implements Replication {
       PushingServices pushing) {
     this.network = network;
     this.database = context.database();
+    this.sharing = context.sharing();
     this.subscriptions = receiving.subscriptions;
     this.documentSync = receiving.documentSync;
     this.replicators = pushing.replicators;
@@ -155,10 +158,17 @@ final class PeerReplication implements Replication {
           CollectionVersion version = collection(collection);
           return connected(peer)
               .thenComposeAsync(
-                  connection ->
-                      documentSync.fetch(connection.remotePeer(), version, documents, owner),
-                  workers);
+                  connection -> fetch(connection.remotePeer(), version, documents, owner), workers);
         });
+  }
+
+  /**
+   * Fetches documents. A member of the fleet sends their owners, so the caller cannot claim them.
+   */
+  private CompletionStage<List<FetchedDocument>> fetch(
+      PeerId peer, CollectionVersion collection, List<DocumentHeads> documents, Principal caller) {
+    return documentSync.fetch(
+        peer, collection, documents, sharing.sharesRights(peer) ? Principal.ANONYMOUS : caller);
   }
 
   private CompletionStage<Connection> connected(PeerInfo named) {

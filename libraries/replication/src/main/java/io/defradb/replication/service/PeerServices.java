@@ -47,6 +47,7 @@ public final class PeerServices implements AutoCloseable {
   private final PushingServices pushing;
   private final AnnouncingServices announcing;
   private final Replication replication;
+  private final LinkServices links;
   private final PeriodicTasks periodicTasks;
 
   /** Creates the services; no peer is contacted before {@link #listen}. */
@@ -58,10 +59,24 @@ public final class PeerServices implements AutoCloseable {
       EventBus events,
       InstantSource clock,
       SecureRandom random) {
+    this(network, config, Sharing.ALL, key, database, events, clock, random);
+  }
+
+  /** Creates services that exchange only what {@code sharing} allows. */
+  public PeerServices(
+      NetworkSettings network,
+      ReplicationSettings config,
+      Sharing sharing,
+      PrivateKey key,
+      Database database,
+      EventBus events,
+      InstantSource clock,
+      SecureRandom random) {
     this(
         PeerNetwork.open(network, key, random, clock),
         PeerContext.newWorkers(),
         config,
+        sharing,
         key,
         database,
         events,
@@ -81,14 +96,29 @@ public final class PeerServices implements AutoCloseable {
       EventBus events,
       InstantSource clock,
       RandomGenerator random) {
+    this(network, workers, config, Sharing.ALL, key, database, events, clock, random);
+  }
+
+  /** Creates services on an existing network that exchange only what {@code sharing} allows. */
+  public PeerServices(
+      PeerNetwork network,
+      ExecutorService workers,
+      ReplicationSettings config,
+      Sharing sharing,
+      PrivateKey key,
+      Database database,
+      EventBus events,
+      InstantSource clock,
+      RandomGenerator random) {
     this.network = network;
     context =
         new PeerContext(
-            network.host(), workers, config, Sharing.ALL, key, database, events, clock, random);
+            network.host(), workers, config, sharing, key, database, events, clock, random);
     gossip = new GossipServices(context);
     blocks = new BlockServices(context, gossip);
-    receiving = new ReceivingServices(context, gossip, blocks);
+    receiving = new ReceivingServices(context, gossip, blocks, false);
     pushing = new PushingServices(context, gossip, blocks, receiving);
+    links = new LinkServices(context, receiving, pushing);
     announcing = new AnnouncingServices(context, gossip, blocks, pushing);
     replication = new PeerReplication(network, context, receiving, pushing);
     periodicTasks = new PeriodicTasks(network.host().loop(), workers, maintenanceTasks());
@@ -98,6 +128,7 @@ public final class PeerServices implements AutoCloseable {
     Host host = network.host();
     Database database = context.database();
     BlockProviders providers = network.providers();
+    var providedHeads = new ProvidedHeads(database, providers, host.loop()::nanoTime);
     var polling =
         new SubscribedDocumentSync(
             database,
@@ -111,7 +142,12 @@ public final class PeerServices implements AutoCloseable {
         network::refreshCertificate,
         receiving.subscriptions::updateDocuments,
         polling::fetchNext,
-        new ProvidedHeads(database, providers, host.loop()::nanoTime)::announce,
+        () -> {
+          // Every peer can read provider records.
+          if (!context.sharing().isEnforced() && !hasOnlyReplicatingPeer()) {
+            providedHeads.announce();
+          }
+        },
         new TopicPeers(receiving.subscriptions::topicNames, providers, host)::search,
         new PendingCommitSearch(database, receiving.merges, providers, host, context.clock())
             ::search);
@@ -152,6 +188,20 @@ public final class PeerServices implements AutoCloseable {
     var unused = network.peersExpected().thenRunAsync(network::warmUp, thread);
   }
 
+  /** Returns whether only one peer is connected, and batches carry the commits between the two. */
+  private boolean hasOnlyReplicatingPeer() {
+    List<PeerId> peers =
+        network.host().connections().stream()
+            .map(Connection::remotePeer)
+            .distinct()
+            .limit(2)
+            .toList();
+    return peers.size() == 1
+        && (receiving.batches.isReceivingFrom(peers.get(0))
+            || pushing.replicators.peers().contains(peers.get(0))
+                && pushing.target.takesBatches(peers.get(0)));
+  }
+
   private List<PeerId> peersWithoutHeadExchange() {
     Host host = network.host();
     return host.connections().stream()
@@ -164,6 +214,11 @@ public final class PeerServices implements AutoCloseable {
   /** Returns the peer-to-peer operations for users. */
   public Replication replication() {
     return replication;
+  }
+
+  /** Returns the services with which a fleet keeps this node in sync with its hubs. */
+  public LinkServices links() {
+    return links;
   }
 
   /** Returns the number of open connections. */
@@ -183,7 +238,8 @@ public final class PeerServices implements AutoCloseable {
 
   /** See {@link PushLogReceiver#countOverloadRejections}. */
   public long refusedLogs() {
-    return receiving.receiver.countOverloadRejections();
+    return receiving.receiver.countOverloadRejections()
+        + receiving.batches.countOverloadRejections();
   }
 
   /** See {@link PushLogReceiver#countUnauthorizedCommits}. */

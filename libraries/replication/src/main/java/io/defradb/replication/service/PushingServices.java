@@ -1,12 +1,11 @@
 package io.defradb.replication.service;
 
 import io.defradb.db.Database;
-import io.defradb.graphql.GraphqlParser;
-import io.defradb.graphql.execution.JsonFilters;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.PeerStatus;
 import io.defradb.replication.access.PeerIdentities;
+import io.defradb.replication.batch.BatchSender;
 import io.defradb.replication.clone.ClonedPeers;
 import io.defradb.replication.pull.PageReader;
 import io.defradb.replication.pull.PullServer;
@@ -18,7 +17,6 @@ import io.defradb.replication.replicator.Replicators;
 import io.defradb.replication.restore.CommitRecovery;
 import io.defradb.replication.restore.CommitReturn;
 import io.defradb.replication.restore.SignedHeads;
-import io.defradb.v019.json.JsonBody;
 import java.util.List;
 import java.util.concurrent.Executor;
 
@@ -33,7 +31,7 @@ final class PushingServices implements AutoCloseable {
   final CommitRecovery recovery;
   final ClonedPeers clones;
   private final PeerIdentities identities;
-  private final PullServer pullServer;
+  final PullServer pullServer;
 
   PushingServices(
       PeerContext context,
@@ -56,10 +54,11 @@ final class PushingServices implements AutoCloseable {
             blocks.requestTracker,
             gossip.heads,
             identities,
-            receiving.unshown);
-    var json = new JsonFilters(new GraphqlParser());
-    filters =
-        (collection, filter, catalog) -> json.compile(collection, JsonBody.parse(filter), catalog);
+            receiving.unshown,
+            blocks.scopes,
+            new BatchSender(host, blocks.pacer),
+            blocks.pacer);
+    filters = blocks.filters;
     replicators =
         new Replicators(
             database,
@@ -76,14 +75,15 @@ final class PushingServices implements AutoCloseable {
             host,
             replicators,
             receiving.sentCommits,
-            new SignedHeads(database, gossip.heads, blocks.bitswap, replicators, did, workers),
+            new SignedHeads(
+                database, blocks.scopes, gossip.heads, blocks.bitswap, replicators, did, workers),
             new CommitReturn(database, receiving.documentSync, replicators, did, workers),
             workers);
     host.listen(recovery);
     pullServer =
         new PullServer(
             host,
-            new PageReader(database, context.sharing(), filters),
+            new PageReader(database, blocks.scopes, filters, blocks.pacer),
             context.events(),
             identities::prove,
             workers);

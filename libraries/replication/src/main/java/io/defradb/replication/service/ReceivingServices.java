@@ -12,6 +12,7 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.FetchedDocument;
 import io.defradb.replication.Sharing;
+import io.defradb.replication.batch.BatchServer;
 import io.defradb.replication.digest.HeadSets;
 import io.defradb.replication.docsync.DocumentSync;
 import io.defradb.replication.headexchange.HeadExchange;
@@ -20,8 +21,10 @@ import io.defradb.replication.headexchange.UnshownDocuments;
 import io.defradb.replication.pushlog.PushLogReceiver;
 import io.defradb.replication.pushlog.PushLogSender;
 import io.defradb.replication.restore.SentCommits;
+import io.defradb.replication.rights.RightsExchange;
 import io.defradb.replication.rpc.RpcServer;
 import io.defradb.replication.topic.SubscribedTopics;
+import io.defradb.replication.used.UsedDocuments;
 import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
 import java.util.List;
@@ -39,23 +42,46 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
 
   final MergeQueue merges;
   final PushLogReceiver receiver;
+  final BatchServer batches;
   final UnshownDocuments unshown;
   final SentCommits sentCommits;
   final SubscribedTopics subscriptions;
   final DocumentSync documentSync;
   final HeadReports reports;
+  final UsedDocuments used;
   final Set<String> rpcMethods;
   private final HeadExchange headExchange;
+  private final RightsExchange rights;
   private final Sharing sharing;
   private volatile boolean isClosed;
 
-  ReceivingServices(PeerContext context, GossipServices gossip, BlockServices blocks) {
+  /** Creates the services. {@code isSelective} is true if an application names its collections. */
+  ReceivingServices(
+      PeerContext context, GossipServices gossip, BlockServices blocks, boolean isSelective) {
     Host host = context.host();
     Database database = context.database();
     Executor workers = context.workers();
     sharing = context.sharing();
     String did = context.settings().policy().did();
-    merges = new MergeQueue(database, workers, context.clock(), MERGES_MAX, did);
+    rights =
+        new RightsExchange(
+            host,
+            database,
+            context.events(),
+            blocks.scopes,
+            context.settings().policy().rightsAcceptedFrom(),
+            workers,
+            context.clock(),
+            context.random());
+    merges =
+        new MergeQueue(
+            database,
+            workers,
+            context.clock(),
+            MERGES_MAX,
+            did,
+            new SharedDeliveries(sharing),
+            rights);
     receiver =
         new PushLogReceiver(
             database,
@@ -65,16 +91,23 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             blocks.keySource(),
             blocks.identities::prove,
             workers);
-    unshown = new UnshownDocuments(database, merges, blocks.visibleHeads, blocks.client, workers);
-    sentCommits = new SentCommits(database, blocks.visibleHeads, blocks.client, workers);
+    unshown =
+        new UnshownDocuments(
+            database, merges, blocks.visibleHeads::readCurrent, blocks.client, workers);
+    sentCommits =
+        new SentCommits(database, blocks.visibleHeads::readDelivered, blocks.client, workers);
     var handlers = new HashMap<>(PushLogSender.handlers(receiver, blocks.identities.handler()));
-    if (sharing != Sharing.ALL) {
+    if (isSelective) {
       handlers.computeIfPresent(
           PushLogSender.PUSH_LOG, (method, handler) -> new ReceivedCollections(context, handler));
     }
     handlers.put(UnshownDocuments.METHOD, unshown::respond);
     handlers.put(SentCommits.METHOD, sentCommits::respond);
     RpcServer.register(host, handlers);
+    BatchServer.Intake intake = receiver.bundles()::receive;
+    batches =
+        new BatchServer(
+            host, isSelective ? ReceivedCollections.guard(context, intake) : intake, workers);
     rpcMethods = Set.copyOf(handlers.keySet());
 
     subscriptions =
@@ -102,11 +135,24 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             database,
             subscriptions,
             headSets,
-            sharing,
+            blocks.scopes,
             blocks.identities::of,
             this::fetch,
             workers);
     reports = new HeadReports(headSets, headExchange, unshown);
+    used =
+        new UsedDocuments(
+            new UsedDocuments.Services(
+                database,
+                host,
+                blocks.scopes,
+                gossip.pubSub,
+                gossip.commitTopics,
+                gossip.heads,
+                this::fetch,
+                workers),
+            context.events(),
+            gossip.settings.documentsMax());
     host.listen(this);
   }
 
@@ -118,14 +164,16 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
 
   CompletionStage<List<FetchedDocument>> fetch(
       PeerId peer, CollectionVersion collection, List<DocumentHeads> documents) {
-    return sharing.receives(collection)
+    return sharing.isEnforced() || sharing.receives(peer, collection)
         ? documentSync.fetch(peer, collection, documents, Principal.ANONYMOUS)
         : CompletableFuture.failedFuture(ReceivedCollections.rejection());
   }
 
   void start() {
+    rights.start(receiver.fetcher(Principal.ANONYMOUS));
     documentSync.join();
     headExchange.start();
+    used.start();
   }
 
   /** Retries pending commits, since the peer may have what they wait for. */
@@ -139,6 +187,8 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
+    rights.close();
+    used.close();
     headExchange.close();
   }
 }

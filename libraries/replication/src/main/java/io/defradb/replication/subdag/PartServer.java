@@ -9,6 +9,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.bitswap.BlockSource;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.pacing.FlowPacer;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -34,15 +35,18 @@ final class PartServer {
   private final EventLoop loop;
   private final BlockSource source;
   private final ServedRequests served;
+  private final FlowPacer pacer;
   private final FairShareLimiter<PeerId> responses =
       new FairShareLimiter<>(RESPONSES_MAX, FAIR_RESPONSES);
   private final FairShareLimiter<PeerId> memory;
 
   /** Creates a server that holds at most {@code memoryBytes} of blocks, plus the peers' shares. */
-  PartServer(EventLoop loop, BlockSource source, ServedRequests served, int memoryBytes) {
+  PartServer(
+      EventLoop loop, BlockSource source, ServedRequests served, FlowPacer pacer, int memoryBytes) {
     this.loop = loop;
     this.source = source;
     this.served = served;
+    this.pacer = pacer;
     this.memory = new FairShareLimiter<>(memoryBytes, FAIR_BYTES);
   }
 
@@ -81,6 +85,7 @@ final class PartServer {
       throw new DefraException(ErrorCode.BUSY, "too many blocks are being sent");
     }
     served.add(peer, request.cid(), from);
+    pacer.sent(peer, List.of(block), length);
     stream.write(Bytes.wrap(ByteBuffer.allocate(Integer.BYTES).putInt(block.length()).array()));
     var sent = new CompletableFuture<Void>();
     write(stream, block.slice(from, from + length), 0, sent);

@@ -79,7 +79,7 @@ final class SubDagFetch extends MessageReader {
   protected void message(Bytes message) {
     stopWaiting();
     stream.pause();
-    sink.take(BlockFrames.decode(message))
+    sink.take(new BlockFrames(stream.protocol()).decode(message))
         .whenComplete((isAccepted, failure) -> loop.run(() -> taken(isAccepted, failure)));
   }
 

@@ -11,6 +11,7 @@ import io.defradb.libp2p.protocol.bitswap.BlockSource;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.pacing.FlowPacer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +41,8 @@ final class SubDagResponder extends MessageReader {
   /** Larger blocks are left out; a peer that can fetch them in parts does so. */
   private final int blockBytesMax;
 
-  private final BlockFrames frames = new BlockFrames();
+  private final BlockFrames frames;
+  private final FlowPacer pacer;
   private @Nullable SubDagWalk walk;
   private EventLoop.@Nullable Timer timeout;
   private boolean isOver;
@@ -55,6 +57,7 @@ final class SubDagResponder extends MessageReader {
       EventLoop loop,
       FairShareLimiter<PeerId> cidLimiter,
       ServedRequests served,
+      FlowPacer pacer,
       Runnable onEnd) {
     super(stream, SubDagRequest.BYTES_MAX);
     this.stream = stream;
@@ -63,10 +66,13 @@ final class SubDagResponder extends MessageReader {
     this.cidLimiter = cidLimiter;
     this.served = served;
     this.onEnd = onEnd;
+    this.pacer = pacer;
+    this.frames = new BlockFrames(stream.protocol());
     Connection connection = stream.connection();
-    this.messageBytes = connection.isLimited() ? LIMITED_MESSAGE_BYTES : BlockFrames.MESSAGE_BYTES;
+    this.messageBytes = connection.isLimited() ? LIMITED_MESSAGE_BYTES : frames.fullBytes();
     this.blockBytesMax =
         connection.protocols().contains(SubDags.PARTS_PROTOCOL)
+                || stream.protocol().equals(SubDags.PACKED_PROTOCOL)
             ? PeerDownloads.FIRST_PART_BYTES
             : BlockFrames.BLOCK_BYTES_MAX;
   }
@@ -106,14 +112,15 @@ final class SubDagResponder extends MessageReader {
   private void read(SubDagWalk walk) {
     List<Cid> cids = walk.next(CIDS_AT_A_TIME);
     if (cids.isEmpty()) {
-      stream.execute(this::finish);
+      Bytes rest = frames.isEmpty() ? Bytes.EMPTY : nextMessage();
+      stream.execute(() -> finish(rest));
       return;
     }
     loop.execute(
         () -> {
           try {
             source
-                .read(stream.remotePeer(), cids, messageBytes)
+                .read(stream.remotePeer(), cids, Math.min(messageBytes, BlockFrames.MESSAGE_BYTES))
                 .whenComplete((blocks, failure) -> found(walk, cids, blocks));
           } catch (RuntimeException full) {
             giveUp();
@@ -141,7 +148,7 @@ final class SubDagResponder extends MessageReader {
     }
     if (frames.bytes() >= messageBytes) {
       stream
-          .write(frame(frames.take()))
+          .write(nextMessage())
           .whenComplete(
               (written, failure) -> {
                 if (failure == null) {
@@ -156,11 +163,18 @@ final class SubDagResponder extends MessageReader {
     }
   }
 
+  private Bytes nextMessage() {
+    List<Bytes> blocks = frames.blocks();
+    Bytes message = frame(frames.take());
+    pacer.sent(stream.remotePeer(), blocks, message.length());
+    return message;
+  }
+
   /** Sends the remaining blocks and closes the stream. Called on the connection's event loop. */
-  private void finish() {
+  private void finish(Bytes rest) {
     if (!isOver) {
-      if (!frames.isEmpty()) {
-        stream.write(frame(frames.take()));
+      if (!rest.isEmpty()) {
+        stream.write(rest);
       }
       stream.closeWrite();
       release();

@@ -12,6 +12,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.bitswap.BlockSource;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.pacing.FlowPacer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +30,9 @@ import java.util.concurrent.ConcurrentHashMap;
 @SuppressWarnings("FutureReturnValueIgnored") // failures complete the waiting stage
 public final class SubDags {
   public static final String PROTOCOL = "/defradb-jvm/sub-dag/1.0.0";
+
+  /** The version of {@link #PROTOCOL} whose blocks are packed. It requires blocks in parts. */
+  public static final String PACKED_PROTOCOL = "/defradb-jvm/sub-dag/2.0.0";
 
   /** The protocol that transfers single blocks in parts, so that a download can be resumed. */
   public static final String PARTS_PROTOCOL = "/defradb-jvm/block-parts/1.0.0";
@@ -54,6 +58,7 @@ public final class SubDags {
 
   private final Host host;
   private final BlockSource source;
+  private final FlowPacer pacer;
 
   /** The connected peers whose protocols are known, and whether they support this one. */
   private final Map<PeerId, Boolean> support = new ConcurrentHashMap<>();
@@ -87,6 +92,12 @@ public final class SubDags {
    * which blocks a peer may read.
    */
   public SubDags(Host host, BlockSource source) {
+    this(host, source, FlowPacer.none());
+  }
+
+  /** Registers the protocol, and reports the bytes of the responses to {@code pacer}. */
+  public SubDags(Host host, BlockSource source, FlowPacer pacer) {
+    this.pacer = pacer;
     this.host = host;
     this.source = source;
     this.reconnects = new Reconnects(host);
@@ -94,8 +105,9 @@ public final class SubDags {
     host.listen(reconnects);
     host.listen(new SupportTracker());
     host.handle(
-        List.of(PARTS_PROTOCOL), new PartServer(host.loop(), source, served, PARTS_BYTES)::serve);
-    host.handle(List.of(PROTOCOL), this::serve);
+        List.of(PARTS_PROTOCOL),
+        new PartServer(host.loop(), source, served, pacer, PARTS_BYTES)::serve);
+    host.handle(List.of(PACKED_PROTOCOL, PROTOCOL), this::serve);
   }
 
   /** Returns whether the peer is connected and supports this project's protocol extensions. */
@@ -147,7 +159,7 @@ public final class SubDags {
    * of streams. Blocks received before a failure are still passed to {@code sink}.
    */
   public CompletionStage<Void> fetch(PeerId peer, SubDagRequest request, Sink sink) {
-    return host.open(peer, List.of(PROTOCOL))
+    return host.open(peer, List.of(PACKED_PROTOCOL, PROTOCOL))
         .thenCompose(stream -> new SubDagFetch(stream, sink).start(request));
   }
 
@@ -194,7 +206,13 @@ public final class SubDags {
     PeerId peer = stream.remotePeer();
     if (responseLimiter.tryAcquire(peer)) {
       new SubDagResponder(
-              stream, source, host.loop(), cidLimiter, served, () -> responseLimiter.release(peer))
+              stream,
+              source,
+              host.loop(),
+              cidLimiter,
+              served,
+              pacer,
+              () -> responseLimiter.release(peer))
           .start();
     } else {
       stream.reset(); // the peer then fetches the blocks individually

@@ -9,6 +9,7 @@ import io.defradb.embedded.sync.SyncSettings;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.address.Multiaddr;
+import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.peer.PeerKeys;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.Sharing;
@@ -84,7 +85,7 @@ public final class EmbeddedSyncProvider implements SyncProvider {
                     .activeByName(name)
                     .ifPresent(
                         collection ->
-                            context.services().filters().compile(collection, filter, catalog)));
+                            context.links().filters().compile(collection, filter, catalog)));
       }
     }
   }
@@ -92,12 +93,12 @@ public final class EmbeddedSyncProvider implements SyncProvider {
   /** Shares the collections that the application has named, in their directions. */
   private record NamedCollections(SyncSettings settings) implements Sharing {
     @Override
-    public Optional<String> sentFilter(CollectionVersion collection) {
+    public Optional<String> sentFilter(PeerId peer, CollectionVersion collection) {
       return Optional.ofNullable(settings.pushed().get(collection.name()));
     }
 
     @Override
-    public boolean receives(CollectionVersion collection) {
+    public boolean receives(PeerId peer, CollectionVersion collection) {
       return settings.pulled().containsKey(collection.name());
     }
   }

@@ -51,13 +51,14 @@ final class Findings {
                 collection -> checkLocal(transaction, collection),
                 () ->
                     problems.add(
-                        state.problem(
+                        state.problems.of(
                             MISSING,
                             name,
                             "",
                             typeFailures.getOrDefault(
                                 name,
-                                "this database lacks the type, and the peer does not provide it. Correct the name, or add the type"))));
+                                "this database lacks the type, and the peer does not provide it."
+                                    + " Correct the name, or add the type"))));
       }
     }
   }
@@ -68,16 +69,18 @@ final class Findings {
         .scanUnshownFields(
             collection,
             field -> {
-              warnings.add(state.problem(new CommitProblems(transaction, collection).of(field)));
+              warnings.add(
+                  state.problems.of(new CommitProblems(transaction, collection).of(field)));
               return false;
             });
     if (collection.policy() != null) {
       warnings.add(
-          state.problem(
+          state.problems.of(
               "protected_collection",
               collection.name(),
               "",
-              "the collection has a policy: each side receives only the documents that its identity may read"));
+              "the collection has a policy: each side receives only the documents that its identity"
+                  + " may read"));
     }
   }
 
@@ -87,15 +90,15 @@ final class Findings {
     String typeFailure = typeFailures.get(name);
     if (!part.error().isEmpty()) {
       problems.add(
-          state.problem(
+          state.problems.of(
               "invalid_filter", name, "", "the peer cannot use the filter: " + part.error()));
     } else if (context.isPushed(collection) && !part.isAccepted()
         || !context.pullFilter(collection).isEmpty() && !part.isListed()) {
       unshared.add(
-          state.problem(
+          state.problems.of(
               MISSING, name, "", typeFailure == null ? describeUnshared(name, part) : typeFailure));
     } else if (typeFailure != null) {
-      warnings.add(state.problem("types_not_updated", name, "", typeFailure));
+      warnings.add(state.problems.of("types_not_updated", name, "", typeFailure));
     }
   }
 
@@ -103,10 +106,11 @@ final class Findings {
     if (part.isAccepted() || part.isListed()) {
       return "the peer does not " + (part.isAccepted() ? "push" : "pull") + " the collection";
     }
-    return "the peer lacks this type, or does not sync it. On a node, run `defradb client schema pull -c "
+    return "the peer lacks this type, or does not sync it. On a node, run `defradb client schema"
+        + " pull -c "
         + name
         + " "
-        + context.services().host().id()
+        + context.links().host().id()
         + "`";
   }
 }

@@ -6,6 +6,9 @@ import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.digest.ChainHeads;
+import io.defradb.replication.follow.IncomingDocuments;
+import io.defradb.replication.follow.LocalDocuments;
+import io.defradb.replication.follow.RetryTimer;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.HashSet;
@@ -36,7 +39,7 @@ final class GossipSession implements Session {
   private final PeerRole role;
   private final Connection connection;
   private final IncomingDocuments incoming;
-  private final RetryTimer retries = new RetryTimer();
+  private final RetryTimer retries;
   private int unmergedAttempts;
 
   GossipSession(SyncContext context, LinkState state, PeerRole role, Connection connection) {
@@ -44,7 +47,10 @@ final class GossipSession implements Session {
     this.state = state;
     this.role = role;
     this.connection = connection;
-    this.incoming = new IncomingDocuments(context, state, connection.remotePeer());
+    this.incoming =
+        new IncomingDocuments(
+            context.links(), connection.remotePeer(), state.problems, state::publishReceiving);
+    this.retries = new RetryTimer(context.links());
   }
 
   @Override
@@ -55,9 +61,10 @@ final class GossipSession implements Session {
     role.push(collections.stream().filter(context::isPushed).toList());
     var findings = new Findings(context, state, Map.of(), true);
     findings.checkLocal();
-    incoming.retry();
+    incoming.retain(collections);
     Set<DocId> unmerged = new HashSet<>();
     for (CollectionVersion collection : collections) {
+      state.signal.join(incoming.retry(collection));
       List<DocId> found = compare(collection, subscribe(collection, findings));
       unmerged.addAll(found);
       if (!found.isEmpty() && unmergedAttempts >= UNMERGED_ATTEMPTS) {
@@ -84,21 +91,24 @@ final class GossipSession implements Session {
     if (filter.equals(Sharing.UNFILTERED)) {
       context.services().subscribe(collection.collectionId());
       findings.warnings.add(
-          state.problem(
+          state.problems.of(
               "unlisted_documents",
               collection.name(),
               "",
-              "the peer cannot list its documents: those created while this database was not connected arrive only with their next change, or by a replicator on the peer to "
-                  + context.services().host().id()));
+              "the peer cannot list its documents: those created while this database was not"
+                  + " connected arrive only with their next change, or by a replicator on the peer"
+                  + " to "
+                  + context.links().host().id()));
       return true;
     }
     if (!filter.isEmpty()) {
       findings.problems.add(
-          state.problem(
+          state.problems.of(
               "invalid_filter",
               collection.name(),
               "",
-              "the peer cannot filter what it sends. Pull without a filter, or use a Java node of version 0.2 or later"));
+              "the peer cannot filter what it sends. Pull without a filter, or use a Java node of"
+                  + " version 0.2 or later"));
     }
     return false;
   }
@@ -110,17 +120,18 @@ final class GossipSession implements Session {
   private List<DocId> compare(CollectionVersion collection, boolean isPulled)
       throws InterruptedException {
     var pushes = new PushCheck(context, connection.remotePeer(), collection);
-    var documents = new LocalDocuments(context, collection);
+    var documents = new LocalDocuments(context.database(), collection);
     List<DocId> page = documents.next();
     do { // even the response to an empty request shows that the peer knows of the subscription
       Map<DocId, List<Cid>> heads =
           state.signal.join(context.services().peerHeads().require(connection.remotePeer(), page));
       if (isPulled && !incoming.isFull()) {
-        incoming.fetch(
-            collection,
-            page.stream()
-                .map(docId -> new ChainHeads(docId, heads.getOrDefault(docId, List.of())))
-                .toList());
+        state.signal.join(
+            incoming.fetch(
+                collection,
+                page.stream()
+                    .map(docId -> new ChainHeads(docId, heads.getOrDefault(docId, List.of())))
+                    .toList()));
       }
       pushes.check(page, heads);
       page = documents.next();
@@ -130,14 +141,15 @@ final class GossipSession implements Session {
 
   private void pushAgain(CollectionVersion collection, List<DocId> unmerged, Findings findings) {
     context
-        .services()
+        .links()
         .replicators()
         .pushAgain(connection.remotePeer(), unmerged.stream().map(DocId::text).toList());
     findings.problems.add(
-        state.problem(
+        state.problems.of(
             Problem.Cause.PUSH_FAILED.label(),
             collection.name(),
             unmerged.get(0).text(),
-            "the peer acknowledges the commits, but does not merge them. It needs the same type with the same history"));
+            "the peer acknowledges the commits, but does not merge them. It needs the same type"
+                + " with the same history"));
   }
 }

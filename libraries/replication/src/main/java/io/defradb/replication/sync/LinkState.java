@@ -3,7 +3,8 @@ package io.defradb.replication.sync;
 import io.defradb.document.DocId;
 import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.logging.Loggers;
-import io.defradb.replication.Problem;
+import io.defradb.replication.follow.PeerProblems;
+import io.defradb.replication.follow.SerialTasks;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -13,9 +14,9 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 
 /**
- * The progress of a link, which its thread publishes to the application's threads. The application
- * requests a numbered round, and the link completes it when it has everything that the peer had
- * after the request. Thread-safe.
+ * The progress of a link, which it publishes to the application's threads. The application requests
+ * a numbered round, and the link completes it when it has everything that the peer had after the
+ * request. Thread-safe.
  */
 final class LinkState {
   private static final Logger LOG = Loggers.get("net");
@@ -23,7 +24,10 @@ final class LinkState {
   /** Wakes the link's thread. */
   final Signal signal = new Signal();
 
-  private final String name;
+  /** Runs the steps of the link that need no thread. */
+  final SerialTasks tasks;
+
+  final PeerProblems problems;
   private final Signal changes;
   private final AtomicLong requested = new AtomicLong(1);
   private volatile long completed;
@@ -42,9 +46,10 @@ final class LinkState {
       List<SyncProblem> warnings,
       Set<DocId> unmerged) {}
 
-  LinkState(String name, Signal changes) {
-    this.name = name;
-    this.changes = changes;
+  LinkState(String name, SyncContext context) {
+    this.tasks = new SerialTasks(context.links());
+    this.problems = new PeerProblems(name);
+    this.changes = context.changes();
   }
 
   long requestRound() {
@@ -85,7 +90,7 @@ final class LinkState {
     for (SyncProblem problem : next.problems) {
       if (causes.add(problem.cause())) {
         LOG.atWarn()
-            .addKeyValue("Peer", name)
+            .addKeyValue("Peer", problems.peer())
             .addKeyValue("Cause", problem.cause())
             .addKeyValue("Error", problem.message())
             .log("Sync with a peer has a problem");
@@ -98,17 +103,5 @@ final class LinkState {
   /** Publishes that changes of the peer are being received. */
   void publishReceiving() {
     publish(new Report(true, false, report.problems, report.warnings, report.unmerged));
-  }
-
-  SyncProblem problem(Problem problem) {
-    return new SyncProblem(
-        name, problem.cause().label(), problem.collection(), problem.docId(), problem.text());
-  }
-
-  SyncProblem problem(String cause, String collection, String docId, String detail) {
-    String place =
-        (collection.isEmpty() ? "" : ". Collection: " + collection)
-            + (docId.isEmpty() ? "" : ", DocID: " + docId);
-    return new SyncProblem(name, cause, collection, docId, detail + place);
   }
 }

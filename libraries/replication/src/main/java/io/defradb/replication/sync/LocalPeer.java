@@ -8,6 +8,9 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 
 /**
  * A peer that has dialled this database or was found in the local network. Each side pulls from the
@@ -27,8 +30,8 @@ record LocalPeer(Host host, PeerId id) implements PeerRole {
   }
 
   @Override
-  public Map<String, String> updateTypes(LinkState state) {
-    return Map.of();
+  public CompletionStage<Map<String, String>> updateTypes(Executor steps) {
+    return CompletableFuture.completedFuture(Map.of());
   }
 
   @Override

@@ -11,6 +11,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +44,7 @@ final class NamedPeer implements PeerRole {
 
   @Override
   public Connection connect(LinkState state) throws InterruptedException {
-    Host host = context.services().host();
+    Host host = context.links().host();
     PeerId known = id;
     Connection connection =
         state.signal.join(
@@ -50,7 +53,7 @@ final class NamedPeer implements PeerRole {
                 : host.connect(address));
     if (!connection.remotePeer().equals(known)) {
       if (known != null) {
-        context.services().replicators().suspend(known);
+        context.links().replicators().suspend(known);
       }
       context.store().setPeerAt(address, connection.remotePeer());
       id = connection.remotePeer();
@@ -69,10 +72,10 @@ final class NamedPeer implements PeerRole {
   }
 
   @Override
-  public Map<String, String> updateTypes(LinkState state) throws InterruptedException {
+  public CompletionStage<Map<String, String>> updateTypes(Executor steps) {
     return providesTypes
-        ? new PeerTypes(context, state, Objects.requireNonNull(id)).adopt()
-        : Map.of();
+        ? new PeerTypes(context, steps, Objects.requireNonNull(id)).adopt()
+        : CompletableFuture.completedFuture(Map.of());
   }
 
   @Override
@@ -82,11 +85,11 @@ final class NamedPeer implements PeerRole {
       return;
     }
     PeerId peer = Objects.requireNonNull(id);
-    context.services().replicators().removeIf(peer, collectionId -> !ids.contains(collectionId));
+    context.links().replicators().removeIf(peer, collectionId -> !ids.contains(collectionId));
     Map<String, String> filters = new HashMap<>(context.settings().pushed());
     filters.keySet().retainAll(collections.stream().map(CollectionVersion::name).toList());
     if (!filters.isEmpty()) {
-      context.services().push(addresses(peer), filters);
+      context.links().push(addresses(peer), filters);
     }
     pushed = ids;
   }

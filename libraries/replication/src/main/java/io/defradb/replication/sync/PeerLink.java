@@ -6,6 +6,8 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.logging.Loggers;
+import io.defradb.replication.follow.RetryTimer;
 import io.defradb.replication.problem.PushFailures;
 import io.defradb.replication.pull.PullServer;
 import io.defradb.replication.rpc.RpcServer;
@@ -14,13 +16,14 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * The thread that keeps one peer in sync: it connects, runs a session, and starts again after a
  * failure.
  */
 final class PeerLink {
+  private static final Logger LOG = Loggers.get("net");
   private static final Duration IDENTIFY_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
@@ -33,13 +36,14 @@ final class PeerLink {
   final LinkState state;
   final PeerRole role;
   private final SyncContext context;
-  private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
-  private final RetryTimer retries = new RetryTimer();
+  private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+  private final RetryTimer retries;
 
   PeerLink(SyncContext context, String name, PeerRole role) {
     this.context = context;
     this.role = role;
-    this.state = new LinkState(name, context.changes());
+    this.state = new LinkState(name, context);
+    this.retries = new RetryTimer(context.links());
   }
 
   void start() {
@@ -58,7 +62,7 @@ final class PeerLink {
     } catch (CancellationException | InterruptedException stopped) {
       state.signal.close();
     } finally {
-      ended.complete(null);
+      ended.complete(true);
     }
   }
 
@@ -67,12 +71,12 @@ final class PeerLink {
       exchange(role.connect(state));
     } catch (RuntimeException failure) {
       state.signal.await(() -> !isConnected(), DISCONNECT_TIME);
-      if (role.isNamed() || isConnected()) {
-        boolean isConnected = isConnected();
+      boolean isConnected = isConnected();
+      if (role.isNamed() || isConnected) {
         SyncProblem problem =
             isConnected
-                ? state.problem("pull_failed", "", "", String.valueOf(failure.getMessage()))
-                : state.problem(PushFailures.ofConnection(failure));
+                ? state.problems.of("pull_failed", "", "", String.valueOf(failure.getMessage()))
+                : state.problems.of(PushFailures.ofConnection(failure));
         state.publish(
             new LinkState.Report(
                 isConnected, false, List.of(problem), List.of(), state.report().unmerged()));
@@ -105,18 +109,28 @@ final class PeerLink {
       if (connection.isLimited() || System.nanoTime() - start > STABLE.toNanos()) {
         retries.reset();
       }
+      session.end();
     }
     throw new DefraException(ErrorCode.PEER_CLOSED, "the connection was closed");
   }
 
   boolean isConnected() {
     PeerId id = role.id();
-    return id != null && context.services().host().isConnected(id);
+    return id != null && context.links().host().isConnected(id);
   }
 
-  /** Stops the thread, and waits until it has stopped using the database. */
+  /**
+   * Stops the link, and waits until its thread has stopped using the database. The workers, which
+   * run its other steps, are awaited when the services close.
+   */
   void stop() {
     state.signal.close();
-    ended.completeOnTimeout(null, STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+    state.tasks.close();
+    if (!ended.completeOnTimeout(false, STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS).join()) {
+      LOG.atWarn()
+          .addKeyValue("Peer", state.problems.peer())
+          .addKeyValue("Timeout", STOP_TIMEOUT)
+          .log("The sync with a peer did not stop in time, and may still use the database");
+    }
   }
 }

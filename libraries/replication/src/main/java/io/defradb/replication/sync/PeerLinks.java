@@ -40,7 +40,7 @@ final class PeerLinks implements ConnectionListener, AutoCloseable {
 
   PeerLinks(SyncContext context, List<Multiaddr> named) {
     this.context = context;
-    this.host = context.services().host();
+    this.host = context.links().host();
     for (Multiaddr address : named) {
       links.add(
           new PeerLink(

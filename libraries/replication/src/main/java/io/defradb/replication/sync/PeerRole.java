@@ -5,6 +5,8 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +24,7 @@ interface PeerRole {
   boolean isNamed();
 
   /** Adopts the peer's types if it provides them, and returns the failures by collection name. */
-  Map<String, String> updateTypes(LinkState state) throws InterruptedException;
+  CompletionStage<Map<String, String>> updateTypes(Executor steps);
 
   /** Starts to push the collections, unless that is done already. */
   void push(List<CollectionVersion> collections);

@@ -13,34 +13,44 @@ import io.defradb.replication.LoggedCollection;
 import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 
 /**
  * Adopts a peer's types with their version history, so that the collection IDs of both sides match.
  */
-record PeerTypes(SyncContext context, LinkState state, PeerId peer) {
+record PeerTypes(SyncContext context, Executor steps, PeerId peer) {
   private static final Logger LOG = Loggers.get("net");
 
   /** Adopts each synced type that the peer has, and returns the failures by collection name. */
-  Map<String, String> adopt() throws InterruptedException {
-    Map<String, String> failures = new HashMap<>();
+  CompletionStage<Map<String, String>> adopt() {
+    CompletionStage<Map<String, String>> last = CompletableFuture.completedFuture(new HashMap<>());
     for (String name : context.settings().collections()) {
-      try {
-        state
-            .signal
-            .join(context.services().pullType(peer, name, this::mayMove))
-            .collections()
-            .forEach(this::log);
-      } catch (DefraException failure) {
-        if (!context.services().host().isConnected(peer)) {
-          throw failure;
-        }
-        if (failure.code() != ErrorCode.COLLECTION_NOT_FOUND) {
-          failures.put(name, failure.getMessage());
-        }
-      }
+      last = last.thenComposeAsync(failures -> adopt(name, failures), steps);
     }
-    return failures;
+    return last;
+  }
+
+  private CompletionStage<Map<String, String>> adopt(String name, Map<String, String> failures) {
+    return context
+        .services()
+        .pullType(peer, name, this::mayMove)
+        .handle(
+            (result, thrown) -> {
+              Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+              if (cause == null) {
+                result.collections().forEach(this::log);
+              } else if (!(cause instanceof DefraException failure)
+                  || !context.links().host().isConnected(peer)) {
+                throw new CompletionException(cause);
+              } else if (failure.code() != ErrorCode.COLLECTION_NOT_FOUND) {
+                failures.put(name, failure.getMessage());
+              }
+              return failures;
+            });
   }
 
   /**

@@ -1,163 +1,122 @@
 package io.defradb.replication.sync;
 
-import io.defradb.db.Transaction;
-import io.defradb.document.DocId;
+import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.libp2p.host.Connection;
-import io.defradb.libp2p.peer.PeerId;
-import io.defradb.multiformats.Bytes;
-import io.defradb.replication.Sharing;
-import io.defradb.replication.digest.ChainHeads;
-import io.defradb.replication.pull.PullClient;
+import io.defradb.replication.follow.FollowedCollection;
+import io.defradb.replication.follow.FollowerListener;
+import io.defradb.replication.follow.LogFollower;
+import io.defradb.replication.follow.TaskScope;
 import io.defradb.replication.pull.PullPage;
-import io.defradb.replication.pull.PullRequest;
-import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
-/** Follows the changes of a peer that serves the pull protocol. */
-final class PullSession implements Session {
+/**
+ * Syncs with a peer that serves the pull protocol. A {@link LogFollower} does the work, and the
+ * link's thread passes the requested rounds to it.
+ */
+final class PullSession implements Session, FollowerListener {
+  /**
+   * Only a position shows that the peer has lost pushes, so the position follows the pushes
+   * closely.
+   */
+  private static final LogFollower.Polling POLLING =
+      new LogFollower.Polling(Duration.ofSeconds(50), false);
+
   private final SyncContext context;
   private final LinkState state;
   private final PeerRole role;
-  private final PeerId peer;
-  private final PullClient client;
-  private final IncomingDocuments incoming;
-  private final RetryTimer retries = new RetryTimer();
-  private Map<String, String> typeFailures = Map.of();
-  private Bytes position;
-  private long lastRound;
-  private boolean isCaughtUp;
-
-  /** Whether the types are to be compared, and failed documents fetched, when the timer is due. */
-  private boolean isRetryNeeded = true;
+  private final Connection connection;
+  private final CompletableFuture<Boolean> failure = new CompletableFuture<>();
+  private final TaskScope scope;
+  private final LogFollower follower;
+  private volatile Map<String, String> typeFailures = Map.of();
 
   PullSession(SyncContext context, LinkState state, PeerRole role, Connection connection) {
     this.context = context;
     this.state = state;
     this.role = role;
-    this.peer = connection.remotePeer();
-    this.client = new PullClient(connection);
-    this.incoming = new IncomingDocuments(context, state, peer);
-    this.position = context.store().position(peer);
+    this.connection = connection;
+    this.scope =
+        new TaskScope(
+            state.tasks,
+            cause -> {
+              failure.completeExceptionally(cause);
+              state.signal.raise();
+            });
+    this.follower =
+        new LogFollower(context.links(), scope, connection, POLLING, state.problems, this);
   }
 
   @Override
   public void step() throws InterruptedException {
     long round = state.requestedRound();
-    boolean isRetry = isRetryNeeded && (round > lastRound || retries.left().isZero());
-    boolean mayWait = isCaughtUp && !isRetry && round == lastRound;
-    lastRound = round;
-    isCaughtUp = false;
-    if (isRetry) {
-      typeFailures = role.updateTypes(state);
-      incoming.retry();
-      retries.backOff();
-    }
-    if (incoming.isFull()) {
-      state.pause(round, retries.left(), () -> !client.connection().isOpen());
-      return;
-    }
-    List<CollectionVersion> collections = context.collections();
-    PullPage page =
-        state
-            .signal
-            .joinUnless(
-                request(collections, mayWait), () -> mayWait && state.requestedRound() > round)
-            .orElse(null);
-    if (page == null) {
-      return;
-    }
-    if (page.start() != PullPage.Start.RESUMED && !isRetry) {
-      typeFailures = role.updateTypes(state);
-      if (!context.collections().equals(collections)) {
-        return;
-      }
-    }
-    apply(collections, page);
-    publish(collections, page);
-    if (isCaughtUp) {
-      state.complete(round);
+    scope.execute(() -> follower.wake(round));
+    state.pause(round, Signal.NO_TIMEOUT, () -> failure.isDone() || !connection.isOpen());
+    if (failure.isDone()) {
+      state.signal.join(failure);
     }
   }
 
-  private CompletionStage<PullPage> request(List<CollectionVersion> collections, boolean mayWait) {
-    Duration wait = isRetryNeeded ? retries.left() : PullRequest.WAIT_MAX;
-    List<PullRequest.Selection> selections =
-        collections.stream()
-            .map(next -> new PullRequest.Selection(next.collectionId(), context.pullFilter(next)))
-            .toList();
-    return client.changes(
-        new PullRequest.Changes(selections, position, mayWait ? wait : Duration.ZERO));
+  @Override
+  public void end() throws InterruptedException {
+    state.signal.join(
+        CompletableFuture.supplyAsync(
+            () -> {
+              scope.close();
+              return true;
+            },
+            state.tasks));
   }
 
-  private void apply(List<CollectionVersion> collections, PullPage page)
-      throws InterruptedException {
+  @Override
+  public List<FollowedCollection> collections() {
+    return context.collections().stream()
+        .map(collection -> new FollowedCollection(collection, context.pullFilter(collection)))
+        .toList();
+  }
+
+  @Override
+  public CompletionStage<?> updateTypes() {
+    return role.updateTypes(scope).thenApply(failures -> typeFailures = failures);
+  }
+
+  @Override
+  public void listed(List<FollowedCollection> collections, PullPage page) {
     if (page.start() == PullPage.Start.NEW_LOG) {
-      context.services().replicators().pushAgain(peer);
+      context.links().replicators().pushAgain(connection.remotePeer());
     }
     role.push(
         IntStream.range(0, collections.size())
             .filter(i -> page.parts().get(i).isAccepted())
-            .mapToObj(collections::get)
+            .mapToObj(i -> collections.get(i).version())
             .filter(context::isPushed)
             .toList());
-    for (int i = 0; i < collections.size(); i++) {
-      CollectionVersion collection = collections.get(i);
-      PullPage.Part part = page.parts().get(i);
-      if (part.isListed()
-          && page.start() != PullPage.Start.RESUMED
-          && !context.pullFilter(collection).equals(Sharing.UNFILTERED)) {
-        refresh(collection);
-      }
-      incoming.fetch(collection, wanted(collection, part));
-    }
-    position = page.position();
-    isCaughtUp = !page.isMore();
-    if (!incoming.hasFailures()) { // otherwise the next session has them listed again
-      context.store().setPosition(peer, position);
-    }
   }
 
-  /** Updates the local documents, because a new list omits those that have ceased to match. */
-  private void refresh(CollectionVersion collection) throws InterruptedException {
-    var documents = new LocalDocuments(context, collection);
-    for (List<DocId> page = documents.next(); !page.isEmpty(); page = documents.next()) {
-      incoming.fetch(
-          collection,
-          state.signal.join(client.heads(new PullRequest.Heads(collection.collectionId(), page))));
-    }
+  @Override
+  public void receiving() {
+    state.publishReceiving();
   }
 
-  private List<ChainHeads> wanted(CollectionVersion collection, PullPage.Part part) {
-    List<ChainHeads> wanted = new ArrayList<>(part.matching());
-    try (Transaction transaction = context.database().begin(true)) {
-      part.others().stream()
-          .filter(
-              chain ->
-                  transaction.commits().tip(collection, chain.docId()).isPresent()
-                      || incoming.hasFailed(collection, chain.docId()))
-          .forEach(wanted::add);
-    }
-    return wanted;
-  }
-
-  private void publish(List<CollectionVersion> collections, PullPage page) {
+  @Override
+  public boolean applied(
+      List<FollowedCollection> collections, PullPage page, List<SyncProblem> failures, long round) {
     var findings = new Findings(context, state, typeFailures, role.isNamed());
     findings.checkLocal();
     for (int i = 0; i < collections.size(); i++) {
-      findings.checkPeer(collections.get(i), page.parts().get(i));
+      findings.checkPeer(collections.get(i).version(), page.parts().get(i));
     }
-    findings.problems.addAll(incoming.problems());
-    isRetryNeeded = !findings.problems.isEmpty() || !typeFailures.isEmpty();
-    if (!isRetryNeeded) {
-      retries.reset();
-    }
+    findings.problems.addAll(failures);
     state.publish(
-        new LinkState.Report(true, isCaughtUp, findings.problems, findings.warnings, Set.of()));
+        new LinkState.Report(true, !page.isMore(), findings.problems, findings.warnings, Set.of()));
+    if (!page.isMore()) {
+      state.complete(round);
+    }
+    return !findings.problems.isEmpty() || !typeFailures.isEmpty();
   }
 }

@@ -50,12 +50,12 @@ final class RunningSync implements Sync {
 
   @Override
   public String peerId() {
-    return context.services().host().id().toString();
+    return context.links().host().id().toString();
   }
 
   @Override
   public List<String> addresses() {
-    Host host = context.services().host();
+    Host host = context.links().host();
     return host.addresses().stream().map(address -> host.id().in(address).toString()).toList();
   }
 
@@ -65,7 +65,7 @@ final class RunningSync implements Sync {
     try {
       return context
           .changes()
-          .join(context.services().reports().digest(List.of(collection)))
+          .join(context.links().reports().digest(List.of(collection)))
           .get(0)
           .digest();
     } catch (InterruptedException interrupted) {

@@ -7,4 +7,7 @@ interface Session {
    * after a failure.
    */
   void step() throws InterruptedException;
+
+  /** Waits until the session has stopped its work in the background. */
+  default void end() throws InterruptedException {}
 }

@@ -2,7 +2,6 @@ package io.defradb.replication.sync;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -15,6 +14,8 @@ import java.util.function.BooleanSupplier;
  * would close the files that they write. Thread-safe.
  */
 final class Signal {
+  static final Duration NO_TIMEOUT = ChronoUnit.FOREVER.getDuration();
+
   private long count;
   private boolean isClosed;
 
@@ -56,17 +57,11 @@ final class Signal {
 
   /** Returns the result of an operation that has a timeout of its own, or throws its failure. */
   <T> T join(CompletionStage<T> operation) throws InterruptedException {
-    return joinUnless(operation, () -> false).orElseThrow();
-  }
-
-  /** Waits like {@link #join}, but returns nothing as soon as the operation is obsolete. */
-  <T> Optional<T> joinUnless(CompletionStage<T> operation, BooleanSupplier isObsolete)
-      throws InterruptedException {
     CompletableFuture<T> result = operation.toCompletableFuture();
     var unused = result.whenComplete((value, failure) -> raise());
-    await(() -> result.isDone() || isObsolete.getAsBoolean(), ChronoUnit.FOREVER.getDuration());
+    await(result::isDone, NO_TIMEOUT);
     try {
-      return result.isDone() ? Optional.of(result.join()) : Optional.empty();
+      return result.join();
     } catch (CompletionException failure) {
       throw failure.getCause() instanceof RuntimeException cause ? cause : failure;
     }

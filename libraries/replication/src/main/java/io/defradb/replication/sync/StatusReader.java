@@ -43,11 +43,11 @@ final class StatusReader {
       PeerId peer = link.role.id();
       if (peer != null && link.isConnected()) {
         peers.add(peer.toString());
-        for (Problem problem : context.services().pushProblems(peer)) {
+        for (Problem problem : context.links().pushProblems(peer)) {
           if (problem.cause().effect() == Problem.Effect.WARNING) {
-            warnings.add(link.state.problem(problem));
+            warnings.add(link.state.problems.of(problem));
           } else if (!backlog.isEmpty() && problem.cause() != Problem.Cause.UNREACHABLE) {
-            problems.add(link.state.problem(problem));
+            problems.add(link.state.problems.of(problem));
           }
         }
       }

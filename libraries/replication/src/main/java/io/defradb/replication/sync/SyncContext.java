@@ -6,6 +6,7 @@ import io.defradb.embedded.sync.SyncSettings;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.replicator.Backlog;
 import io.defradb.replication.service.DeviceServices;
+import io.defradb.replication.service.LinkServices;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.function.Function;
@@ -22,6 +23,10 @@ record SyncContext(
     DeviceServices services,
     SyncStore store,
     Signal changes) {
+  LinkServices links() {
+    return services.links();
+  }
+
   <T> T read(Function<Transaction, T> reader) {
     try (Transaction transaction = database.begin(true)) {
       return reader.apply(transaction);
@@ -47,6 +52,6 @@ record SyncContext(
   }
 
   Backlog backlog(Transaction transaction, @Nullable PeerId peer) {
-    return new Backlog(transaction, peer, settings.pushed(), services.filters());
+    return new Backlog(transaction, peer, settings.pushed(), links().filters());
   }
 }

@@ -12,6 +12,7 @@ import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.pushlog.BundledBlocks;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.schema.CollectionVersion;
@@ -28,7 +29,8 @@ import org.slf4j.Logger;
 /**
  * Publishes this node's new commits to subscribing peers on the pub/sub topics of their document
  * and collection. It reads the log, so only stored commits are announced; those of other nodes are
- * not repeated. Best effort: commits made while no peer is connected are skipped.
+ * not repeated. Best effort: commits made while no peer is connected are skipped. While rights are
+ * enforced, {@link DirectAnnouncements} takes the place of gossip.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // announcements are best effort
 public final class CommitAnnouncer implements AutoCloseable {
@@ -44,6 +46,7 @@ public final class CommitAnnouncer implements AutoCloseable {
   private final Executor workers;
   private final ConnectedSubscribers connectedSubscribers;
   private final SubscriberNotifier subscriberNotifier;
+  private final DirectAnnouncements direct;
   private final EventLoop loop;
   private final AnnouncementThrottle throttle = new AnnouncementThrottle();
   private final EventBus.Subscription subscription;
@@ -80,6 +83,7 @@ public final class CommitAnnouncer implements AutoCloseable {
     this.workers = workers;
     this.loop = loop;
     this.connectedSubscribers = connectedSubscribers;
+    this.direct = new DirectAnnouncements(database, topics, self, connectedSubscribers, workers);
     this.subscriberNotifier = new SubscriberNotifier(topics, connectedSubscribers, loop);
     try (Transaction transaction = database.begin(true)) {
       this.seen = transaction.log().newestSeq();
@@ -138,13 +142,18 @@ public final class CommitAnnouncer implements AutoCloseable {
 
   private void run() {
     List<Announcement> batch = new ArrayList<>();
-    boolean isRead = read(batch);
+    List<DirectAnnouncements.Change> changes = new ArrayList<>();
+    boolean isRead = read(batch, changes);
+    if (connectedSubscribers.scopes().isEnforced()) {
+      batch.clear();
+    }
     var published = new CompletableFuture<?>[batch.size()];
     for (int i = 0; i < published.length; i++) {
       Announcement one = batch.get(i);
       published[i] = topics.publish(one.id, one.message, one.isRecipient).toCompletableFuture();
     }
-    CompletableFuture.allOf(published)
+    CompletableFuture<Void> all = CompletableFuture.allOf(published);
+    (changes.isEmpty() ? all : all.thenCompose(done -> direct.announce(changes)))
         .whenComplete(
             (done, failure) -> {
               isRunning.set(false);
@@ -157,12 +166,12 @@ public final class CommitAnnouncer implements AutoCloseable {
   }
 
   /** Collects the commits to announce and returns whether they could be read. */
-  private boolean read(List<Announcement> batch) {
+  private boolean read(List<Announcement> batch, List<DirectAnnouncements.Change> changes) {
     try {
       if (isDue.getAndSet(false)) {
         throttle.takeDue(loop.nanoTime()).forEach(log -> announceHeldBack(log, batch));
       }
-      readLog(batch);
+      readLog(batch, changes);
       awaitDue();
       return true;
     } catch (RuntimeException failure) {
@@ -171,7 +180,7 @@ public final class CommitAnnouncer implements AutoCloseable {
     }
   }
 
-  private void readLog(List<Announcement> batch) {
+  private void readLog(List<Announcement> batch, List<DirectAnnouncements.Change> changes) {
     if (skipUnheard()) {
       return;
     }
@@ -183,7 +192,12 @@ public final class CommitAnnouncer implements AutoCloseable {
           break;
         }
         seen = entry.seq(); // even if it cannot be announced
-        announce(transaction, entry, batch);
+        if (connectedSubscribers.scopes().isEnforced()) {
+          changes.add(
+              new DirectAnnouncements.Change(LoggedCollection.id(transaction, entry), entry));
+        } else {
+          announce(transaction, entry, batch);
+        }
       }
     }
   }
@@ -254,7 +268,7 @@ public final class CommitAnnouncer implements AutoCloseable {
   }
 
   /** Returns the commit to announce, or the heads of a document to which an actor gained access. */
-  private static List<Cid> commitsOf(LogEntry entry) {
+  static List<Cid> commitsOf(LogEntry entry) {
     Cid cid = entry.cid();
     return switch (entry.kind()) {
       case DOCUMENT, COLLECTION -> cid == null ? List.of() : List.of(cid);

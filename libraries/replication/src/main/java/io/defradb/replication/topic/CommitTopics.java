@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -34,7 +35,7 @@ public final class CommitTopics {
   }
 
   /** Returns the topic of a collection or document in this node's subnet. */
-  String topic(String id) {
+  public String topic(String id) {
     return subnet.isEmpty() ? id : subnet + "/" + id;
   }
 
@@ -64,6 +65,25 @@ public final class CommitTopics {
         .thenCombine(subscribersOf(log.collectionId()), CommitTopics::union);
   }
 
+  /** Returns a snapshot of the subscribers of some collections and documents, by their ID. */
+  CompletionStage<Function<String, Set<PeerId>>> subscribers(Set<String> ids) {
+    Set<String> names = new HashSet<>(ids);
+    ids.forEach(id -> names.add(topic(id)));
+    return topics
+        .subscribers(names)
+        .thenApply(
+            found ->
+                id -> {
+                  Set<PeerId> own = found.getOrDefault(topic(id), Set.of());
+                  if (subnet.isEmpty()) {
+                    return own;
+                  }
+                  Set<PeerId> others = new HashSet<>(found.getOrDefault(id, Set.of()));
+                  others.removeIf(knowsSubnets);
+                  return union(own, others);
+                });
+  }
+
   /** Returns to which of the given collections and documents a connected peer subscribes. */
   public CompletionStage<Set<String>> subscriptions(PeerId peer, Collection<String> ids) {
     CompletionStage<Set<String>> subscriptions = CompletableFuture.completedFuture(new HashSet<>());
@@ -82,18 +102,7 @@ public final class CommitTopics {
   }
 
   private CompletionStage<Set<PeerId>> subscribersOf(String id) {
-    CompletionStage<Set<PeerId>> own = topics.peers(topic(id));
-    return subnet.isEmpty()
-        ? own
-        : topics
-            .peers(id)
-            .thenApply(
-                peers -> {
-                  Set<PeerId> others = new HashSet<>(peers);
-                  others.removeIf(knowsSubnets);
-                  return others;
-                })
-            .thenCombine(own, CommitTopics::union);
+    return subscribers(Set.of(id)).thenApply(found -> found.apply(id));
   }
 
   private static Set<PeerId> union(Set<PeerId> some, Set<PeerId> others) {

@@ -3,6 +3,7 @@ package io.defradb.replication.topic;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.pushlog.PushLog;
+import io.defradb.replication.scope.Scopes;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 
@@ -13,6 +14,11 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface ConnectedSubscribers {
   boolean isEmpty();
+
+  /** Returns what each peer may obtain. */
+  default Scopes scopes() {
+    return Scopes.ALL;
+  }
 
   /**
    * Returns whether any peer traverses the whole history at each commit and requests every block of

@@ -7,6 +7,7 @@ import io.defradb.libp2p.protocol.gossipsub.PubSub;
 import io.defradb.libp2p.protocol.gossipsub.TopicMessage;
 import io.defradb.libp2p.protocol.gossipsub.Validator;
 import io.defradb.multiformats.Bytes;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -163,6 +164,11 @@ public final class RequestReplyTopics implements AutoCloseable {
     return pubSub.peers(topic);
   }
 
+  /** See {@link PubSub#subscribers}. */
+  CompletionStage<Map<String, Set<PeerId>>> subscribers(Collection<String> topics) {
+    return pubSub.subscribers(topics);
+  }
+
   /** Returns the number of requests dropped because too many were being handled. */
   public long unanswered() {
     return unanswered.sum();
@@ -185,7 +191,11 @@ public final class RequestReplyTopics implements AutoCloseable {
                     ? new TopicResponse(id, "", data)
                     : new TopicResponse(id, text(failure), Bytes.EMPTY))
         .thenCompose(
-            response -> publish(responses(message.topic(), message.sender()), response.encode()));
+            response ->
+                publish(
+                    responses(message.topic(), message.sender()),
+                    response.encode(),
+                    message.sender()::equals));
   }
 
   /** Passes a message to its handler. Returns empty if too many are being handled. */

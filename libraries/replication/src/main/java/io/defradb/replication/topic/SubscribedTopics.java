@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -140,22 +141,31 @@ public final class SubscribedTopics {
       }
 
       @Override
+      public void addNewOnly(List<String> names) {
+        change(names, TopicStore.COLLECTIONS::putNewOnly)
+            .forEach(topic -> topics.join(topic, receiver));
+      }
+
+      @Override
       public void remove(List<String> names) {
         change(names, TopicStore.COLLECTIONS::remove).forEach(topics::leave);
       }
     };
   }
 
-  /** Returns the IDs of the subscribed collections. */
+  /** Returns the IDs of the subscribed collections whose missed changes are fetched. */
   public static Set<String> collectionIds(Transaction transaction) {
-    return Set.copyOf(TopicStore.COLLECTIONS.list(transaction.local()));
+    LocalState local = transaction.local();
+    return TopicStore.COLLECTIONS.list(local).stream()
+        .filter(id -> !TopicStore.COLLECTIONS.isNewOnly(local, id))
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   /** Returns the names of the topics to which this node subscribes now. Reads the store. */
   public Set<String> topicNames() {
     Set<String> names = new HashSet<>();
     try (Transaction transaction = database.begin(true)) {
-      collectionIds(transaction).forEach(id -> names.add(topics.topic(id)));
+      TopicStore.COLLECTIONS.list(transaction.local()).forEach(id -> names.add(topics.topic(id)));
     }
     synchronized (documentTopics) {
       documentTopics.joined().forEach(id -> names.add(topics.topic(id)));

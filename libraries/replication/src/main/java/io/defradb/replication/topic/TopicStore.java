@@ -3,6 +3,7 @@ package io.defradb.replication.topic;
 import io.defradb.db.LocalState;
 import io.defradb.db.LocalState.Space;
 import io.defradb.multiformats.Bytes;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -10,7 +11,7 @@ import java.util.List;
  * peers, so that the subscriptions survive a restart.
  *
  * <pre>
- * 'c' | collection ID text -> 01
+ * 'c' | collection ID text -> 01, or 02 for new changes only
  * 'd' | DocID text         -> 01
  * </pre>
  */
@@ -19,6 +20,7 @@ enum TopicStore {
   DOCUMENTS('d');
 
   private static final byte[] SUBSCRIBED = {1};
+  private static final byte[] NEW_ONLY = {2};
 
   private final char kind;
 
@@ -28,6 +30,14 @@ enum TopicStore {
 
   void put(LocalState local, String id) {
     local.put(Space.SUBSCRIPTION, key(id), SUBSCRIBED.clone());
+  }
+
+  void putNewOnly(LocalState local, String id) {
+    local.put(Space.SUBSCRIPTION, key(id), NEW_ONLY.clone());
+  }
+
+  boolean isNewOnly(LocalState local, String id) {
+    return Arrays.equals(local.get(Space.SUBSCRIPTION, key(id)), NEW_ONLY);
   }
 
   void remove(LocalState local, String id) {

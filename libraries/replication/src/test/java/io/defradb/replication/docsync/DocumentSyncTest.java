@@ -15,9 +15,9 @@ import io.defradb.libp2p.protocol.gossipsub.GossipSettings;
 import io.defradb.libp2p.protocol.gossipsub.GossipSub;
 import io.defradb.libp2p.protocol.identify.Identify;
 import io.defradb.libp2p.testing.MemoryHosts;
-import io.defradb.replication.Sharing;
 import io.defradb.replication.access.AccessCheckedHeads;
 import io.defradb.replication.pushlog.HeadFetcher;
+import io.defradb.replication.scope.Scopes;
 import io.defradb.replication.topic.RequestReplyTopics;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,7 +48,7 @@ class DocumentSyncTest {
               replica.database(),
               new AccessCheckedHeads(
                   replica.database(),
-                  Sharing.ALL,
+                  Scopes.ALL,
                   peer -> CompletableFuture.completedFuture(Principal.ANONYMOUS),
                   Runnable::run),
               new RequestReplyTopics(pubSub, host.id(), Runnable::run),

@@ -13,9 +13,9 @@ import io.defradb.libp2p.protocol.gossipsub.GossipSub;
 import io.defradb.libp2p.protocol.identify.Identify;
 import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.multiformats.Cid;
-import io.defradb.replication.Sharing;
 import io.defradb.replication.access.AccessCheckedHeads;
 import io.defradb.replication.pushlog.HeadFetcher;
+import io.defradb.replication.scope.Scopes;
 import io.defradb.replication.topic.RequestReplyTopics;
 import io.defradb.storage.memory.MemoryStore;
 import java.time.Duration;
@@ -67,7 +67,7 @@ class PeerHeadsTest {
     var reportedHeads =
         new AccessCheckedHeads(
             replica.database(),
-            Sharing.ALL,
+            Scopes.ALL,
             peer -> CompletableFuture.completedFuture(known),
             Runnable::run);
     new DocumentSync(

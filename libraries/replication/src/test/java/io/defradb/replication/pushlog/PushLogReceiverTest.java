@@ -236,6 +236,7 @@ class PushLogReceiverTest {
     var b = node("b", SDL);
     Bytes other = Bytes.hex("a16161f6");
     Bytes message = Bytes.hex("0504a16161f6"); // five bytes: a block of four
+    a.host().removeHandler(SubDags.PACKED_PROTOCOL);
     a.host()
         .handle(
             List.of(SubDags.PROTOCOL),
@@ -260,7 +261,9 @@ class PushLogReceiverTest {
     var a = node("a", SDL);
     var b = node("b", SDL);
     List<String> requests = new ArrayList<>();
-    a.host().handle(List.of(SubDags.PROTOCOL), stream -> stream.read(new Asked(stream, requests)));
+    a.host()
+        .handle(
+            List.of(SubDags.PACKED_PROTOCOL), stream -> stream.read(new Asked(stream, requests)));
     a.connect(b);
     DocId docId =
         a.replica().create("User", "{\"name\":\"0\"}", new EncryptionChoice(true, Set.of()));

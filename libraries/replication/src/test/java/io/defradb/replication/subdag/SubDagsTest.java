@@ -18,6 +18,7 @@ import io.defradb.multiformats.Cid;
 import io.defradb.replication.access.AccessCheckedBlocks;
 import io.defradb.replication.access.PeerIdentities;
 import io.defradb.replication.rpc.RpcClient;
+import io.defradb.replication.scope.Scopes;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -51,7 +52,9 @@ class SubDagsTest {
     var identities =
         new PeerIdentities(new RpcClient(server), server.id(), null, InstantSource.system());
     var unused =
-        new SubDags(server, new AccessCheckedBlocks(replica.database(), identities, server.loop()));
+        new SubDags(
+            server,
+            new AccessCheckedBlocks(replica.database(), Scopes.ALL, identities, server.loop()));
     var subDags =
         new SubDags(requester, (peer, cids, max) -> CompletableFuture.completedFuture(List.of()));
     connectHosts();

@@ -26,6 +26,7 @@ import io.defradb.replication.replicator.PushTarget;
 import io.defradb.replication.replicator.Replicators;
 import io.defradb.replication.rpc.RpcClient;
 import io.defradb.replication.rpc.RpcServer;
+import io.defradb.replication.scope.Scopes;
 import io.defradb.replication.subdag.SubDags;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -80,7 +81,7 @@ public final class MemoryNode {
     merges = new MergeQueue(replica.database(), workers, InstantSource.system(), 10_000);
     var client = new RpcClient(host);
     var identities = new PeerIdentities(client, host.id(), null, InstantSource.system());
-    var blocks = new AccessCheckedBlocks(replica.database(), identities, workers);
+    var blocks = new AccessCheckedBlocks(replica.database(), Scopes.ALL, identities, workers);
     var exchange = new Bitswap(host, blocks, BitswapSettings.DEFAULT);
     subDags = new SubDags(host, blocks);
     receiver =

@@ -7,8 +7,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -18,6 +22,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class CountingRelay implements AutoCloseable {
   private static final int BUFFER_BYTES = 1 << 16;
+  private static final int DELAYED_MAX = 4096;
   private static final long RECONNECTION_MINUTES_MAX = 2;
 
   private final ServerSocket server;
@@ -26,6 +31,10 @@ final class CountingRelay implements AutoCloseable {
   private boolean isOpen;
   private long bytes;
   private long begin;
+  private volatile long delayNanos;
+
+  /** Data on its way. No data marks the end. */
+  private record Delayed(byte[] data, long dueNanos) {}
 
   /** Listens on any free port. */
   CountingRelay(InetSocketAddress target) throws IOException {
@@ -58,6 +67,11 @@ final class CountingRelay implements AutoCloseable {
   /** Returns the number of bytes since the last interruption. */
   synchronized long bytes() {
     return bytes;
+  }
+
+  /** Delays each direction by half of a round trip time. */
+  void setRoundTrip(Duration roundTrip) {
+    delayNanos = roundTrip.toNanos() / 2;
   }
 
   /** Waits for the first connection after an interruption and returns its {@code nanoTime}. */
@@ -97,15 +111,29 @@ final class CountingRelay implements AutoCloseable {
     bytes += more;
   }
 
-  private void forward(Socket from, Socket to) throws IOException {
-    try (from;
-        to;
-        InputStream in = from.getInputStream();
-        OutputStream out = to.getOutputStream()) {
+  private void forward(Socket from, Socket to) throws IOException, InterruptedException {
+    BlockingQueue<Delayed> queue = new ArrayBlockingQueue<>(DELAYED_MAX);
+    start(() -> write(queue, from, to));
+    try {
+      InputStream in = from.getInputStream();
       byte[] buffer = new byte[BUFFER_BYTES];
       for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
         count(count);
-        out.write(buffer, 0, count);
+        queue.put(new Delayed(Arrays.copyOf(buffer, count), System.nanoTime() + delayNanos));
+      }
+    } finally {
+      queue.put(new Delayed(new byte[0], 0));
+    }
+  }
+
+  private static void write(BlockingQueue<Delayed> queue, Socket from, Socket to)
+      throws IOException, InterruptedException {
+    try (from;
+        to;
+        OutputStream out = to.getOutputStream()) {
+      for (Delayed next = queue.take(); next.data.length > 0; next = queue.take()) {
+        TimeUnit.NANOSECONDS.sleep(next.dueNanos - System.nanoTime());
+        out.write(next.data);
       }
     }
   }

@@ -49,8 +49,8 @@ final class ExtraNode implements AutoCloseable {
   }
 
   /** Starts a node that other nodes can reach. */
-  static ExtraNode startPeer(TestCluster testCluster) throws Exception {
-    var node = new ExtraNode(testCluster, Map.of(), true);
+  static ExtraNode startPeer(TestCluster testCluster, String... options) throws Exception {
+    var node = new ExtraNode(testCluster, Map.of(), true, options);
     node.start();
     return node;
   }

@@ -39,8 +39,8 @@ import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
 /**
- * Runs the services of {@code docker-compose.yml} without containers: the script that connects its
- * nodes, its connectors and its worker's agent. Every metric in alerts and dashboard must be
+ * Runs the services of {@code docker-compose.yml} without containers: the script that creates its
+ * fleet, its connectors and its worker's agent. Every metric in alerts and dashboard must be
  * exported by one of them.
  */
 @Tag("slow")
@@ -48,7 +48,24 @@ class MonitoringSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final Pattern NAME = Pattern.compile("[a-zA-Z_:][a-zA-Z0-9_:]*");
   private static final Set<String> PROMQL =
-      Set.of("rate", "increase", "sum", "by", "and", "instance", "m");
+      Set.of(
+          "rate",
+          "increase",
+          "sum",
+          "by",
+          "and",
+          "instance",
+          "m",
+          "time",
+          "max",
+          "min",
+          "count",
+          "count_values",
+          "topk",
+          "bottomk",
+          "member",
+          "state",
+          "version");
   private static final int AIRPORTS = 20;
 
   private final HttpClient http = HttpClient.newHttpClient();
@@ -69,8 +86,8 @@ class MonitoringSystemTest {
             + port
             + ":"
             + home.resolve("config/monitoring/jmx-connect.yml");
-    try (ExtraNode edge = ExtraNode.startPeer(testCluster);
-        ExtraNode hub = ExtraNode.startPeer(testCluster);
+    try (ExtraNode hub = ExtraNode.startPeer(testCluster);
+        ExtraNode edge = ExtraNode.startPeer(testCluster, "--secret-file", invite(home, hub));
         Topic airports = Topic.create(testCluster, TestCluster.fresh("airports"), 1);
         StandaloneWorker worker =
             StandaloneWorker.start(
@@ -83,8 +100,7 @@ class MonitoringSystemTest {
                 "-Djava.rmi.server.hostname=127.0.0.1",
                 "-Dcom.sun.management.jmxremote.authenticate=false",
                 "-Dcom.sun.management.jmxremote.ssl=false")) {
-      join(home, edge, hub);
-      join(home, edge, hub);
+      invite(home, hub);
       String prefix = TestCluster.fresh("watched");
       addConnectors(home, worker.connect(), edge, hub, airports, prefix);
       for (int i = 0; i < AIRPORTS; i++) {
@@ -148,20 +164,26 @@ class MonitoringSystemTest {
     }
   }
 
-  /** Runs the script of the compose file with this checkout's command line. */
-  private void join(Path home, ExtraNode edge, ExtraNode hub) throws Exception {
+  /** Runs the script of the compose file, and returns the edge's secret file. */
+  private String invite(Path home, ExtraNode hub) throws Exception {
+    Path fleet =
+        Files.writeString(
+            folder.resolve("fleet.yaml"),
+            Files.readString(home.resolve("config/fleet.yaml"))
+                .replace("/dns4/hub/tcp/9171", hub.peerAddress())
+                .replace("    addresses: [/dns4/hub-b/tcp/9171]\n", ""));
     var script =
-        new ProcessBuilder("sh", home.resolve("config/docker/begin.sh").toString())
+        new ProcessBuilder("sh", home.resolve("config/docker/begin.sh").toString(), "device:edge")
             .redirectErrorStream(true)
             .redirectOutput(folder.resolve("join.log").toFile());
     script.environment().merge("PATH", home.resolve("bin") + ":", (path, bin) -> bin + path);
-    script.environment().put("EDGE", edge.url());
     script.environment().put("HUB", hub.url());
-    script.environment().put("HUB_PEER", hub.peerAddress());
-    script.environment().put("SCHEMA", home.resolve("config/airports.graphql").toString());
+    script.environment().put("FLEET", fleet.toString());
+    script.environment().put("INVITATIONS", folder.toString());
     Process running = script.start();
     assertThat(running.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
     assertThat(running.exitValue()).as(Files.readString(folder.resolve("join.log"))).isZero();
+    return folder.resolve("edge").toString();
   }
 
   private static void addConnectors(
@@ -194,7 +216,10 @@ class MonitoringSystemTest {
     Set<String> names = new TreeSet<>();
     for (String expression : expressions) {
       Set<String> found =
-          NAME.matcher(expression).results().map(MatchResult::group).collect(Collectors.toSet());
+          NAME.matcher(expression.replaceAll("\\{.*?}|\".*?\"", ""))
+              .results()
+              .map(MatchResult::group)
+              .collect(Collectors.toSet());
       found.removeAll(PROMQL);
       assertThat(found).as(expression).isNotEmpty();
       names.addAll(found);

@@ -79,6 +79,10 @@ final class OwnNode implements AutoCloseable {
     }
   }
 
+  void kill() throws InterruptedException {
+    process.kill();
+  }
+
   void stop() {
     process.close();
   }

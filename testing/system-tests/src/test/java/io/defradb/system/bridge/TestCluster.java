@@ -157,6 +157,17 @@ final class TestCluster {
     return name;
   }
 
+  /** Changes some settings of a running connector. */
+  void changeConnector(String name, Map<String, String> changed) throws Exception {
+    Map<String, String> config = new HashMap<>();
+    new ObjectMapper()
+        .readTree(connect.call("GET", "/connectors/" + name + "/config", ""))
+        .properties()
+        .forEach(setting -> config.put(setting.getKey(), setting.getValue().asText()));
+    config.putAll(changed);
+    connect.put(name, config);
+  }
+
   /** Returns the given fields of a collection's documents. */
   JsonNode documents(String collection, String fields) throws InterruptedException {
     return documents(node, collection, fields);

@@ -39,6 +39,26 @@ class ConsoleTest {
   private static final Path DRIVER = Path.of("/usr/bin/chromedriver");
   private static final Path PICTURES = Path.of("target/console");
   private static final String HOSTILE = "<img src=x onerror=\"document.title='caught'\">";
+  private static final String THOUSAND_MEMBERS =
+      """
+      const time = '2026-01-04T12:00:00Z';
+      const members = Array.from({length: 1000}, (none, index) => {
+        const n = index + 1;
+        const state = n === 500 ? 'failing' : n % 300 === 0 ? 'silent' : n % 250 === 247 ? 'lagging' : 'ok';
+        return {
+          name: `pump-${n}`, peerId: 'peer', role: 'device', group: 'main', state,
+          labels: {site: n % 2 ? 'south' : 'north'}, hub: n % 3 ? 'hub-a' : 'hub-b',
+          lastContact: state === 'silent' ? new Date(Date.parse(time) - n * 4e5).toISOString() : time,
+          report: {
+            version: '0.2.0', description: state === 'failing' ? 6 : 7,
+            descriptionError: state === 'failing' ? arguments[0] : '',
+            backlog: state === 'lagging' ? n * 3 : 0, backlogAgeSeconds: n, freeDiskBytes: n * 37e6,
+            rejectedCommits: 0, sentBytes: n * 91e3, receivedBytes: n * 7e3, problems: []}};
+      });
+      const fleet = {name: 'farm', self: 'hub-a', description: 7, rejectedConnections: 2, time, members};
+      window.there = fetch;
+      fetch = async () => new Response(JSON.stringify(fleet));
+      """;
 
   private Newcomer newcomer;
   private DefraClient node;
@@ -171,6 +191,56 @@ class ConsoleTest {
     see("button.main").click();
     eventually(() -> texts("h2").contains("Broken"));
     assertThat(see("#fault").isDisplayed()).isFalse();
+  }
+
+  @Test
+  void givenNoFleet_whenItsTabIsOpened_thenThePageSaysHowToGetOne() {
+    go("fleet");
+    eventually(() -> texts("main p").toString().contains("defradb fleet apply"));
+    assertThat(see("#fault").isDisplayed()).isFalse();
+  }
+
+  /** A script replaces the response, because a test cannot run so many nodes. */
+  @Test
+  void givenAThousandMembers_whenSearchedFilteredAndSorted_thenTheRightOnesComeFirst()
+      throws Exception {
+    browser.executeScript(THOUSAND_MEMBERS, HOSTILE);
+    try {
+      go("fleet");
+      eventually(() -> see("#range").getText().equals("1 to 100 of 1,000"));
+      assertThat(texts("button.count")).contains("1,000 members", "1 failing", "3 silent");
+      assertThat(firstMember()).isEqualTo("pump-500");
+      assertThat(see("td.problem").getText()).endsWith(HOSTILE);
+      assertThat(browser.findElements(By.cssSelector("main img"))).isEmpty();
+      picture("fleet");
+      setColorScheme("dark");
+      picture("fleet-dark");
+
+      see("#next").click();
+      assertThat(see("#range").getText()).isEqualTo("101 to 200 of 1,000");
+      WebElement backlog = browser.findElement(By.xpath("//th/button[.='backlog']"));
+      backlog.click();
+      backlog.click();
+      assertThat(firstMember()).isEqualTo("pump-997");
+      see("button[data-state=silent]").click();
+      assertThat(texts("tr.member td:first-child"))
+          .containsExactly("pump-300", "pump-600", "pump-900");
+      see("input[type=search]").sendKeys("SITE=north 90");
+      assertThat(texts("tr.member td:first-child")).containsExactly("pump-900");
+    } finally {
+      setColorScheme("");
+      browser.executeScript("fetch = window.there");
+    }
+  }
+
+  private String firstMember() {
+    return texts("tr.member:first-child td:first-child").get(0);
+  }
+
+  private void setColorScheme(String scheme) {
+    browser.executeCdpCommand(
+        "Emulation.setEmulatedMedia",
+        Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
   }
 
   @Test

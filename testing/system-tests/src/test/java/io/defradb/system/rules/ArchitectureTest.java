@@ -32,6 +32,7 @@ class ArchitectureTest {
           "cli",
           "node",
           "http",
+          "fleet",
           "replication",
           "embedded",
           "ddl",
@@ -126,6 +127,7 @@ class ArchitectureTest {
         "io.defradb.ddl..",
         "io.defradb.graphql.execution",
         "io.defradb.graphql.view",
+        "io.defradb.fleet.rollout",
         "io.defradb.replication.service");
   }
 
@@ -164,7 +166,7 @@ class ArchitectureTest {
   @Test
   void thePackagesInsideALayerHaveNoCycles() {
     for (String layer :
-        List.of("query", "db", "http", "graphql", "schema", "libp2p", "replication")) {
+        List.of("query", "db", "http", "graphql", "schema", "libp2p", "replication", "fleet")) {
       SlicesRuleDefinition.slices()
           .matching("io.defradb." + layer + ".(*)..")
           .should()

@@ -56,7 +56,7 @@ class ComposeCommandTest {
             "DEFRADB_VERSION", "0.2.0");
     assertThat(run(release, "config", "--format", "json")).as(output("errors")).isZero();
     JsonNode services = new ObjectMapper().readTree(output("output")).get("services");
-    for (String node : List.of("edge", "hub", "peers")) {
+    for (String node : List.of("edge", "edge-2", "edge-3", "hub", "hub-b", "fleet")) {
       assertThat(services.at("/" + node + "/image").asText())
           .isEqualTo("registry.example/team/defradb:0.2.0");
     }

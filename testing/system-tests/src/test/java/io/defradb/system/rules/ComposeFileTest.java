@@ -78,7 +78,10 @@ class ComposeFileTest {
         .containsOnlyKeys(
             "edge",
             "hub",
-            "peers",
+            "edge-2",
+            "edge-3",
+            "hub-b",
+            "fleet",
             "kafka",
             "connect",
             "connectors",
@@ -97,10 +100,27 @@ class ComposeFileTest {
                   assertThat(services).containsKey(name);
                   boolean isWaitedFor = map(condition).get("condition").equals("service_healthy");
                   assertThat(map(services.get(name)).containsKey("healthcheck"))
-                      .isEqualTo(isWaitedFor || name.equals("peers"));
+                      .isEqualTo(isWaitedFor || name.equals("fleet"));
                 });
       }
     }
+  }
+
+  @Test
+  void givenTheFleet_thenEveryOtherNodeIsInvitedAndReadsItsOwnToken() throws IOException {
+    JsonNode services = JSON.valueToTree(compose().get("services"));
+    List<String> invited = new ArrayList<>();
+    services.at("/fleet/command").forEach(it -> invited.add(it.asText().replaceFirst(".*:", "")));
+
+    assertThat(invited).containsExactlyInAnyOrder("hub-b", "edge", "edge-2", "edge-3");
+    for (String member : invited) {
+      assertThat(services.at("/" + member + "/environment/DEFRA_SECRETFILE").asText())
+          .isEqualTo(services.at("/fleet/environment/INVITATIONS").asText() + "/" + member);
+    }
+    assertThat(HOME.resolve("config/fleet.yaml"))
+        .content()
+        .contains("/dns4/hub/tcp/9171", "/dns4/hub-b/tcp/9171")
+        .contains(Files.readString(HOME.resolve("config/airports.graphql")).indent(2));
   }
 
   @Test
@@ -148,7 +168,7 @@ class ComposeFileTest {
         }
       }
     }
-    assertThat(map(compose.get("volumes")).keySet()).containsExactlyInAnyOrderElementsOf(used);
+    assertThat(map(compose.get("volumes")).keySet()).hasSameElementsAs(used);
   }
 
   @Test

@@ -14,9 +14,29 @@ import java.util.List;
  * @param edges number of nodes that replicate to the hub, 0 = a single node without peers
  * @param nodePort port of the first node; each following node has the next one
  * @param p2pPort port of the first node; each following node has the next one
+ * @param isFleet whether the nodes form a fleet, which has two hubs
  */
 public record ServerSettings(
-    Path home, Path folder, int edges, int nodePort, int kafkaPort, int connectPort, int p2pPort) {
+    Path home,
+    Path folder,
+    int edges,
+    int nodePort,
+    int kafkaPort,
+    int connectPort,
+    int p2pPort,
+    boolean isFleet) {
+
+  /** Creates the settings of nodes outside a fleet. */
+  public ServerSettings(
+      Path home,
+      Path folder,
+      int edges,
+      int nodePort,
+      int kafkaPort,
+      int connectPort,
+      int p2pPort) {
+    this(home, folder, edges, nodePort, kafkaPort, connectPort, p2pPort, false);
+  }
 
   /** Creates the settings of a single node. */
   public ServerSettings(Path home, Path folder, int nodePort, int kafkaPort, int connectPort) {
@@ -37,8 +57,15 @@ public record ServerSettings(
       String name = edges == 1 ? "edge" : "edge-" + (edge + 1);
       nodes.add(new LocalNode(name, nodePort + edge, p2pPort + edge));
     }
-    nodes.add(new LocalNode("hub", nodePort + edges, p2pPort + edges));
+    for (String hub : isFleet ? List.of("hub", "hub-b") : List.of("hub")) {
+      nodes.add(new LocalNode(hub, nodePort + nodes.size(), p2pPort + nodes.size()));
+    }
     return nodes;
+  }
+
+  /** Returns the nodes that the source may read. */
+  public List<LocalNode> hubNodes() {
+    return nodes().subList(edges, nodes().size());
   }
 
   /** Returns the node to which the sink writes. */

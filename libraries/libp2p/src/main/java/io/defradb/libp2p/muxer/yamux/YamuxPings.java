@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends periodic keep-alive pings on a yamux session, to detect a dead connection and to measure
- * the round-trip time. On a slow link the response may be queued behind other data, so any received
+ * Sends keep-alive pings on a silent yamux session, to detect a dead connection and to measure the
+ * round-trip time. On a slow link the response may be queued behind other data, so any received
  * data counts as a sign of life, also a part of an encrypted record. While this side sends, the
  * responses to {@link YamuxReceipts} arrive.
  */
@@ -29,11 +29,17 @@ final class YamuxPings {
   private boolean isResponsePending;
   private long roundTripNanos;
 
-  YamuxPings(YamuxSession session, EventLoop loop, TransferMeter meter, YamuxSettings settings) {
+  YamuxPings(
+      YamuxSession session,
+      EventLoop loop,
+      TransferMeter meter,
+      YamuxSettings settings,
+      boolean isDialer) {
     this.session = session;
     this.loop = loop;
     this.meter = meter;
-    this.interval = settings.pingInterval();
+    // The listener waits longer, so that the ping of the dialer serves both sides.
+    this.interval = settings.pingInterval().multipliedBy(isDialer ? 4 : 5).dividedBy(4);
     this.timeout = settings.pingLimit();
   }
 
@@ -50,9 +56,22 @@ final class YamuxPings {
     timer = loop.schedule(timeout, this::checkTimeout);
   }
 
-  private void checkTimeout() {
+  private Duration silence() {
     Duration sinceFrame = Duration.ofNanos(loop.nanoTime() - lastDataNanos);
-    Duration silence = Collections.min(List.of(sinceFrame, meter.sinceReceived()));
+    return Collections.min(List.of(sinceFrame, meter.sinceReceived()));
+  }
+
+  private void pingIfSilent() {
+    Duration silence = silence();
+    if (silence.compareTo(interval) < 0) {
+      timer = loop.schedule(interval.minus(silence), this::pingIfSilent);
+    } else {
+      sendPing();
+    }
+  }
+
+  private void checkTimeout() {
+    Duration silence = silence();
     if (silence.compareTo(timeout) < 0) {
       timer = loop.schedule(timeout.minus(silence), this::checkTimeout);
     } else {
@@ -74,7 +93,7 @@ final class YamuxPings {
     long elapsedNanos = Math.max(1, loop.nanoTime() - sentNanos);
     roundTripNanos = roundTripNanos == 0 ? elapsedNanos : (roundTripNanos + elapsedNanos) / 2;
     stop();
-    timer = loop.schedule(interval, this::sendPing);
+    timer = loop.schedule(interval, this::pingIfSilent);
   }
 
   long roundTripNanos() {

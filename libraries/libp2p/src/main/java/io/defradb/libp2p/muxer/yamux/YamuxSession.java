@@ -80,7 +80,7 @@ final class YamuxSession implements Muxer, PipeReader {
     this.isDialer = isDialer;
     this.nextId = isDialer ? 1 : 2;
     TransferMeter meter = pipe.meter();
-    this.pings = new YamuxPings(this, loop, meter, settings);
+    this.pings = new YamuxPings(this, loop, meter, settings, isDialer);
     this.receipts = new YamuxReceipts(loop, meter);
   }
 

@@ -12,7 +12,8 @@ import java.time.Duration;
  * @param bufferedBytesMax bytes of all streams that are unread, or retained by a reader until the
  *     rest of a message arrives
  * @param queuedBytesMax bytes of one stream that wait for the peer's receive window
- * @param pingInterval time between two pings; the first one is sent immediately
+ * @param pingInterval silence after which the dialer sends a ping; the first one is sent
+ *     immediately
  * @param pingLimit time within which a ping must be answered
  * @param hostBytesMax bytes buffered by all sessions of a host; above it, each session has only a
  *     small guaranteed share
@@ -39,7 +40,7 @@ public record YamuxSettings(
           4 << 20,
           16 << 20,
           4 << 20,
-          Duration.ofSeconds(30),
+          Duration.ofSeconds(60),
           Duration.ofSeconds(10),
           96 << 20,
           8192);

@@ -31,7 +31,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AddressCheckService {
   static final String PROTOCOL = "/libp2p/autonat/2/dial-request";
-  static final String DIAL_BACK_PROTOCOL = "/libp2p/autonat/2/dial-back";
+
+  /** The protocol by which a server confirms an address, under another peer ID than its own. */
+  public static final String DIAL_BACK_PROTOCOL = "/libp2p/autonat/2/dial-back";
 
   /** Data that a peer must send before an IP is dialled from which it is not connected. */
   static final int DATA_BYTES = 50_000;

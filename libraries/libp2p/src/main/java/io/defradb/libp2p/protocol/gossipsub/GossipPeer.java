@@ -11,6 +11,9 @@ import java.util.Set;
  * declined message IDs and per-heartbeat limits.
  */
 final class GossipPeer {
+  /** The topics to which this host subscribes at this peer only. */
+  private Set<String> privateTopics = Set.of();
+
   private final PeerId id;
   private GossipProtocol protocol;
   private final boolean isOutbound;
@@ -96,5 +99,13 @@ final class GossipPeer {
   @Override
   public String toString() {
     return id.toString();
+  }
+
+  Set<String> privateTopics() {
+    return privateTopics;
+  }
+
+  void setPrivateTopics(Set<String> topics) {
+    privateTopics = Set.copyOf(topics);
   }
 }

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -31,6 +32,7 @@ final class GossipRouter {
   private final Fanouts fanouts;
   private final Gossip gossip;
   private final Map<PeerId, GossipPeer> peers = new HashMap<>();
+  private BooleanSupplier isOneHop = () -> false;
 
   /** Creates a router. {@code clock} returns monotonic nanoseconds. */
   GossipRouter(
@@ -52,6 +54,11 @@ final class GossipRouter {
     this.meshes = new Meshes(settings, index, output, clock, random);
     this.fanouts = new Fanouts(settings, index, random);
     this.gossip = new Gossip(settings, index, meshes, seen, output, random);
+  }
+
+  /** See {@link GossipSub#limitToOneHop}. */
+  void limitToOneHop(BooleanSupplier condition) {
+    isOneHop = condition;
   }
 
   /** Adds a peer that supports the protocol and sends it all subscriptions. */
@@ -78,6 +85,8 @@ final class GossipRouter {
     if (peer != null) {
       meshes.forget(peer);
       announceAll(id);
+      peer.privateTopics()
+          .forEach(topic -> output.announce(id, new SubscriptionChange(topic, true)));
     }
   }
 
@@ -111,7 +120,27 @@ final class GossipRouter {
   }
 
   private void announce(SubscriptionChange change) {
-    peers.keySet().forEach(peer -> output.announce(peer, change));
+    for (GossipPeer peer : peers.values()) {
+      if (!peer.privateTopics().contains(change.topic())) {
+        output.announce(peer.id(), change);
+      }
+    }
+  }
+
+  /** See {@link PubSub#subscribeAt}. */
+  void subscribeAt(PeerId id, Set<String> topics) {
+    GossipPeer peer = peers.get(id);
+    if (peer == null) {
+      return;
+    }
+    Set<String> before = peer.privateTopics();
+    peer.setPrivateTopics(topics);
+    before.stream()
+        .filter(topic -> !topics.contains(topic) && !meshes.isJoined(topic))
+        .forEach(topic -> output.announce(id, new SubscriptionChange(topic, false)));
+    topics.stream()
+        .filter(topic -> !before.contains(topic))
+        .forEach(topic -> output.announce(id, new SubscriptionChange(topic, true)));
   }
 
   /** Handles the subscriptions and control messages of a frame. */
@@ -134,8 +163,10 @@ final class GossipRouter {
         output.meet(peer.id(), prune.peers());
       }
     }
-    gossip.offered(peer, control.ihave());
-    gossip.asked(peer, control.iwant());
+    if (!isOneHop.getAsBoolean()) {
+      gossip.offered(peer, control.ihave());
+      gossip.asked(peer, control.iwant());
+    }
   }
 
   private void subscriptionChanged(GossipPeer peer, SubscriptionChange change) {
@@ -157,6 +188,7 @@ final class GossipRouter {
     boolean isNew =
         meshes.isJoined(message.topic())
             && !message.from().equals(self.bytes())
+            && (!isOneHop.getAsBoolean() || message.from().equals(from.bytes()))
             && seen.add(id, clock.getAsLong());
     GossipPeer sender = peers.get(from);
     if (isNew && sender != null) {
@@ -167,6 +199,9 @@ final class GossipRouter {
 
   /** Forwards a message that passed validation. */
   void accepted(PeerId from, SignedMessage message) {
+    if (isOneHop.getAsBoolean()) {
+      return;
+    }
     Bytes id = message.id();
     gossip.remember(id, message);
     sendAll(targets(message.topic(), false), id, message, peers.get(from));
@@ -178,10 +213,13 @@ final class GossipRouter {
     seen.add(id, clock.getAsLong());
     Set<GossipPeer> others = new HashSet<>(index.peers(message.topic()));
     others.removeIf(peer -> isMeant.test(peer.id()));
-    if (others.isEmpty()) { // otherwise the next heartbeat would advertise it to the excluded peers
+    boolean isDirect = isOneHop.getAsBoolean();
+    // The next heartbeat advertises a remembered message to all subscribers.
+    if (others.isEmpty() && !isDirect) {
       gossip.remember(id, message);
     }
-    Set<GossipPeer> targets = new LinkedHashSet<>(targets(message.topic(), settings.isFlooding()));
+    Set<GossipPeer> targets =
+        new LinkedHashSet<>(targets(message.topic(), isDirect || settings.isFlooding()));
     targets.removeAll(others);
     return sendAll(targets, id, message, null);
   }

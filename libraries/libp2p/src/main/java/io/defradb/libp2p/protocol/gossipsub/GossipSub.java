@@ -11,12 +11,14 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.multiformats.Bytes;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -134,6 +136,37 @@ public final class GossipSub implements PubSub, AutoCloseable {
   @Override
   public CompletionStage<Set<PeerId>> peers(String topic) {
     return ask(() -> router.peers(topic));
+  }
+
+  /**
+   * Keeps messages between their author and its recipients while a condition holds. This host then
+   * forwards no message, ignores forwarded ones, and neither offers nor serves cached ones. The
+   * condition is tested on the host's event loop.
+   */
+  public void limitToOneHop(BooleanSupplier condition) {
+    loop.execute(() -> router.limitToOneHop(condition));
+  }
+
+  @Override
+  public CompletionStage<Map<String, Set<PeerId>>> subscribers(Collection<String> names) {
+    return ask(
+        () -> {
+          Map<String, Set<PeerId>> found = new HashMap<>();
+          for (String topic : names) {
+            Set<PeerId> peers = router.peers(topic);
+            if (!peers.isEmpty()) {
+              found.put(topic, peers);
+            }
+          }
+          return found;
+        });
+  }
+
+  @Override
+  public void subscribeAt(PeerId peer, Set<String> names) {
+    names.forEach(GossipSub::requireName);
+    Set<String> copy = Set.copyOf(names);
+    loop.execute(() -> decide(() -> router.subscribeAt(peer, copy)));
   }
 
   public GossipStats stats() {

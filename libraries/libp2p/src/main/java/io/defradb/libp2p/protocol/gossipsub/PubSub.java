@@ -2,7 +2,11 @@ package io.defradb.libp2p.protocol.gossipsub;
 
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
@@ -48,6 +52,31 @@ public interface PubSub {
 
   /** Returns a snapshot of the connected subscribers of the topic. */
   CompletionStage<Set<PeerId>> peers(String topic);
+
+  /** Returns the connected subscribers of several topics, without the topics that have none. */
+  default CompletionStage<Map<String, Set<PeerId>>> subscribers(Collection<String> topics) {
+    CompletionStage<Map<String, Set<PeerId>>> all =
+        CompletableFuture.completedFuture(new HashMap<>());
+    for (String topic : topics) {
+      all =
+          all.thenCombine(
+              peers(topic),
+              (found, peers) -> {
+                if (!peers.isEmpty()) {
+                  found.put(topic, peers);
+                }
+                return found;
+              });
+    }
+    return all;
+  }
+
+  /**
+   * Tells one connected peer, and no other, that this host is interested in exactly these further
+   * topics, until it disconnects. The topics are not joined, so the peer has to deliver their news
+   * by another protocol. By default it does nothing.
+   */
+  default void subscribeAt(PeerId peer, Set<String> topics) {}
 
   /** Registers a listener for new peers, called on the host's event loop. */
   void listen(NewPeerListener listener);

@@ -36,6 +36,10 @@ final class KadNetwork implements AutoCloseable {
   private static final Duration LOOKUP_LIMIT = Duration.ofMinutes(1);
 
   private static final int REFRESHED_BUCKETS_MAX = 9;
+
+  /** Intervals between the refreshes of a table with one peer, whose refresh found no other. */
+  private static final int LONE_INTERVALS = 18;
+
   private static final int KEY_TRIES_MAX = 4096;
   private static final Bytes MADE_UP = Bytes.hex("1220");
 
@@ -48,6 +52,7 @@ final class KadNetwork implements AutoCloseable {
   private final KadClient client;
   private final KadKey self;
   private int lookups;
+  private int loneIntervals;
   private boolean isRefreshPlanned;
   private boolean isClosed;
   private EventLoop.@Nullable Timer refresh;
@@ -94,7 +99,10 @@ final class KadNetwork implements AutoCloseable {
           loop.schedule(
               settings.refreshInterval(),
               () -> {
-                refresh();
+                loneIntervals = table.size() == 1 ? loneIntervals + 1 : 0;
+                if (loneIntervals == 0 || loneIntervals % LONE_INTERVALS == 1) {
+                  refresh();
+                }
                 planNextRefresh();
               });
     }

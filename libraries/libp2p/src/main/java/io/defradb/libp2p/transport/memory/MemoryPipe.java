@@ -94,6 +94,7 @@ final class MemoryPipe implements Pipe {
   public void write(byte[] array, int from, int length) {
     if (!isClosed) {
       unsent.write(array, from, length);
+      meter.count(length, 0);
     }
   }
 

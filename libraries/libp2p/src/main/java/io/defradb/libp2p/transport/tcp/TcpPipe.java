@@ -87,6 +87,7 @@ final class TcpPipe extends ChannelInboundHandlerAdapter implements Pipe {
       ByteBuf copy = channel.alloc().ioBuffer(length);
       copy.writeBytes(array, from, length);
       channel.write(copy);
+      meter.count(length, 0);
     }
   }
 

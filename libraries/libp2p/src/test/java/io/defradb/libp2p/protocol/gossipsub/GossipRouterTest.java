@@ -113,6 +113,27 @@ class GossipRouterTest {
   }
 
   @Test
+  void givenOneHop_whenMessagesPassOrAreRequested_thenOnlyAnOwnOneReachesItsRecipient() {
+    router.join("t");
+    PeerId author = add("author", GossipProtocol.MESHSUB_1_1);
+    PeerId other = add("other", GossipProtocol.MESHSUB_1_1);
+    var own = new MessageSigner(MemoryHosts.key("self"), 1);
+    SignedMessage cached = own.sign("t", Bytes.utf8("before"));
+    router.publish(cached, peer -> true);
+    router.limitToOneHop(() -> true);
+    output.words.clear();
+
+    assertThat(router.arrived(other, message(1))).isFalse();
+    assertThat(router.arrived(author, message(1))).isTrue();
+    router.accepted(author, message(1));
+    List<Bytes> ids = List.of(cached.id(), message(1).id());
+    router.received(other, rpc(new Control(List.of(), ids, List.of(), List.of(), List.of())));
+    assertThat(output.count("send")).isZero();
+
+    assertThat(router.publish(own.sign("t", Bytes.utf8("after")), author::equals)).isOne();
+  }
+
+  @Test
   void givenATopicThatWasNotJoined_whenAPeerLeavesIt_thenItIsForgottenThere() {
     PeerId peer = add("p", GossipProtocol.MESHSUB_1_1);
     router.received(peer, rpc(new SubscriptionChange("t", false)));

@@ -1,5 +1,6 @@
-package io.defradb.replication.sync;
+package io.defradb.replication.follow;
 
+import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.replication.digest.ChainHeads;
@@ -12,20 +13,21 @@ import java.util.List;
  * Reads the IDs of a collection's documents page by page, also of deleted documents. Not
  * thread-safe.
  */
-final class LocalDocuments {
-  private final SyncContext context;
+public final class LocalDocuments {
+  private final Database database;
   private final CollectionVersion collection;
   private DocId last = ChainHeads.COLLECTION;
 
-  LocalDocuments(SyncContext context, CollectionVersion collection) {
-    this.context = context;
+  /** Starts before the first document. */
+  public LocalDocuments(Database database, CollectionVersion collection) {
+    this.database = database;
     this.collection = collection;
   }
 
   /** Returns the next documents; none after the last. */
-  List<DocId> next() {
+  public List<DocId> next() {
     List<DocId> page = new ArrayList<>();
-    try (Transaction transaction = context.database().begin(true)) {
+    try (Transaction transaction = database.begin(true)) {
       transaction
           .commits()
           .scanHeads(

@@ -1,0 +1,56 @@
+package io.defradb.http.endpoint.fleet;
+
+import io.defradb.document.JsonWriter;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.fleet.Plan;
+import io.defradb.http.HttpCall;
+import io.defradb.http.Response;
+import java.util.List;
+
+/** Defines the HTTP operations that plan and apply the text of a {@code fleet.yaml}. */
+final class DescriptionRoutes {
+  private static final String YAML = "{\"type\":\"string\",\"description\":\"A fleet.yaml\"}";
+  private static final String PLAN =
+      """
+      {"type":"object","properties":{"fleet":{"type":"string"},"number":{"type":"integer"},
+      "steps":{"type":"array","items":{"type":"string"}}}}\
+      """;
+
+  private DescriptionRoutes() {}
+
+  static List<FleetRoute> all() {
+    return List.of(
+        new FleetRoute(
+            FleetRoute.post("/fleet/plan", "fleet_plan", "List the changes that a file would make")
+                .textBody(YAML)
+                .answers(PLAN),
+            (fleet, call) -> response(fleet.plan(call.bodyText(), call.principal()))),
+        new FleetRoute(
+            FleetRoute.post("/fleet/apply", "fleet_apply", "Create the fleet, or roll out a change")
+                .query(
+                    "number",
+                    "The number of the reviewed plan; fails if the fleet has changed since then",
+                    "{\"type\":\"integer\",\"minimum\":0}")
+                .textBody(YAML)
+                .answers(PLAN),
+            (fleet, call) ->
+                response(fleet.apply(call.bodyText(), number(call), call.principal()))));
+  }
+
+  private static long number(HttpCall call) {
+    String number = call.query("number");
+    if (number != null && !number.matches("[0-9]{1,18}")) {
+      throw new DefraException(
+          ErrorCode.INVALID_ARGUMENT, "number must be the number of a plan", "Number", number);
+    }
+    return number == null ? 0 : Long.parseLong(number);
+  }
+
+  private static Response response(Plan plan) {
+    var json = new JsonWriter().beginObject().name("fleet").string(plan.fleet());
+    json.name("number").number(plan.number()).name("steps").beginArray();
+    plan.steps().forEach(json::string);
+    return Response.json(json.endArray().endObject());
+  }
+}

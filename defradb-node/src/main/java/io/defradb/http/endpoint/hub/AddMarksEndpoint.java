@@ -1,0 +1,65 @@
+package io.defradb.http.endpoint.hub;
+
+import io.defradb.acp.NodeAccess.Permission;
+import io.defradb.db.feed.FeedMarks;
+import io.defradb.db.feed.MarkHistory;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.http.Endpoint;
+import io.defradb.http.HttpCall;
+import io.defradb.http.Method;
+import io.defradb.http.Operation;
+import io.defradb.http.Response;
+import io.defradb.json.JsonMembers;
+import io.defradb.json.JsonShape;
+import java.util.Map;
+
+/**
+ * The HTTP endpoint {@code POST /api/v0/changes/marks/{otherFeedId}}, which records up to where
+ * another feed has the commits of this one.
+ */
+record AddMarksEndpoint(FeedMarks marks) implements Endpoint {
+  private static final int MARKS_MAX = 1000;
+  private static final JsonShape SHAPE =
+      JsonShape.of("http.marksRequest")
+          .text("feedId")
+          .named("marks", JsonShape.of("http.mark").integer("seq").integer("otherSeq"));
+  private static final String BODY_SCHEMA =
+      """
+      {"type":"object","properties":{"feedId":{"type":"string"},"marks":{"type":"object",
+      "additionalProperties":{"type":"object","required":["seq","otherSeq"],"properties":{
+      "seq":{"type":"integer"},"otherSeq":{"type":"integer"}}}}}}\
+      """;
+
+  @Override
+  public Operation operation() {
+    return Operation.guarded(
+            Permission.FEED_CONSUME,
+            Method.POST,
+            "/changes/marks/{otherFeedId}",
+            "changes_marks_add",
+            "changes",
+            "Record up to where another feed has the commits of this one")
+        .pathParameter("otherFeedId", "the feed of another node", "{\"type\":\"string\"}")
+        .jsonBody(BODY_SCHEMA)
+        .codedErrors();
+  }
+
+  @Override
+  public Response handle(HttpCall call) {
+    JsonMembers body = call.bodyJson(SHAPE);
+    Map<String, MarkHistory.Mark> added = body.map("marks", AddMarksEndpoint::mark);
+    if (added.size() > MARKS_MAX) {
+      throw new DefraException(ErrorCode.TOO_LARGE, "too many marks", "Max", MARKS_MAX);
+    }
+    marks.add(body.text("feedId"), call.pathParameter("otherFeedId"), added, call.principal());
+    return Response.empty();
+  }
+
+  private static MarkHistory.Mark mark(JsonMembers mark) {
+    if (!mark.isSet("seq") || !mark.isSet("otherSeq")) {
+      throw new DefraException(ErrorCode.INVALID_ARGUMENT, "a mark needs seq and otherSeq");
+    }
+    return new MarkHistory.Mark(mark.longInteger("seq"), mark.longInteger("otherSeq"));
+  }
+}

@@ -1,0 +1,62 @@
+package io.defradb.http.endpoint.hub;
+
+import io.defradb.acp.NodeAccess.Permission;
+import io.defradb.db.feed.FeedMarks;
+import io.defradb.document.JsonWriter;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.http.Endpoint;
+import io.defradb.http.HttpCall;
+import io.defradb.http.Method;
+import io.defradb.http.Operation;
+import io.defradb.http.Response;
+import io.defradb.json.JsonShape;
+import io.defradb.multiformats.Cid;
+import java.util.List;
+
+/**
+ * The HTTP endpoint {@code POST /api/v0/changes/locate}, which returns the sequence numbers that
+ * commits of documents have in this node's feed.
+ */
+record LocateCommitsEndpoint(FeedMarks marks) implements Endpoint {
+  private static final int COMMITS_MAX = 10_000;
+  private static final JsonShape SHAPE = JsonShape.of("http.locateRequest").texts("cids");
+  private static final String BODY_SCHEMA =
+      """
+      {"type":"object","properties":{"cids":{"type":"array","maxItems":10000,
+      "items":{"type":"string"}}}}\
+      """;
+  private static final String ANSWER_SCHEMA =
+      """
+      {"type":"object","properties":{"feedId":{"type":"string"},
+      "seqs":{"type":"array","items":{"type":"integer"}}}}\
+      """;
+
+  @Override
+  public Operation operation() {
+    return Operation.guarded(
+            Permission.FEED_CONSUME,
+            Method.POST,
+            "/changes/locate",
+            "changes_locate",
+            "changes",
+            "Return the sequence numbers of commits, 0 for unknown ones")
+        .jsonBody(BODY_SCHEMA)
+        .answers(ANSWER_SCHEMA)
+        .codedErrors();
+  }
+
+  @Override
+  public Response handle(HttpCall call) {
+    List<String> cids = call.bodyJson(SHAPE).texts("cids");
+    if (cids.size() > COMMITS_MAX) {
+      throw new DefraException(ErrorCode.TOO_LARGE, "too many commits", "Max", COMMITS_MAX);
+    }
+    var json = new JsonWriter().beginObject().name("feedId").string(marks.feedId());
+    json.name("seqs").beginArray();
+    for (long seq : marks.locate(cids.stream().map(Cid::fromText).toList(), call.principal())) {
+      json.number(seq);
+    }
+    return Response.json(json.endArray().endObject());
+  }
+}

@@ -1,0 +1,64 @@
+package io.defradb.node;
+
+import io.defradb.acp.Principal;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.fleet.Fleet;
+import io.defradb.fleet.FleetStatus;
+import io.defradb.fleet.Invitation;
+import io.defradb.fleet.Plan;
+import java.util.Optional;
+
+/** The fleet operations of a node without a peer-to-peer network. */
+final class DisabledFleet implements Fleet {
+  static DefraException error() {
+    return new DefraException(
+        ErrorCode.INVALID_CONFIG,
+        "a fleet needs the peer-to-peer network; start the node without --no-p2p");
+  }
+
+  @Override
+  public Optional<FleetStatus> status() {
+    return Optional.empty();
+  }
+
+  @Override
+  public Plan plan(String yaml, Principal caller) {
+    throw error();
+  }
+
+  @Override
+  public Plan apply(String yaml, long expectedNumber, Principal caller) {
+    throw error();
+  }
+
+  @Override
+  public Invitation invite(Invitation.Request request) {
+    throw error();
+  }
+
+  @Override
+  public void revoke(String name, boolean keepsCommits) {
+    throw error();
+  }
+
+  @Override
+  public String exportKey() {
+    throw error();
+  }
+
+  @Override
+  public void removeKey(String key) {
+    throw error();
+  }
+
+  @Override
+  public void importKey(String key) {
+    throw error();
+  }
+
+  @Override
+  public void replaceKey() {
+    throw error();
+  }
+}

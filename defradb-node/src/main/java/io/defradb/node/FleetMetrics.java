@@ -1,0 +1,132 @@
+package io.defradb.node;
+
+import io.defradb.fleet.FleetStatus;
+import io.defradb.fleet.MemberReport;
+import io.defradb.fleet.MemberStatus;
+import io.defradb.fleet.MemberStatus.State;
+import io.defradb.telemetry.MetricNames;
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Converts the status of a fleet to Prometheus metrics at each scrape. It keeps no meters between
+ * scrapes, so the series of a revoked member end at once.
+ */
+final class FleetMetrics implements MultiCollector {
+  /** The number of members with series of their own. Members that need attention come first. */
+  static final int MEMBERS_MAX = 5_000;
+
+  private static final int VERSION_LENGTH_MAX = 64;
+
+  private final Supplier<Optional<FleetStatus>> status;
+
+  FleetMetrics(Supplier<Optional<FleetStatus>> status) {
+    this.status = status;
+  }
+
+  @Override
+  public MetricSnapshots collect() {
+    var scrape = new Scrape();
+    status.get().ifPresent(scrape::add);
+    return scrape.snapshots();
+  }
+
+  /** Collects the values of one scrape. */
+  private static final class Scrape {
+    private final Map<String, GaugeSnapshot.Builder> gauges = new LinkedHashMap<>();
+    private final Map<String, CounterSnapshot.Builder> counters = new LinkedHashMap<>();
+
+    void add(FleetStatus fleet) {
+      List<MemberStatus> members = fleet.members();
+      gauge(MetricNames.FLEET_DESCRIPTION, Labels.EMPTY, fleet.description());
+      counter(MetricNames.FLEET_CONNECTIONS_REJECTED, Labels.EMPTY, fleet.rejectedConnections());
+      for (State state : State.values()) {
+        long count = members.stream().filter(member -> member.state() == state).count();
+        gauge(MetricNames.FLEET_MEMBERS, label(state), count);
+      }
+      Set<String> names = new HashSet<>(); // a repeated series would fail the whole scrape
+      members.stream()
+          .filter(member -> member.state() != State.REVOKED)
+          .sorted(Comparator.comparing(MemberStatus::state))
+          .limit(MEMBERS_MAX)
+          .filter(member -> names.add(member.name()))
+          .forEach(this::add);
+    }
+
+    private void add(MemberStatus member) {
+      Labels name = Labels.of(MetricNames.MEMBER, member.name());
+      MemberReport report = member.report();
+      Instant contact = member.lastContact();
+      String version = report == null ? "" : printable(report.version());
+      Labels info = Labels.of("role", member.role(), "group", member.group(), "version", version);
+      gauge(MetricNames.MEMBER_VERSION, name.merge(info), 1);
+      gauge(MetricNames.MEMBER_STATE, name.merge(label(member.state())), 1);
+      gauge(MetricNames.MEMBER_CONTACT, name, contact == null ? 0 : contact.getEpochSecond());
+      if (report != null) {
+        gauge(MetricNames.MEMBER_DESCRIPTION, name, report.description());
+        gauge(MetricNames.MEMBER_BACKLOG, name, report.backlog());
+        gauge(MetricNames.MEMBER_BACKLOG_AGE, name, report.backlogAge().toSeconds());
+        if (report.freeDiskBytes() >= 0) {
+          gauge(MetricNames.MEMBER_FREE_DISK, name, report.freeDiskBytes());
+        }
+        counter(MetricNames.MEMBER_COMMITS_REJECTED, name, report.rejectedCommits());
+        counter(MetricNames.MEMBER_SENT, name, report.sentBytes());
+        counter(MetricNames.MEMBER_RECEIVED, name, report.receivedBytes());
+      }
+    }
+
+    private static Labels label(State state) {
+      return Labels.of("state", state.name().toLowerCase(Locale.ROOT));
+    }
+
+    private static String printable(String version) {
+      return version
+          .substring(0, Math.min(version.length(), VERSION_LENGTH_MAX))
+          .replaceAll("[^ -~]", "?");
+    }
+
+    private void gauge(String name, Labels labels, long value) {
+      gauges
+          .computeIfAbsent(name, it -> GaugeSnapshot.builder().name(exported(it)).help(help(it)))
+          .dataPoint(GaugeDataPointSnapshot.builder().labels(labels).value((double) value).build());
+    }
+
+    /** Adds a counter. A negative value, which only a faulty member reports, counts as 0. */
+    private void counter(String name, Labels labels, long value) {
+      double count = (double) Math.max(0, value);
+      counters
+          .computeIfAbsent(name, it -> CounterSnapshot.builder().name(exported(it)).help(help(it)))
+          .dataPoint(CounterDataPointSnapshot.builder().labels(labels).value(count).build());
+    }
+
+    private static String exported(String name) {
+      return name.replace('.', '_');
+    }
+
+    private static String help(String name) {
+      return MetricNames.description(name);
+    }
+
+    MetricSnapshots snapshots() {
+      MetricSnapshots.Builder all = MetricSnapshots.builder();
+      gauges.values().forEach(gauge -> all.metricSnapshot(gauge.build()));
+      counters.values().forEach(counter -> all.metricSnapshot(counter.build()));
+      return all.build();
+    }
+  }
+}

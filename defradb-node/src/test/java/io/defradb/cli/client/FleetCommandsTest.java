@@ -1,0 +1,205 @@
+package io.defradb.cli.client;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.defradb.cli.command.Console;
+import io.defradb.cli.command.Dispatcher;
+import io.defradb.cli.command.Flag;
+import io.defradb.cli.command.Group;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs the commands of {@code defradb fleet} against a server with fixed responses. */
+class FleetCommandsTest {
+  private static final String STATUS =
+      """
+      {"name":"farm","self":"hub-a","description":3,"hasKey":true,"rejectedConnections":1,
+       "time":"2026-01-04T00:00:00Z","members":[
+       {"name":"new","role":"device","labels":{},"state":"silent","hub":"","lastContact":null,
+        "report":null},
+       {"name":"pump","role":"device","labels":{"site":"north"},"state":"failing","hub":"hub-a",
+        "lastContact":"2026-01-03T23:55:00Z","report":{"version":"1\\u001b[2J\\n","description":2,
+        "descriptionError":"disk\\rfull\\u202e","backlog":12,"backlogAgeSeconds":9000,
+        "freeDiskBytes":1500000000,"rejectedCommits":4,"sentBytes":999,"receivedBytes":999999,
+        "problems":[]}}]}
+      """;
+  private static final Map<String, String> RESPONSES =
+      Map.of(
+          "status", STATUS,
+          "plan", "{\"fleet\":\"farm\",\"number\":4,\"steps\":[\"Add the type Note\"]}",
+          "invite", "{\"token\":\"secret\",\"role\":\"device\",\"uses\":2,\"expiry\":\"soon\"}",
+          "key/export", "{\"key\":\"the-key\"}");
+
+  @TempDir Path folder;
+
+  private final List<String> requests = new CopyOnWriteArrayList<>();
+  private HttpServer server;
+
+  private record Ran(int exit, String out, String err) {}
+
+  @BeforeEach
+  void startServer() throws IOException {
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/api/v0/fleet/",
+        exchange -> {
+          String target = exchange.getRequestURI().toString().replace("/api/v0/fleet/", "");
+          requests.add(target + " " + new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+          exchange.sendResponseHeaders(200, 0);
+          exchange.getResponseBody().write(RESPONSES.getOrDefault(target, "").getBytes(UTF_8));
+          exchange.close();
+        });
+    server.start();
+    Files.writeString(folder.resolve("fleet.yaml"), "name: färm\r\n", UTF_16);
+  }
+
+  @AfterEach
+  void stopServer() {
+    server.stop(0);
+  }
+
+  private Ran run(String line) {
+    return run(FleetGroup.group(), "", line);
+  }
+
+  private Ran runOnTerminal(String reply, String line) {
+    return run(
+        new Group("fleet", "", () -> List.of(FleetApplyCommand.command(() -> true))), reply, line);
+  }
+
+  private Ran run(Group fleet, String input, String line) {
+    var out = new ByteArrayOutputStream();
+    var err = new ByteArrayOutputStream();
+    var console =
+        new Console(
+            new ByteArrayInputStream(input.getBytes(UTF_8)),
+            new PrintStream(out, true, UTF_8),
+            new PrintStream(err, true, UTF_8),
+            Map.of("HOME", folder.toString()),
+            folder);
+    var words = new ArrayList<>(List.of(("fleet " + line).split(" ")));
+    words.add("--url=127.0.0.1:" + server.getAddress().getPort());
+    var root = new Group("defradb", "", List.of(Flag.text("url", "")), () -> List.of(fleet));
+    int exit = new Dispatcher(root).run(console, words.toArray(String[]::new));
+    return new Ran(exit, out.toString(UTF_8), err.toString(UTF_8));
+  }
+
+  @Test
+  void givenNoTerminal_whenAFileInUtf16IsApplied_thenThePlanIsShownAndAppliedByItsNumber() {
+    assertThat(run("apply fleet.yaml").out())
+        .isEqualTo(
+            "Plan for description 4 of fleet farm:\n  Add the type Note\nApplied description 4.\n");
+    assertThat(requests).containsExactly("plan name: färm\r\n", "apply?number=4 name: färm\r\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "y,  apply fleet.yaml,           0, true",
+    "'', apply fleet.yaml --yes,     0, true",
+    "'', apply fleet.yaml,           1, false",
+    "no, apply fleet.yaml,           1, false",
+    "y,  apply fleet.yaml --dry-run, 0, false"
+  })
+  void givenATerminal_whenApplied_thenOnlyAConfirmedPlanIsSent(
+      String reply, String line, int exit, boolean isApplied) {
+    Ran ran = runOnTerminal(reply, line);
+
+    assertThat(ran.exit()).isEqualTo(exit);
+    assertThat(ran.out()).contains("Add the type Note");
+    assertThat(requests.stream().anyMatch(it -> it.startsWith("apply"))).isEqualTo(isApplied);
+  }
+
+  @Test
+  void givenAnInvitation_thenOnlyItsTokenIsOnStandardOutput() {
+    Ran ran = run("invite --label site=north --label note=a=b --uses 2 --expires 1d12h");
+
+    assertThat(ran.out()).isEqualTo("secret\n");
+    assertThat(ran.err()).contains("2 members", "until soon");
+    assertThat(requests.get(0))
+        .contains("{\"site\":\"north\",\"note\":\"a=b\"},\"uses\":2,\"lifetimeSeconds\":129600");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "invite --label north,           --label must be name=value",
+    "invite --label a=1 --label a=2, --label names a twice",
+    "invite --expires 24,            --expires must be a time",
+    "invite --expires 0h,            --expires must be a time",
+    "status --state away,            --state must be one of",
+    "apply missing.yaml,             open missing.yaml: no such file"
+  })
+  void givenInvalidInput_thenTheErrorNamesItAndNothingIsSent(String line, String error) {
+    Ran ran = run(line);
+
+    assertThat(ran.exit()).isOne();
+    assertThat(ran.err()).contains(error);
+    assertThat(requests).isEmpty();
+  }
+
+  @Test
+  void givenReportsWithControlCharacters_whenShown_thenEachMemberHasOneHarmlessRow() {
+    assertThat(run("status").out().replaceAll(" +", " ").lines())
+        .containsExactly(
+            "Fleet farm, description 3, seen from hub-a (has the key): 1 failing, 1 silent;"
+                + " rejected connections: 1",
+            "",
+            "NAME ROLE STATE CONTACT HUB VERSION DESCRIPTION BACKLOG AGE FREE REJECTED SENT"
+                + " RECEIVED LABELS",
+            "new device silent never - - - - - - - - - -",
+            "pump device failing 5m hub-a 1\\u001b[2J\\n 2 12 2h 1.5GB 4 999B 1.0MB site=north",
+            "",
+            "pump: cannot apply the description: disk\\rfull\\u202e");
+  }
+
+  @Test
+  void givenFilters_whenTheStatusIsShown_thenOnlyMatchingMembersAreListed() throws IOException {
+    assertThat(run("status --state silent,ok").out()).contains("new").doesNotContain("pump");
+    String json = run("status --json --label site=north").out();
+    assertThat(NodeCall.parse(json.getBytes(UTF_8)).get("members").findValuesAsText("name"))
+        .containsExactly("pump");
+  }
+
+  @Test
+  void givenAnExportWithRemoval_thenThePrivateFileIsWhatTheHubIsShown() throws IOException {
+    assertThat(run("key export fleet.key").exit()).isZero();
+    assertThat(run("key export fleet.key --remove").exit()).isZero();
+
+    Path file = folder.resolve("fleet.key");
+    assertThat(file).hasContent("the-key\n");
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+        .isEqualTo("rw-------");
+    assertThat(requests).endsWith("key/remove {\"key\":\"the-key\\n\"}");
+  }
+
+  @Test
+  void givenAFileThatCannotTakeTheKey_whenExportedWithRemoval_thenTheHubKeepsIt()
+      throws IOException {
+    Files.writeString(folder.resolve("old.key"), "another key");
+
+    assertThat(run("key export old.key --remove").err()).contains("is not overwritten");
+    assertThat(run("key export missing/fleet.key --remove").err()).contains("no such file");
+
+    assertThat(folder.resolve("old.key")).hasContent("another key");
+    assertThat(requests).noneMatch(request -> request.startsWith("key/remove"));
+  }
+}

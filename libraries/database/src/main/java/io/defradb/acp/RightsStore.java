@@ -1,0 +1,207 @@
+package io.defradb.acp;
+
+import io.defradb.acp.DocumentRights.Key;
+import io.defradb.document.DocId;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.schema.CollectionVersion;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and replaces the rights of documents for replication, within one transaction. It checks no
+ * permissions. All collections that are passed to it must have a policy. For one thread.
+ */
+public final class RightsStore {
+  private static final AccessKeys KEYS = AccessKeys.DOCUMENTS;
+  private static final int FORMAT = 1;
+  private static final int HEADER_BYTES = 2;
+
+  private final AccessSnapshot store;
+  private final PolicyCache cache;
+  private final InstantSource clock;
+  private final Listener listener;
+  private final Map<String, StoredPolicy> policies = new HashMap<>();
+
+  /** Is notified when the rights of a document are replaced. */
+  @FunctionalInterface
+  public interface Listener {
+    /**
+     * Reports a change.
+     *
+     * @param isOwnerReplaced whether the document was closed, or had another owner
+     */
+    void changed(CollectionVersion collection, DocId docId, boolean isOwnerReplaced);
+  }
+
+  /**
+   * The rights of a document without its relationships.
+   *
+   * @param owner see {@link DocumentRights}, also for {@code creator}
+   * @param isConfirmed whether an authority has sent rights of the document
+   */
+  public record Ownership(String owner, String creator, boolean isConfirmed) {
+    public boolean isClosed() {
+      return owner.equals(DocumentRights.CLOSED);
+    }
+  }
+
+  private record Document(StoredPolicy policy, String resource, String object) {
+    byte[] owner() {
+      return KEYS.owner(policy.number(), resource, object);
+    }
+
+    byte[] origin() {
+      return KEYS.origin(policy.number(), resource, object);
+    }
+
+    byte[] relationship(Key key) {
+      return KEYS.relationship(policy.number(), resource, object, key.relation(), key.actor());
+    }
+
+    byte[] revocation(Key key) {
+      return KEYS.revocation(policy.number(), resource, object, key.relation(), key.actor());
+    }
+  }
+
+  RightsStore(AccessSnapshot store, PolicyCache cache, InstantSource clock, Listener listener) {
+    this.store = store;
+    this.cache = cache;
+    this.clock = clock;
+    this.listener = listener;
+  }
+
+  /** Returns whether {@link #share} was ever called. */
+  public boolean isShared() {
+    return store.get(KEYS.replica()) != null;
+  }
+
+  /**
+   * Records all further revocations, so that other nodes can learn of them.
+   *
+   * @param replicaId a number that no other node uses, nor a copy of this store
+   */
+  public void share(long replicaId) {
+    store.put(KEYS.replica(), ByteBuffer.allocate(Long.BYTES).putLong(replicaId).array());
+  }
+
+  /** Returns {@code null} if the document has no owner, and no rights of it were received. */
+  public @Nullable Ownership ownership(CollectionVersion collection, DocId docId) {
+    Document document = document(collection, docId);
+    String owner = Relationships.did(store.get(document.owner()));
+    byte[] origin = store.get(document.origin());
+    if (origin == null) {
+      return owner == null ? null : new Ownership(owner, "", false);
+    }
+    if (origin.length < HEADER_BYTES || origin[0] != FORMAT) {
+      throw new DefraException(ErrorCode.CORRUPT, "the origin of an owner can not be read");
+    }
+    return new Ownership(
+        owner == null ? DocumentRights.PUBLIC : owner,
+        new String(origin, HEADER_BYTES, origin.length - HEADER_BYTES, StandardCharsets.UTF_8),
+        origin[1] == 1);
+  }
+
+  /** Returns the granted and the revoked relationships to a document. */
+  public SortedMap<Key, RelationshipState> relationships(
+      CollectionVersion collection, DocId docId) {
+    Document document = document(collection, docId);
+    int number = document.policy.number();
+    SortedMap<Key, RelationshipState> states = new TreeMap<>();
+    byte[] revoked = KEYS.revocations(number, document.resource, document.object);
+    store.forEach(
+        revoked, (key, value) -> states.put(key(key, revoked), Revocations.decode(value)));
+    byte[] granted = KEYS.relationships(number, document.resource, document.object);
+    store.forEach(
+        granted,
+        (stored, value) -> {
+          Key key = key(stored, granted);
+          states.put(key, states.getOrDefault(key, RelationshipState.ABSENT).granted());
+        });
+    return states;
+  }
+
+  private static Key key(byte[] stored, byte[] prefix) {
+    List<String> texts = AccessKeys.texts(stored, prefix.length);
+    return new Key(texts.get(0), texts.get(1));
+  }
+
+  /** Replaces the rights of a document, which need not be stored on this node. */
+  public void put(
+      CollectionVersion collection, DocId docId, DocumentRights rights, boolean isConfirmed) {
+    Document document = document(collection, docId);
+    Ownership before = ownership(collection, docId);
+    var after = new Ownership(rights.owner(), rights.creator(), isConfirmed);
+    if (!after.equals(before)) {
+      putOwnership(document, after);
+    }
+    SortedMap<Key, RelationshipState> old = relationships(collection, docId);
+    var states = new TreeMap<>(rights.relationships());
+    old.keySet().forEach(key -> states.putIfAbsent(key, RelationshipState.ABSENT));
+    states.entrySet().removeAll(old.entrySet());
+    states.forEach((key, state) -> putRelationship(document, key, state, rights.owner()));
+    listener.changed(
+        collection,
+        docId,
+        before != null && !before.owner.isEmpty() && !before.owner.equals(after.owner));
+  }
+
+  /** Records that an authority has sent rights that do not change the given current ones. */
+  public void confirm(CollectionVersion collection, DocId docId, DocumentRights rights) {
+    putOwnership(
+        document(collection, docId), new Ownership(rights.owner(), rights.creator(), true));
+  }
+
+  private void putOwnership(Document document, Ownership ownership) {
+    if (ownership.owner.equals(DocumentRights.PUBLIC)) {
+      store.delete(document.owner());
+    } else {
+      store.put(document.owner(), Relationships.record(ownership.owner, clock));
+    }
+    byte[] creator = ownership.creator.getBytes(StandardCharsets.UTF_8);
+    store.put(
+        document.origin(),
+        ByteBuffer.allocate(HEADER_BYTES + creator.length)
+            .put((byte) FORMAT)
+            .put((byte) (ownership.isConfirmed ? 1 : 0))
+            .put(creator)
+            .array());
+  }
+
+  private void putRelationship(Document document, Key key, RelationshipState state, String owner) {
+    if (state.isGranted()) {
+      store.put(document.relationship(key), Relationships.record(owner, clock));
+    } else {
+      store.delete(document.relationship(key));
+    }
+    if (state.revocations().isEmpty()) {
+      store.delete(document.revocation(key));
+    } else {
+      store.put(document.revocation(key), Revocations.encode(state));
+    }
+  }
+
+  private Document document(CollectionVersion collection, DocId docId) {
+    CollectionVersion.Policy link = collection.policy();
+    if (link == null) {
+      throw new IllegalArgumentException("the collection has no policy");
+    }
+    return new Document(
+        policies.computeIfAbsent(link.id(), this::policy), link.resourceName(), docId.text());
+  }
+
+  private StoredPolicy policy(String id) {
+    byte[] record = store.get(KEYS.policy(id));
+    if (record == null) {
+      throw new DefraException(ErrorCode.CORRUPT, "the policy of a collection is not stored");
+    }
+    return cache.decode(record);
+  }
+}

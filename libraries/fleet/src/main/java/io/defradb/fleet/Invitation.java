@@ -1,0 +1,33 @@
+package io.defradb.fleet;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+
+/**
+ * The permission to join a fleet.
+ *
+ * @param token the secret text for {@code defradb start --join}
+ */
+public record Invitation(String token, String role, int uses, Instant expiry) {
+  /**
+   * The properties of the members that join with an invitation.
+   *
+   * @param name the name of the single member; empty = derived from its role and peer ID. A hub has
+   *     the name under which the description lists it
+   * @param role empty = {@code device}
+   * @param uses the number of members that can join
+   */
+  public record Request(
+      String name, String role, Map<String, String> labels, int uses, Duration lifetime) {
+    /** Copies the map. */
+    public Request {
+      labels = Map.copyOf(labels);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "Invitation[role=" + role + ", uses=" + uses + ", expiry=" + expiry + "]";
+  }
+}

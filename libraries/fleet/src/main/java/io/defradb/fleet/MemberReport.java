@@ -1,0 +1,35 @@
+package io.defradb.fleet;
+
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The figures that a member reports to its hub. All text comes from the member and is not trusted.
+ *
+ * @param version the version of the member's software
+ * @param description the number of the description that the member has applied; 0 = none
+ * @param descriptionError why a newer description could not be applied; empty if none failed
+ * @param backlog the documents with changes that no hub has acknowledged
+ * @param backlogAge how long the oldest of these changes has waited
+ * @param freeDiskBytes -1 if the store is in memory
+ * @param rejectedCommits the member's commits that a hub has rejected, and the commits of others
+ *     that the member has rejected, since its start
+ * @param sentBytes the bytes sent to peers since the member's start
+ * @param problems the current problems of replication, a sentence each
+ */
+public record MemberReport(
+    String version,
+    long description,
+    String descriptionError,
+    long backlog,
+    Duration backlogAge,
+    long freeDiskBytes,
+    long rejectedCommits,
+    long sentBytes,
+    long receivedBytes,
+    List<String> problems) {
+  /** Copies the list. */
+  public MemberReport {
+    problems = List.copyOf(problems);
+  }
+}

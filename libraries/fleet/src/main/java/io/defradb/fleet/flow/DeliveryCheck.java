@@ -1,0 +1,209 @@
+package io.defradb.fleet.flow;
+
+import io.defradb.db.CommitReader;
+import io.defradb.db.Transaction;
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.LogReader;
+import io.defradb.document.DocId;
+import io.defradb.libp2p.host.Connection;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.LoggedCollection;
+import io.defradb.replication.Sharing;
+import io.defradb.replication.follow.SyncRecords;
+import io.defradb.replication.follow.TaskScope;
+import io.defradb.replication.pull.CheckResult;
+import io.defradb.replication.pull.PullClient;
+import io.defradb.replication.pull.PullRequest;
+import io.defradb.replication.replicator.PushProgress;
+import io.defradb.replication.scope.Scopes;
+import io.defradb.replication.service.LinkServices;
+import io.defradb.schema.CollectionVersion;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a hub complete after a failover or its restart. It names the commits that another hub or
+ * run has acknowledged, and has those pushed again that the hub lacks. Afterwards it stores from
+ * time to time what the hub has, which limits the next check. Used in its scope only.
+ */
+final class DeliveryCheck {
+  private static final Duration CONFIRMATION_DELAY = Duration.ofMinutes(5);
+  private static final Duration PUSH_PAUSE = Duration.ofSeconds(1);
+  private static final int ENTRIES_MAX = 10_000;
+  private static final int UNCONFIRMED_MAX = 50_000;
+
+  private final LinkServices services;
+  private final SyncRecords records;
+  private final Scopes scopes;
+  private final TaskScope scope;
+  private final PullClient client;
+  private final PeerId hub;
+  private final Runnable onComplete;
+  private boolean isComplete;
+  private boolean isScheduled;
+
+  DeliveryCheck(
+      LinkServices services, TaskScope scope, Connection connection, Runnable onComplete) {
+    this.services = services;
+    this.records = new SyncRecords(services.database());
+    this.scopes = new Scopes(Sharing.ALL, services.filters()::compile);
+    this.scope = scope;
+    this.client = new PullClient(connection);
+    this.hub = connection.remotePeer();
+    this.onComplete = onComplete;
+  }
+
+  /** Begins or resumes the check. Call it before the replicator is configured. */
+  void start() {
+    long acknowledged;
+    try (Transaction transaction = services.database().begin(true)) {
+      var progress = new PushProgress(transaction, hub);
+      acknowledged =
+          progress.filters().keySet().stream().mapToLong(progress::position).max().orElse(0);
+    }
+    scope.after(
+        client.check(new PullRequest.Check(load().position(), List.of())),
+        result -> {
+          HubRecord last = load();
+          if (!result.hasPosition() || !result.instance().equals(last.instance())) {
+            long confirmed = result.hasPosition() ? last.confirmed() : 0;
+            new HubRecord(result.instance(), result.position(), confirmed, confirmed, acknowledged)
+                .store(records, hub);
+          }
+          checkNext();
+        });
+  }
+
+  /** Returns whether everything that the hub lacks is in the replicator's backlog. */
+  boolean isComplete() {
+    return isComplete;
+  }
+
+  private HubRecord load() {
+    return HubRecord.load(records, hub);
+  }
+
+  private void checkNext() {
+    HubRecord record = load();
+    if (record.checked() >= record.doubted()) {
+      isComplete = true;
+      changed();
+      onComplete.run();
+      return;
+    }
+    List<Cid> commits = new ArrayList<>();
+    List<String> names = new ArrayList<>();
+    Set<String> lacking = new TreeSet<>();
+    long end = Math.min(record.doubted(), record.checked() + ENTRIES_MAX);
+    try (Transaction transaction = services.database().begin(true);
+        LogReader.Entries entries = transaction.log().after(record.checked())) {
+      var progress = new PushProgress(transaction, hub);
+      if (progress.countUnconfirmed() > UNCONFIRMED_MAX) {
+        scope.schedule(PUSH_PAUSE, this::checkNext);
+        return;
+      }
+      Map<String, String> filters = progress.filters();
+      for (LogEntry entry = entries.next();
+          entry != null && entry.seq() <= end;
+          entry = entries.next()) {
+        String name = pushedName(entry, transaction, progress, filters);
+        if (name != null && entry.cid() == null) {
+          lacking.add(name); // a change of rights has no commit to name
+        } else if (name != null) {
+          commits.add(entry.cid());
+          names.add(name);
+          end = commits.size() < PullRequest.COMMITS_MAX ? end : entry.seq();
+        }
+      }
+    }
+    long checked = end;
+    scope.after(
+        client.check(new PullRequest.Check(Bytes.EMPTY, commits)),
+        result -> {
+          for (int i = 0; i < names.size(); i++) {
+            if (!result.present().get(i)) {
+              lacking.add(names.get(i));
+            }
+          }
+          if (!lacking.isEmpty()) {
+            services.replicators().pushAgain(hub, lacking);
+          }
+          load().withChecked(checked).store(records, hub);
+          checkNext();
+        });
+  }
+
+  /**
+   * Returns the DocID or collection ID of an entry that the replicator has passed and that no newer
+   * commit covers; {@code null} for any other entry.
+   */
+  private @Nullable String pushedName(
+      LogEntry entry, Transaction transaction, PushProgress progress, Map<String, String> filters) {
+    String id = LoggedCollection.id(transaction, entry);
+    String filter = filters.get(id);
+    CollectionVersion collection = transaction.catalog().activeById(id).orElse(null);
+    if (collection == null || filter == null || entry.seq() > progress.position(id)) {
+      return null;
+    }
+    DocId docId = entry.docId();
+    Cid cid = entry.cid();
+    if (docId == null) {
+      boolean isHead =
+          cid != null && transaction.commits().collectionHeads(collection).contains(cid);
+      return isHead && filter.equals(Sharing.UNFILTERED) ? id : null;
+    }
+    if (!progress.hasReached(id, docId)) {
+      return null;
+    }
+    List<Cid> heads =
+        transaction.commits().tip(collection, docId).map(CommitReader.Tip::heads).orElse(List.of());
+    return cid == null
+            || scopes
+                .matching(transaction, collection, filter)
+                .sharedHeads(docId, heads)
+                .contains(cid)
+        ? docId.text()
+        : null;
+  }
+
+  /** Schedules a confirmation, because the log has grown. */
+  void changed() {
+    if (isComplete && !isScheduled) {
+      isScheduled = true;
+      scope.schedule(CONFIRMATION_DELAY, this::confirm);
+    }
+  }
+
+  private void confirm() {
+    isScheduled = false;
+    long seq;
+    Map<String, String> filters;
+    try (Transaction transaction = services.database().begin(true)) {
+      var progress = new PushProgress(transaction, hub);
+      seq = progress.acknowledgedSeq();
+      filters = progress.filters();
+      if (progress.isBehind()) {
+        changed();
+      }
+    }
+    if (seq > load().confirmed()) {
+      scope.after(client.check(PullRequest.Check.EMPTY), result -> store(result, seq, filters));
+    }
+  }
+
+  private void store(CheckResult result, long seq, Map<String, String> filters) {
+    try (Transaction transaction = services.database().begin(true)) {
+      if (!new PushProgress(transaction, hub).filters().equals(filters)) {
+        return;
+      }
+    }
+    load().withConfirmed(result.position(), seq).store(records, hub);
+  }
+}

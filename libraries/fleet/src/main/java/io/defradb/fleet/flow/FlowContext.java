@@ -1,0 +1,19 @@
+package io.defradb.fleet.flow;
+
+import io.defradb.replication.follow.SerialTasks;
+import io.defradb.replication.service.LinkServices;
+import java.util.function.Supplier;
+
+/**
+ * The parts that all links of a member share.
+ *
+ * @param tasks runs every step of the links
+ * @param plan returns the plan that is in effect
+ * @param onChange is called when the status may have changed
+ */
+record FlowContext(
+    LinkServices services,
+    SerialTasks tasks,
+    HubPushes pushes,
+    Supplier<FlowPlan> plan,
+    Runnable onChange) {}

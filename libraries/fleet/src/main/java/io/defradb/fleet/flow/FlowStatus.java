@@ -1,0 +1,29 @@
+package io.defradb.fleet.flow;
+
+import io.defradb.libp2p.peer.PeerId;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The state of a member's links to its hubs.
+ *
+ * @param connected the hubs to which a link is up
+ * @param isCaughtUp whether a link is up, and all known changes of the linked hubs were received
+ * @param backlog the documents with changes that no hub has acknowledged; an estimate above 10,000
+ * @param backlogAge how long the oldest of these changes has waited
+ * @param rejectedCommits the member's own commits that a hub rejects
+ * @param problems the current problems, a sentence each
+ */
+public record FlowStatus(
+    List<PeerId> connected,
+    boolean isCaughtUp,
+    long backlog,
+    Duration backlogAge,
+    long rejectedCommits,
+    List<String> problems) {
+  /** Copies the lists. */
+  public FlowStatus {
+    connected = List.copyOf(connected);
+    problems = List.copyOf(problems);
+  }
+}

@@ -1,0 +1,178 @@
+package io.defradb.fleet.flow;
+
+import io.defradb.db.Transaction;
+import io.defradb.embedded.sync.SyncProblem;
+import io.defradb.event.EventBus;
+import io.defradb.libp2p.peer.PeerAddresses;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.PeerStatus;
+import io.defradb.replication.Problem;
+import io.defradb.replication.follow.SerialTasks;
+import io.defradb.replication.replicator.PushProgress;
+import io.defradb.replication.service.LinkServices;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Keeps a member in sync with its hubs, as a plan describes. It has no thread of its own: all steps
+ * run one after the other on the workers. Thread-safe.
+ */
+public final class Flows implements AutoCloseable {
+  /** Changes of the log within this time are handled together. */
+  private static final Duration CHANGE_DELAY = Duration.ofMillis(250);
+
+  private final LinkServices services;
+  private final FlowContext context;
+  private final EventBus.Subscription subscription;
+  private final AtomicBoolean isChangeNoted = new AtomicBoolean();
+
+  /** A device has one selector under its own ID, and a hub has one for each other hub. */
+  private final Map<PeerId, HubSelector> selectors = new LinkedHashMap<>();
+
+  private long generation = -1;
+  private volatile FlowPlan plan = FlowPlan.NONE;
+  private volatile Links links = new Links(List.of(), false, List.of());
+
+  private record Links(List<PeerId> connected, boolean isCaughtUp, List<SyncProblem> problems) {}
+
+  /** Creates no link before the first {@link #update}. */
+  public Flows(LinkServices services) {
+    this.services = services;
+    this.context =
+        new FlowContext(
+            services,
+            new SerialTasks(services),
+            new HubPushes(services),
+            () -> plan,
+            this::publish);
+    this.subscription = services.events().subscribe(advanced -> noteChange());
+  }
+
+  /** Replaces the plan, and retries what the hubs have rejected. Does not block. */
+  public void update(FlowPlan next) {
+    context.tasks().execute(() -> apply(next));
+  }
+
+  private void apply(FlowPlan next) {
+    plan = next;
+    PeerId self = services.host().id();
+    List<PeerAddresses> hubs = next.hubs().stream().filter(hub -> !hub.id().equals(self)).toList();
+    Map<PeerId, List<PeerAddresses>> groups = new LinkedHashMap<>();
+    if (next.linksAll()) {
+      hubs.forEach(hub -> groups.put(hub.id(), List.of(hub)));
+    } else {
+      groups.put(self, hubs);
+    }
+    for (PeerId key : List.copyOf(selectors.keySet())) {
+      if (!groups.containsKey(key)) {
+        Objects.requireNonNull(selectors.remove(key)).close();
+      }
+    }
+    groups.forEach(
+        (key, group) ->
+            selectors.computeIfAbsent(key, any -> new HubSelector(context)).update(group));
+    publish();
+    services.sharingChanged();
+    context.pushes().suspendExcept(links.connected);
+    if (next.linksAll()) { // a device keeps its progress until another hub takes it over
+      context.pushes().forgetRemoved(next);
+    }
+  }
+
+  private List<HubSession> sessions() {
+    return selectors.values().stream().flatMap(selector -> selector.session().stream()).toList();
+  }
+
+  private void noteChange() {
+    if (!plan.hubs().isEmpty() && !isChangeNoted.getAndSet(true)) {
+      context.tasks().schedule(CHANGE_DELAY, this::changed);
+    }
+  }
+
+  private void changed() {
+    isChangeNoted.set(false);
+    long last = generation;
+    try (Transaction transaction = services.database().begin(true)) {
+      generation = transaction.catalog().generation();
+    }
+    sessions().forEach(generation == last ? HubSession::changed : HubSession::refresh);
+  }
+
+  private void publish() {
+    List<HubSession> sessions = sessions();
+    List<PeerId> connected = sessions.stream().map(session -> session.hub.id()).toList();
+    if (!connected.containsAll(links.connected)) {
+      context.tasks().execute(() -> context.pushes().suspendExcept(links.connected));
+    }
+    links =
+        new Links(
+            connected,
+            !sessions.isEmpty() && sessions.stream().allMatch(HubSession::isCaughtUp),
+            selectors.values().stream().flatMap(selector -> selector.problems().stream()).toList());
+  }
+
+  /** Returns the first hub to which a link is up. Does not block. */
+  public Optional<PeerId> connectedHub() {
+    return links.connected.stream().findFirst();
+  }
+
+  /** Returns the state of the links. Reads the store. */
+  public FlowStatus status() {
+    Links now = links;
+    BacklogSize backlog = backlog(plan);
+    List<String> problems = new ArrayList<>();
+    now.problems.forEach(problem -> problems.add(problem.toString()));
+    for (PeerId hub : now.connected) {
+      services.pushProblems(hub).stream()
+          .filter(problem -> problem.cause().effect() != Problem.Effect.WARNING)
+          .filter(problem -> problem.cause() != Problem.Cause.UNREACHABLE)
+          .forEach(problem -> problems.add(hub + ": " + problem.text()));
+    }
+    long rejected =
+        services.replicators().status().stream()
+            .filter(peer -> now.connected.contains(PeerId.parse(peer.peerId())))
+            .mapToLong(PeerStatus::refusedDocuments)
+            .sum();
+    Instant oldest = backlog.oldest();
+    Duration age =
+        oldest == null ? Duration.ZERO : Duration.between(oldest, services.clock().instant());
+    return new FlowStatus(
+        now.connected,
+        now.isCaughtUp,
+        backlog.documents(),
+        age.isNegative() ? Duration.ZERO : age,
+        rejected,
+        problems);
+  }
+
+  /** Returns the backlog of the hub that has acknowledged most. */
+  private BacklogSize backlog(FlowPlan current) {
+    if (current.linksAll()
+        && current.hubs().stream().allMatch(hub -> hub.id().equals(services.host().id()))) {
+      return BacklogSize.EMPTY;
+    }
+    List<PeerId> hubs = HubRecord.hubs(context.pushes().records);
+    try (Transaction transaction = services.database().begin(true)) {
+      return hubs.stream()
+          .filter(hub -> !new PushProgress(transaction, hub).filters().isEmpty())
+          .map(hub -> BacklogSize.read(transaction, hub, current, services.filters()))
+          .reduce((first, second) -> first.documents() <= second.documents() ? first : second)
+          .orElseGet(() -> BacklogSize.read(transaction, null, current, services.filters()));
+    }
+  }
+
+  /** Ends all links. The progress stays stored. Does not block. */
+  @Override
+  public void close() {
+    subscription.close();
+    context.tasks().close();
+    links = new Links(List.of(), false, List.of());
+  }
+}

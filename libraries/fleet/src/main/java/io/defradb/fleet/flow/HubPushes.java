@@ -1,0 +1,144 @@
+package io.defradb.fleet.flow;
+
+import io.defradb.db.Transaction;
+import io.defradb.embedded.sync.SyncProblem;
+import io.defradb.error.DefraException;
+import io.defradb.libp2p.peer.PeerAddresses;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Bytes;
+import io.defradb.replication.Sharing;
+import io.defradb.replication.follow.PeerProblems;
+import io.defradb.replication.follow.SyncRecords;
+import io.defradb.replication.replicator.PushProgress;
+import io.defradb.replication.replicator.ReplicatorMove;
+import io.defradb.replication.replicator.Replicators;
+import io.defradb.replication.service.LinkServices;
+import io.defradb.schema.CollectionVersion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Configures the replicators that push a member's flows. A device has one, which moves with it from
+ * hub to hub. Other collections of a replicator belong to the user, and stay. Uses the store.
+ */
+final class HubPushes {
+  private static final String COLLECTIONS = "c";
+
+  final SyncRecords records;
+  private final LinkServices services;
+  private final Replicators replicators;
+
+  HubPushes(LinkServices services) {
+    this.services = services;
+    this.replicators = services.replicators();
+    this.records = new SyncRecords(services.database());
+  }
+
+  /** Returns the IDs of the collections that the flows have added to replicators. */
+  private Set<String> owned() {
+    Set<String> ids = new TreeSet<>();
+    records.keys(COLLECTIONS).forEach(key -> ids.add(key.substring(COLLECTIONS.length())));
+    return ids;
+  }
+
+  /** Prepares the pushes to a hub. A device's hub takes over the progress of the previous hub. */
+  void begin(PeerAddresses hub, FlowPlan plan) {
+    HubRecord.load(records, hub.id()).store(records, hub.id());
+    if (!plan.linksAll()) {
+      for (PeerId other : HubRecord.hubs(records)) {
+        if (!other.equals(hub.id())) {
+          HubRecord.load(records, other).withoutInstance().store(records, other);
+          new ReplicatorMove(services.database(), replicators).move(other, hub, owned());
+        }
+      }
+    }
+    forgetRemoved(plan);
+  }
+
+  /** Removes what is stored about the hubs that a plan does not list. */
+  void forgetRemoved(FlowPlan plan) {
+    for (PeerId hub : HubRecord.hubs(records)) {
+      if (plan.hubs().stream().noneMatch(listed -> listed.id().equals(hub))) {
+        replicators.removeIf(hub, owned()::contains);
+        HubRecord.delete(records, hub);
+      }
+    }
+  }
+
+  /** Stops the pushes to all hubs but some, unless a replicator also serves the user. */
+  void suspendExcept(List<PeerId> linked) {
+    for (PeerId hub : HubRecord.hubs(records)) {
+      try (Transaction transaction = services.database().begin(true)) {
+        if (!linked.contains(hub) && !new PushProgress(transaction, hub).hasOthers(owned())) {
+          replicators.suspend(hub);
+        }
+      }
+    }
+  }
+
+  /**
+   * Makes a hub's replicator conform to a plan, and returns the filters that do not fit. A
+   * collection is added once the hub accepts it, and keeps its progress if the hub ceases to.
+   *
+   * @param isRetry whether to resume the replicator and retry its failures, even without a change
+   */
+  List<SyncProblem> configure(
+      PeerAddresses hub, FlowPlan plan, Set<String> acceptedIds, boolean isRetry) {
+    List<SyncProblem> problems = new ArrayList<>();
+    Map<String, String> filters = new TreeMap<>();
+    Set<String> owned = owned();
+    Set<String> dropped = new TreeSet<>(owned);
+    Set<String> changed = new TreeSet<>();
+    try (Transaction transaction = services.database().begin(true)) {
+      Map<String, String> stored = new PushProgress(transaction, hub.id()).filters();
+      for (Map.Entry<String, String> flow : plan.pushed().entrySet()) {
+        CollectionVersion collection =
+            transaction.catalog().activeByName(flow.getKey()).orElse(null);
+        if (collection == null) {
+          continue;
+        }
+        String id = collection.collectionId();
+        dropped.remove(id);
+        if (!stored.containsKey(id) && !acceptedIds.contains(id)) {
+          continue;
+        }
+        try {
+          if (!flow.getValue().equals(Sharing.UNFILTERED)) {
+            var unused =
+                services.filters().compile(collection, flow.getValue(), transaction.catalog());
+          }
+          filters.put(flow.getKey(), flow.getValue());
+          if (!flow.getValue().equals(stored.get(id)) || !owned.contains(id)) {
+            changed.add(id);
+          }
+        } catch (DefraException misfit) {
+          problems.add(
+              new PeerProblems(hub.id().toString())
+                  .of(
+                      "invalid_filter",
+                      flow.getKey(),
+                      "",
+                      "the filter does not fit: " + misfit.getMessage()));
+        }
+      }
+    }
+    if (!changed.isEmpty()) { // the confirmations do not cover the documents that enter the flows
+      for (PeerId known : plan.linksAll() ? List.of(hub.id()) : HubRecord.hubs(records)) {
+        HubRecord.load(records, known).withConfirmed(Bytes.EMPTY, 0).store(records, known);
+      }
+      changed.forEach(id -> records.put(COLLECTIONS + id, Bytes.EMPTY));
+    }
+    if (!dropped.isEmpty()) {
+      HubRecord.hubs(records).forEach(known -> replicators.removeIf(known, dropped::contains));
+      dropped.forEach(id -> records.delete(COLLECTIONS + id));
+    }
+    if (!filters.isEmpty() && (isRetry || !changed.isEmpty())) {
+      services.push(hub, filters);
+    }
+    return problems;
+  }
+}

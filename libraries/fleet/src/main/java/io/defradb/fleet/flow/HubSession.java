@@ -1,0 +1,183 @@
+package io.defradb.fleet.flow;
+
+import io.defradb.db.Transaction;
+import io.defradb.embedded.sync.SyncProblem;
+import io.defradb.libp2p.host.Connection;
+import io.defradb.libp2p.peer.PeerAddresses;
+import io.defradb.replication.Problem;
+import io.defradb.replication.follow.FollowedCollection;
+import io.defradb.replication.follow.FollowerListener;
+import io.defradb.replication.follow.LogFollower;
+import io.defradb.replication.follow.PeerProblems;
+import io.defradb.replication.follow.TaskScope;
+import io.defradb.replication.pull.PullPage;
+import io.defradb.replication.pull.PullRequest;
+import io.defradb.replication.service.LinkServices;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/** Exchanges the flows with a hub over one connection. Used in the serial tasks only. */
+final class HubSession implements FollowerListener {
+  private static final LogFollower.Polling POLLING =
+      new LogFollower.Polling(PullRequest.WAIT_MAX, true);
+
+  final PeerAddresses hub;
+  final Connection connection;
+  final TaskScope scope;
+  private final FlowContext context;
+  private final PeerProblems describer;
+  private final LogFollower follower;
+  private final DeliveryCheck delivery;
+  private final StallWatch watch;
+  private final long startNanos;
+  private Set<String> acceptedIds = Set.of();
+  private List<SyncProblem> pushProblems = List.of();
+  private List<SyncProblem> problems = List.of();
+  private boolean isCaughtUp;
+
+  HubSession(
+      FlowContext context,
+      PeerAddresses hub,
+      Connection connection,
+      Runnable onStall,
+      Consumer<Throwable> onFailure) {
+    LinkServices services = context.services();
+    this.context = context;
+    this.hub = hub;
+    this.connection = connection;
+    this.scope = new TaskScope(context.tasks(), onFailure);
+    this.describer = new PeerProblems(hub.id().toString());
+    this.follower = new LogFollower(services, scope, connection, POLLING, describer, this);
+    this.delivery = new DeliveryCheck(services, scope, connection, context.onChange());
+    this.watch = new StallWatch(services, scope, connection, onStall);
+    this.startNanos = services.host().loop().nanoTime();
+  }
+
+  void start() {
+    scope.execute(
+        () -> {
+          context.pushes().begin(hub, context.plan().get());
+          delivery.start();
+          refresh();
+        });
+  }
+
+  /** Applies the current plan and types, and retries what has failed. */
+  void refresh() {
+    scope.execute(
+        () -> {
+          isCaughtUp = false;
+          configure(true);
+          follower.wake(0);
+          context.onChange().run();
+        });
+  }
+
+  /** Notes that the local log has grown. */
+  void changed() {
+    delivery.changed();
+    watch.changed();
+  }
+
+  private void configure(boolean isRetry) {
+    pushProblems = context.pushes().configure(hub, context.plan().get(), acceptedIds, isRetry);
+    if (isRetry) {
+      changed();
+    }
+  }
+
+  boolean isStalled() {
+    return watch.isStalled();
+  }
+
+  boolean isCaughtUp() {
+    return isCaughtUp && delivery.isComplete();
+  }
+
+  List<SyncProblem> problems() {
+    return isStalled()
+        ? List.of(
+            describer.of(Problem.Cause.UNREACHABLE.label(), "", "", "the hub does not respond"))
+        : problems;
+  }
+
+  Duration age() {
+    return Duration.ofNanos(context.services().host().loop().nanoTime() - startNanos);
+  }
+
+  private Set<String> names() {
+    FlowPlan plan = context.plan().get();
+    Set<String> names = new TreeSet<>(plan.pushed().keySet());
+    names.addAll(plan.pulled().keySet());
+    return names;
+  }
+
+  /** Hubs push to each other, so a hub pulls only the collections that it does not push. */
+  @Override
+  public List<FollowedCollection> collections() {
+    FlowPlan plan = context.plan().get();
+    List<FollowedCollection> collections = new ArrayList<>();
+    try (Transaction transaction = context.services().database().begin(true)) {
+      for (String name : names()) {
+        boolean isPushedBack = plan.linksAll() && plan.pushed().containsKey(name);
+        String filter = isPushedBack ? "" : plan.pulled().getOrDefault(name, "");
+        transaction
+            .catalog()
+            .activeByName(name)
+            .ifPresent(version -> collections.add(new FollowedCollection(version, filter)));
+      }
+    }
+    return collections;
+  }
+
+  @Override
+  public void listed(List<FollowedCollection> collections, PullPage page) {
+    Set<String> before = acceptedIds;
+    acceptedIds = new TreeSet<>();
+    for (int i = 0; i < collections.size(); i++) {
+      if (page.parts().get(i).isAccepted()) {
+        acceptedIds.add(collections.get(i).version().collectionId());
+      }
+    }
+    configure(page.start() != PullPage.Start.RESUMED || !before.containsAll(acceptedIds));
+  }
+
+  @Override
+  public void receiving() {
+    isCaughtUp = false;
+    context.onChange().run();
+  }
+
+  @Override
+  public boolean applied(
+      List<FollowedCollection> collections, PullPage page, List<SyncProblem> failures, long round) {
+    String missing = Problem.Cause.MISSING_COLLECTION.label();
+    List<SyncProblem> found = new ArrayList<>(pushProblems);
+    Set<String> unknown = names();
+    for (int i = 0; i < collections.size(); i++) {
+      String name = collections.get(i).version().name();
+      PullPage.Part part = page.parts().get(i);
+      unknown.remove(name);
+      if (!part.error().isEmpty()) {
+        found.add(
+            describer.of(
+                "invalid_filter", name, "", "the hub cannot use the filter: " + part.error()));
+      } else if (context.plan().get().pushed().containsKey(name) && !part.isAccepted()
+          || collections.get(i).isPulled() && !part.isListed()) {
+        found.add(
+            describer.of(missing, name, "", "the hub lacks the type, or does not allow this flow"));
+      }
+    }
+    unknown.forEach(
+        name -> found.add(describer.of(missing, name, "", "this database lacks the type")));
+    found.addAll(failures);
+    problems = found;
+    isCaughtUp = !page.isMore() && failures.isEmpty();
+    context.onChange().run();
+    return !found.isEmpty();
+  }
+}

@@ -1,0 +1,289 @@
+package io.defradb.fleet.peer;
+
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.file.OpenFileLimits;
+import io.defradb.fleet.hub.Enrolment;
+import io.defradb.fleet.hub.JoinRequest;
+import io.defradb.fleet.signed.Fields;
+import io.defradb.fleet.signed.JoinToken;
+import io.defradb.fleet.state.FleetState;
+import io.defradb.identity.Identity;
+import io.defradb.libp2p.host.Connection;
+import io.defradb.libp2p.host.ConnectionGate;
+import io.defradb.libp2p.host.ConnectionListener;
+import io.defradb.libp2p.host.Host;
+import io.defradb.libp2p.host.RateLimiter;
+import io.defradb.libp2p.host.Stream;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.libp2p.protocol.autonat.AddressCheckService;
+import io.defradb.libp2p.transport.EventLoop;
+import io.defradb.logging.Loggers;
+import io.defradb.replication.rpc.SingleMessages;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Admits only the members of the fleet and the listed peers to a host, and disconnects them when
+ * they cease to be members. Thread-safe and non-blocking.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // each failure ends in a verdict or a time limit
+public final class Admission implements ConnectionGate, ConnectionListener {
+  public static final String PROTOCOL = "/defradb-jvm/fleet/hello/1.0.0";
+
+  private static final Logger LOG = Loggers.get("fleet");
+  private static final int MESSAGE_BYTES_MAX = 128 << 10;
+  private static final Duration TIMEOUT = Duration.ofSeconds(15);
+  private static final int WARNINGS_PER_MINUTE = 10;
+
+  /** The time in which a rejected peer can read the reason. */
+  private static final Duration LINGER = Duration.ofSeconds(3);
+
+  private final Membership membership;
+  private final Handshake handshake;
+  private final int hubConnections = OpenFileLimits.ofProcess().hubConnections();
+  private final RateLimiter<PeerId> warnings;
+  private final LongAdder rejected = new LongAdder();
+
+  /** The verdicts of inbound connections whose hello has not arrived. */
+  private final Map<Connection, CompletableFuture<Void>> expected = new ConcurrentHashMap<>();
+
+  private volatile @Nullable Join join;
+  private volatile @Nullable RejectedException rejection;
+
+  private record Join(JoinToken token, @Nullable Identity identity) {}
+
+  /** Creates the gate. {@code instance} is a random number that identifies this process. */
+  public Admission(Membership membership, Enrolment enrolment, long instance) {
+    this.membership = membership;
+    this.handshake = new Handshake(membership, enrolment, instance);
+    this.warnings =
+        RateLimiter.ofMinute(1, WARNINGS_PER_MINUTE, membership.host().loop().nanoTime());
+  }
+
+  /** Starts to check the host's new connections. */
+  public void guard() {
+    Host host = membership.host();
+    host.handle(List.of(PROTOCOL), this::serve);
+    host.listen(this);
+    host.guard(this);
+  }
+
+  /** Redeems a token on the next connection to its hub, and admits no other peer until then. */
+  public void joinWith(JoinToken token, @Nullable Identity identity) {
+    join = new Join(token, identity);
+  }
+
+  /** Returns why a hub has rejected this node, unless a hub has admitted it since. */
+  public Optional<RejectedException> rejection() {
+    return Optional.ofNullable(rejection);
+  }
+
+  /** Returns the number of connections that this node has not admitted. */
+  public long countRejected() {
+    return rejected.sum();
+  }
+
+  @Override
+  public CompletionStage<?> check(Connection connection) {
+    PeerId peer = connection.remotePeer();
+    Join pending = join;
+    FleetState state = membership.records().state().orElse(null);
+    if (pending != null) {
+      return connection.isOutbound() && peer.equals(pending.token.hub().id())
+          ? dial(connection, () -> joinHello(pending)).thenRun(() -> join = null)
+          : reject(connection, "this node has not joined its fleet yet");
+    }
+    if (state == null || state.listed(peer).isPresent()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    if (!connection.isOutbound()) {
+      return expect(connection);
+    }
+    return state.isRevoked(peer)
+        ? reject(connection, MemberCheck.REVOKED)
+        : dial(connection, () -> handshake.hello(state));
+  }
+
+  private Fields joinHello(Join pending) {
+    Host host = membership.host();
+    return handshake.joinHello(
+        pending.token,
+        JoinRequest.create(pending.token, host.id(), pending.identity, host.addresses()));
+  }
+
+  private CompletionStage<Void> reject(Connection connection, String reason) {
+    count(connection, reason);
+    return CompletableFuture.failedFuture(MemberCheck.rejection(reason));
+  }
+
+  private void count(Connection connection, String reason) {
+    rejected.increment();
+    if (warnings.tryAcquire(connection.remotePeer(), connection.loop().nanoTime())) {
+      LOG.atWarn()
+          .addKeyValue("Peer", connection.remotePeer())
+          .addKeyValue("Address", connection.remoteAddress())
+          .addKeyValue("Reason", reason)
+          .log("Rejected a connection");
+    }
+  }
+
+  private CompletionStage<Void> dial(Connection connection, Supplier<Fields> greeting) {
+    Fields hello = greeting.get();
+    return connection
+        .open(List.of(PROTOCOL))
+        .thenCompose(
+            stream -> SingleMessages.request(stream, hello.encode(), MESSAGE_BYTES_MAX, TIMEOUT))
+        .thenAcceptAsync(
+            response -> handshake.accept(connection, hello, Fields.decode(response)),
+            membership.workers())
+        .whenComplete((admitted, failure) -> noteVerdict(connection, hello, failure))
+        .exceptionallyCompose(
+            failure ->
+                cause(failure) instanceof DefraException error
+                        && error.code() == ErrorCode.PROTOCOL_NOT_SPOKEN
+                    ? reject(
+                        connection, "the peer belongs to no fleet, and is not listed in `peers`")
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  private void noteVerdict(Connection connection, Fields hello, @Nullable Throwable failure) {
+    if (hello.has("join") || isHub(connection.remotePeer())) {
+      if (failure == null) {
+        rejection = null;
+      } else if (cause(failure) instanceof RejectedException reason) {
+        rejection = reason;
+      }
+    }
+  }
+
+  private static Throwable cause(Throwable failure) {
+    return failure instanceof CompletionException && failure.getCause() != null
+        ? failure.getCause()
+        : failure;
+  }
+
+  private CompletionStage<Void> expect(Connection connection) {
+    var verdict = new CompletableFuture<Void>();
+    expected.put(connection, verdict);
+    EventLoop.Timer late =
+        connection
+            .loop()
+            .schedule(
+                TIMEOUT,
+                () -> {
+                  if (expected.remove(connection) != null) {
+                    String reason =
+                        "the peer has shown no certificate, and is not listed in `peers`";
+                    count(connection, reason);
+                    verdict.completeExceptionally(MemberCheck.rejection(reason));
+                  }
+                });
+    return verdict.whenComplete((admitted, failure) -> late.cancel());
+  }
+
+  /** Responds to the hello of a connection. A peer gets one attempt per connection. */
+  private void serve(Stream stream) {
+    Connection connection = stream.connection();
+    CompletableFuture<Void> verdict = expected.remove(connection);
+    if (verdict == null) {
+      stream.reset();
+      return;
+    }
+    stream
+        .readToEnd(MESSAGE_BYTES_MAX, TIMEOUT)
+        .thenApplyAsync(
+            hello -> handshake.respond(connection, Fields.decode(hello)), membership.workers())
+        .whenComplete(
+            (response, failure) -> {
+              if (failure == null) {
+                send(stream, response);
+                verdict.complete(null);
+              } else if (cause(failure) instanceof DefraException error
+                  && error.code() == ErrorCode.FORBIDDEN) {
+                count(connection, error.getMessage());
+                send(stream, handshake.rejection(connection.remotePeer(), error));
+                connection.loop().schedule(LINGER, () -> verdict.completeExceptionally(error));
+              } else {
+                count(connection, String.valueOf(cause(failure).getMessage()));
+                verdict.completeExceptionally(failure);
+              }
+            });
+  }
+
+  private static void send(Stream stream, Fields response) {
+    stream.write(response.encode());
+    stream.closeWrite();
+  }
+
+  @Override
+  public boolean isOpen(String protocol) {
+    return protocol.equals(PROTOCOL) || protocol.equals(AddressCheckService.DIAL_BACK_PROTOCOL);
+  }
+
+  @Override
+  public boolean isNeeded(PeerId peer) {
+    return isHub(peer) || isHub(membership.host().id());
+  }
+
+  private boolean isHub(PeerId peer) {
+    return membership.records().state().filter(state -> state.isHub(peer)).isPresent();
+  }
+
+  @Override
+  public int connectionsMax() {
+    return isHub(membership.host().id()) ? hubConnections : 0;
+  }
+
+  /** Disconnects the peers that are no longer members, or have never been checked. */
+  public void recheck() {
+    membership.host().connections().forEach(this::recheck);
+    for (Session session : membership.sessions().all()) {
+      if (!session.connection.isOpen()) {
+        disconnected(session.connection);
+      }
+    }
+  }
+
+  /** Checks a connection again, because the records may have changed during its handshake. */
+  @Override
+  public void connected(Connection connection) {
+    recheck(connection);
+  }
+
+  private void recheck(Connection connection) {
+    FleetState state = membership.records().state().orElse(null);
+    PeerId peer = connection.remotePeer();
+    if (state == null || state.listed(peer).isPresent() || !connection.isOpen()) {
+      return;
+    }
+    try {
+      Session session =
+          membership
+              .sessions()
+              .of(connection)
+              .orElseThrow(() -> MemberCheck.rejection("the peer is not a member of the fleet"));
+      new MemberCheck(membership).require(state, peer, session.certificate);
+    } catch (DefraException reason) {
+      count(connection, reason.getMessage());
+      connection.close();
+    }
+  }
+
+  @Override
+  public void disconnected(Connection connection) {
+    if (membership.sessions().remove(connection)) {
+      membership.workers().execute(() -> membership.recordContact(connection.remotePeer(), null));
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package io.defradb.fleet.peer;
+
+import io.defradb.error.DefraException;
+import io.defradb.fleet.hub.Enrolment;
+import io.defradb.fleet.hub.JoinRequest;
+import io.defradb.fleet.signed.Certificate;
+import io.defradb.fleet.signed.Fields;
+import io.defradb.fleet.signed.JoinToken;
+import io.defradb.fleet.signed.Signed;
+import io.defradb.fleet.signed.SignedRecord;
+import io.defradb.fleet.state.FleetState;
+import io.defradb.fleet.state.RecordBatch;
+import io.defradb.libp2p.host.Connection;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Bytes;
+import io.defradb.text.ControlCharacters;
+
+/**
+ * The two sides of the protocol by which the ends of a new connection show their certificates. The
+ * dialer sends its hello, and the listener responds with its own hello or with a rejection. The
+ * methods block, and throw {@code FORBIDDEN} to reject the peer.
+ */
+final class Handshake {
+  private static final int REASON_LENGTH_MAX = 300;
+
+  private final Membership membership;
+  private final Enrolment enrolment;
+  private final MemberCheck check;
+  private final long instance;
+
+  Handshake(Membership membership, Enrolment enrolment, long instance) {
+    this.membership = membership;
+    this.enrolment = enrolment;
+    this.check = new MemberCheck(membership);
+    this.instance = instance;
+  }
+
+  Fields hello(FleetState state) {
+    Signed<Certificate> certificate = state.certificate();
+    return Inventory.of(state)
+        .addTo(new Fields())
+        .put("fleet", state.charter().fleetId())
+        .put("instance", instance)
+        .put("charter", state.signedCharter().record().toFields())
+        .put("certificate", certificate == null ? null : certificate.record().toFields());
+  }
+
+  Fields joinHello(JoinToken token, JoinRequest request) {
+    return Inventory.EMPTY
+        .addTo(new Fields())
+        .put("fleet", token.fleetId())
+        .put("instance", instance)
+        .put("join", request.toFields());
+  }
+
+  /** Admits the dialer of a connection, and returns the response to its hello. */
+  Fields respond(Connection connection, Fields hello) {
+    PeerId peer = connection.remotePeer();
+    if (!hello.bytes("fleet").equals(membership.records().require().charter().fleetId())) {
+      throw MemberCheck.rejection("the two nodes belong to different fleets");
+    }
+    membership.records().merge(RecordBatch.ofCharter(hello.optional("charter", SignedRecord::of)));
+    FleetState before = membership.records().require();
+    if (hello.has("join") && before.isHub() && !before.isRevoked(peer)) {
+      enrolment.redeem(peer, JoinRequest.of(hello.fields("join")));
+    }
+    FleetState state = membership.records().require();
+    SignedRecord renewed = membership.renew(open(connection, hello, Inventory.of(state)));
+    return hello(state).put("yourCertificate", renewed == null ? null : renewed.toFields());
+  }
+
+  /** Returns the response to a rejected hello. A revoked hub gets the charter, and steps down. */
+  Fields rejection(PeerId peer, DefraException cause) {
+    var response = new Fields().put("rejection", cause.getMessage());
+    membership
+        .records()
+        .state()
+        .filter(state -> state.isRevoked(peer) && membership.registry().find(peer).isEmpty())
+        .filter(FleetState::isHub)
+        .ifPresent(state -> response.put("charter", state.signedCharter().record().toFields()));
+    return response;
+  }
+
+  /** Admits the listener of a connection by its response to {@code hello}. */
+  void accept(Connection connection, Fields hello, Fields response) {
+    Bytes fleetId = hello.bytes("fleet");
+    if (response.has("rejection")) {
+      if (response.has("charter") && membership.records().state().isPresent()) {
+        SignedRecord charter = response.optional("charter", SignedRecord::of);
+        membership.records().merge(RecordBatch.ofCharter(charter));
+      }
+      String reason = ControlCharacters.escape(response.text("rejection"));
+      throw new RejectedException(
+          reason.substring(0, Math.min(reason.length(), REASON_LENGTH_MAX)));
+    }
+    membership.records().merge(fleetId, RecordBatch.of(response));
+    open(connection, response, Inventory.read(hello));
+  }
+
+  private Session open(Connection connection, Fields hello, Inventory told) {
+    PeerId peer = connection.remotePeer();
+    var session =
+        new Session(
+            connection,
+            hello.number("instance"),
+            Inventory.read(hello),
+            told,
+            membership.clock().instant());
+    session.certificate = check.verify(peer, hello.optional("certificate", SignedRecord::of));
+    membership.sessions().add(session);
+    membership.recordContact(peer, null);
+    return session;
+  }
+}

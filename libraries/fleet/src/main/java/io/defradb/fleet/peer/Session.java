@@ -1,0 +1,128 @@
+package io.defradb.fleet.peer;
+
+import io.defradb.fleet.MemberReport;
+import io.defradb.fleet.signed.Certificate;
+import io.defradb.fleet.signed.Signed;
+import io.defradb.libp2p.host.Connection;
+import io.defradb.libp2p.peer.PeerId;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** An admitted connection to a member, with the progress of its exchange. Thread-safe. */
+final class Session {
+  final Connection connection;
+
+  /** The devices that are connected to the peer, if both nodes are hubs. */
+  final Map<PeerId, Presence> presences = new ConcurrentHashMap<>();
+
+  /** The peer's certificate; {@code null} if the peer is a hub. */
+  volatile @Nullable Signed<Certificate> certificate;
+
+  private final long instance;
+  private final Instant since;
+  private volatile Instant heard;
+  private Inventory remote;
+  private Inventory told;
+  private Inventory pulled = Inventory.EMPTY;
+  private long remoteVersion;
+  private long toldVersion;
+  private long pulledVersion;
+  private @Nullable MemberReport unsent;
+  private boolean isBusy;
+  private boolean hasFailed;
+
+  /**
+   * The reasons for one request.
+   *
+   * @param version the version of this node's registry; 0 unless both nodes are hubs
+   * @param pulled the peer's inventory if the request asks for its records; otherwise {@code null}
+   * @param after the version of the peer's registry up to which this node has it
+   */
+  record Request(
+      Inventory own,
+      long version,
+      @Nullable Inventory pulled,
+      long after,
+      @Nullable MemberReport report) {}
+
+  Session(Connection connection, long instance, Inventory remote, Inventory told, Instant now) {
+    this.connection = connection;
+    this.instance = instance;
+    this.remote = remote;
+    this.told = told;
+    this.since = now;
+    this.heard = now;
+  }
+
+  PeerId peer() {
+    return connection.remotePeer();
+  }
+
+  Presence presenceAt(String hub, boolean isCloned) {
+    return new Presence(hub, instance, since, heard, isCloned);
+  }
+
+  /** Notes the peer's latest message. */
+  synchronized void received(Inventory inventory, long version, Instant now) {
+    remote = inventory;
+    remoteVersion = Math.max(remoteVersion, version);
+    heard = now;
+  }
+
+  /** Notes what a response has reported to the peer. */
+  synchronized void responded(Inventory own, long version) {
+    told = own;
+    toldVersion = Math.max(toldVersion, version);
+  }
+
+  synchronized void queue(MemberReport report) {
+    unsent = report;
+  }
+
+  /** Returns the next request; {@code null} if none is needed, or if it must wait. */
+  synchronized @Nullable Request begin(Inventory own, long version) {
+    boolean pulls = remote.mayOffer(own) && !remote.equals(pulled);
+    boolean isNeeded =
+        pulls
+            || unsent != null
+            || !own.equals(told)
+            || version > toldVersion
+            || remoteVersion > pulledVersion;
+    if (isBusy || hasFailed || !isNeeded) {
+      return null;
+    }
+    isBusy = true;
+    return new Request(own, version, pulls ? remote : null, pulledVersion, unsent);
+  }
+
+  /**
+   * Ends a request.
+   *
+   * @param isComplete whether the response had all requested records
+   * @param version the version of the peer's registry up to which this node now has it
+   */
+  synchronized void succeed(Request request, boolean isComplete, long version) {
+    isBusy = false;
+    responded(request.own, request.version);
+    pulledVersion = version;
+    if (request.pulled != null && isComplete) {
+      pulled = request.pulled;
+    }
+    if (Objects.equals(unsent, request.report)) {
+      unsent = null;
+    }
+  }
+
+  /** Ends a request, and allows no other request before {@link #allowRetry}. */
+  synchronized void fail() {
+    isBusy = false;
+    hasFailed = true;
+  }
+
+  synchronized void allowRetry() {
+    hasFailed = false;
+  }
+}

@@ -1,0 +1,190 @@
+package io.defradb.fleet.rights;
+
+import io.defradb.fleet.description.Access;
+import io.defradb.fleet.description.Description;
+import io.defradb.fleet.signed.Member;
+import io.defradb.fleet.state.FleetRecords;
+import io.defradb.fleet.state.FleetState;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.Sharing;
+import io.defradb.schema.CollectionVersion;
+import java.util.Optional;
+
+/**
+ * Derives what is exchanged with each peer from the fleet's description. Outside a fleet, it shares
+ * everything. Collections that the description does not name stay on their node.
+ */
+public final class FleetSharing implements Sharing {
+  private final FleetRecords records;
+  private final MemberDirectory directory;
+  private volatile boolean isJoining;
+
+  /** This node and a peer of the same hub group, under one description. */
+  private record Pair(FleetState state, Description description, Member self, Member peer) {
+    boolean isHub(Member member) {
+      return state.isHub(member.peer());
+    }
+
+    boolean isDescribed(CollectionVersion collection) {
+      return description.collections().contains(collection.name());
+    }
+
+    Access access(Member member, CollectionVersion collection) {
+      return member.role().isEmpty()
+          ? Access.NONE
+          : description.access(member.role(), member.name(), member.labels(), collection.name());
+    }
+  }
+
+  public FleetSharing(FleetRecords records, MemberDirectory directory) {
+    this.records = records;
+    this.directory = directory;
+  }
+
+  /** Shares nothing from now on until the fleet's description has arrived. */
+  public void closeUntilJoined() {
+    isJoining = true;
+  }
+
+  @Override
+  public boolean isEnforced() {
+    return isJoining || records.state().isPresent();
+  }
+
+  private Optional<Pair> pair(PeerId id) {
+    FleetState state = records.state().orElse(null);
+    if (state == null) {
+      return Optional.empty();
+    }
+    Description description = state.description().orElse(null);
+    Member self = state.member().orElse(null);
+    Member peer = directory.find(state, id).orElse(null);
+    if (description == null || self == null || peer == null) {
+      return Optional.empty();
+    }
+    Optional<String> group = state.group(self);
+    return state.listed(id).isPresent() || (group.isPresent() && group.equals(state.group(peer)))
+        ? Optional.of(new Pair(state, description, self, peer))
+        : Optional.empty();
+  }
+
+  @Override
+  public Optional<String> sentFilter(PeerId peer, CollectionVersion collection) {
+    if (!isEnforced()) {
+      return Optional.of(UNFILTERED);
+    }
+    return pair(peer)
+        .filter(pair -> pair.isDescribed(collection))
+        .flatMap(pair -> sentFilter(pair, collection));
+  }
+
+  private static Optional<String> sentFilter(Pair pair, CollectionVersion collection) {
+    if (pair.isHub(pair.self)) {
+      return pair.isHub(pair.peer)
+          ? Optional.of(UNFILTERED)
+          : pair.access(pair.peer, collection).readable();
+    }
+    Access own = pair.access(pair.self, collection);
+    if (pair.isHub(pair.peer)) {
+      return own.up();
+    }
+    // A document outside this device's own flows is local, and no other device gets it.
+    Optional<String> shared =
+        own.up().map(up -> either(up, own.readable().orElse(up))).or(own::readable);
+    return pair.access(pair.peer, collection)
+        .readable()
+        .flatMap(readable -> shared.map(filter -> both(readable, filter)));
+  }
+
+  private static String either(String a, String b) {
+    if (a.equals(UNFILTERED) || b.equals(UNFILTERED)) {
+      return UNFILTERED;
+    }
+    return a.equals(b) ? a : "{\"_or\":[" + a + "," + b + "]}";
+  }
+
+  private static String both(String a, String b) {
+    if (a.equals(UNFILTERED) || a.equals(b)) {
+      return b;
+    }
+    return b.equals(UNFILTERED) ? a : "{\"_and\":[" + a + "," + b + "]}";
+  }
+
+  @Override
+  public boolean receives(PeerId peer, CollectionVersion collection) {
+    return !isEnforced()
+        || pair(peer)
+            .filter(pair -> pair.isDescribed(collection) && receives(pair, collection))
+            .isPresent();
+  }
+
+  private static boolean receives(Pair pair, CollectionVersion collection) {
+    boolean mayWrite = pair.isHub(pair.peer) || pair.access(pair.peer, collection).mayWrite();
+    if (!mayWrite || pair.isHub(pair.self)) {
+      return mayWrite;
+    }
+    // A device that only sends a collection fetches its own commits back after a restore.
+    Access own = pair.access(pair.self, collection);
+    return own.readable().isPresent() || (pair.isHub(pair.peer) && own.up().isPresent());
+  }
+
+  /**
+   * Accepts what a hub delivers, since the hub has checked it. Users sign with identities of their
+   * own, so a hub attributes an unknown signer to the delivering device. A device cannot do that:
+   * its neighbour may be revoked, and the commit would then reach the hub as the device's own.
+   */
+  @Override
+  public boolean admitsSigner(PeerId peer, CollectionVersion collection, String signer) {
+    return !isEnforced()
+        || pair(peer).filter(pair -> admitsSigner(pair, collection, signer)).isPresent();
+  }
+
+  private boolean admitsSigner(Pair pair, CollectionVersion collection, String signer) {
+    if (pair.isHub(pair.peer)) {
+      return true;
+    }
+    if (pair.state.revocations().rejectsSigner(signer)) {
+      return false;
+    }
+    return directory
+        .findSigner(pair.state, signer)
+        .map(member -> pair.isHub(member) || pair.access(member, collection).mayWrite())
+        .orElseGet(() -> pair.isHub(pair.self) || pair.state.listed(pair.peer.peer()).isPresent());
+  }
+
+  @Override
+  public boolean sharesRights(PeerId peer) {
+    return pair(peer).filter(pair -> pair.state.listed(peer).isEmpty()).isPresent();
+  }
+
+  @Override
+  public boolean isAuthority(PeerId peer) {
+    return pair(peer).filter(pair -> pair.isHub(pair.peer)).isPresent();
+  }
+
+  @Override
+  public Pacing pacing(PeerId peer, CollectionVersion collection) {
+    return pair(peer).map(pair -> pacing(pair, collection)).orElse(Pacing.NONE);
+  }
+
+  private static Pacing pacing(Pair pair, CollectionVersion collection) {
+    if (pair.isHub(pair.self) == pair.isHub(pair.peer)) {
+      return Pacing.NONE;
+    }
+    return pair.isHub(pair.self)
+        ? pair.access(pair.peer, collection).downPacing()
+        : pair.access(pair.self, collection).upPacing();
+  }
+
+  @Override
+  public boolean subscribesUsed(CollectionVersion collection) {
+    FleetState state = records.state().orElse(null);
+    Member self = state == null || state.isHub() ? null : state.member().orElse(null);
+    return state != null
+        && self != null
+        && state
+            .description()
+            .filter(description -> description.subscribesUsed(self.role(), collection.name()))
+            .isPresent();
+  }
+}

@@ -1,0 +1,138 @@
+package io.defradb.fleet.rollout;
+
+import io.defradb.fleet.description.Flow;
+import io.defradb.fleet.description.Group;
+import io.defradb.fleet.description.Hub;
+import io.defradb.fleet.description.Layout;
+import io.defradb.fleet.description.ListedPeer;
+import io.defradb.replication.Sharing.Pacing;
+import io.defradb.text.Quotation;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Names the changes of hubs, groups, roles, flows and listed peers in sentences. */
+final class LayoutSteps {
+  private LayoutSteps() {}
+
+  /** Returns the steps; {@code before} is null for a new fleet. */
+  static List<String> between(@Nullable Layout before, Layout after) {
+    Map<String, String> old = before == null ? Map.of() : parts(before);
+    Map<String, String> now = parts(after);
+    List<String> steps = new ArrayList<>();
+    old.forEach(
+        (part, details) -> {
+          if (!now.containsKey(part)) {
+            steps.add("Remove the " + part + ".");
+          }
+        });
+    now.forEach(
+        (part, details) -> {
+          if (!details.equals(old.get(part))) {
+            steps.add(
+                (old.containsKey(part) ? "Change the " : "Add the ")
+                    + part
+                    + (details.isEmpty() ? "" : ": " + details)
+                    + ".");
+          }
+        });
+    if (before != null) {
+      List<String> order = selecting(after, before);
+      if (!order.equals(selecting(before, after))) {
+        steps.add(
+            "Match the groups in the order " + String.join(", ", selecting(after, after)) + ".");
+      }
+    }
+    if (after.signsWholeCommits() != (before == null || before.signsWholeCommits())) {
+      steps.add(after.signsWholeCommits() ? "Sign each commit once." : "Sign each field.");
+    }
+    return steps;
+  }
+
+  /** Returns the groups with a selector that both layouts have, in the order of the first. */
+  private static List<String> selecting(Layout layout, Layout other) {
+    List<String> common =
+        other.groups().stream().filter(it -> !it.selector().isEmpty()).map(Group::name).toList();
+    return layout.groups().stream()
+        .filter(it -> !it.selector().isEmpty())
+        .map(Group::name)
+        .filter(common::contains)
+        .toList();
+  }
+
+  /** Returns the details of each part, by a phrase that identifies the part. */
+  private static Map<String, String> parts(Layout layout) {
+    Map<String, String> parts = new LinkedHashMap<>();
+    for (Hub hub : layout.hubs()) {
+      parts.put(
+          "hub " + hub.name(),
+          "group "
+              + hub.group()
+              + hub.addresses().stream().map(it -> ", " + it).collect(Collectors.joining()));
+    }
+    for (Group group : layout.groups()) {
+      parts.put(
+          "group " + group.name(),
+          group.selector().isEmpty()
+              ? "devices that no other group takes"
+              : "devices with "
+                  + group.selector().entrySet().stream()
+                      .map(
+                          it ->
+                              it.getKey()
+                                  + " = "
+                                  + it.getValue().stream()
+                                      .map(Quotation::of)
+                                      .collect(Collectors.joining(" or ")))
+                      .collect(Collectors.joining(" and ")));
+    }
+    layout
+        .roles()
+        .forEach(
+            (name, role) ->
+                parts.put(
+                    "role " + name,
+                    "reads " + names(role.read()) + "; writes " + names(role.write())));
+    layout.flows().forEach(flow -> parts.put(phrase(flow), pacing(flow.pacing())));
+    for (ListedPeer peer : layout.peers()) {
+      parts.put(
+          "peer " + peer.name(),
+          peer.id()
+              + (peer.role().isEmpty() ? ", no rights to data" : ", role " + peer.role())
+              + peer.labels().entrySet().stream()
+                  .map(it -> ", " + it.getKey() + " = " + Quotation.of(it.getValue()))
+                  .collect(Collectors.joining()));
+    }
+    return parts;
+  }
+
+  private static String phrase(Flow flow) {
+    String source = flow.filter().source();
+    return "flow of "
+        + (flow.kind() == Flow.Kind.USED ? "used documents of " : "")
+        + flow.collection()
+        + (flow.kind() == Flow.Kind.UP ? " up from" : " down to")
+        + " the role "
+        + flow.role()
+        + (source.isEmpty() ? "" : " where " + source);
+  }
+
+  private static String pacing(Pacing pacing) {
+    List<String> details = new ArrayList<>();
+    if (pacing.priority() != 0) {
+      details.add("priority " + pacing.priority());
+    }
+    if (pacing.bytesPerSecond() != 0) {
+      details.add("at most " + pacing.bytesPerSecond() + " bytes per second");
+    }
+    return String.join(", ", details);
+  }
+
+  private static String names(Set<String> names) {
+    return names.isEmpty() ? "nothing" : String.join(", ", names);
+  }
+}

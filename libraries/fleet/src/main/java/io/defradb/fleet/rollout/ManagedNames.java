@@ -1,0 +1,63 @@
+package io.defradb.fleet.rollout;
+
+import io.defradb.db.LocalState;
+import io.defradb.fleet.description.Definitions;
+import io.defradb.graphql.sdl.SdlReader;
+import io.defradb.multiformats.Bytes;
+import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.IndexDescription;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The indexes and views that the last applied description gave a database. Only these are removed
+ * when a later description omits them; a member's own indexes and views stay.
+ */
+record ManagedNames(Set<String> indexes, Set<String> views) {
+  private static final byte[] KEY = {'o'};
+
+  static ManagedNames of(Definitions definitions) {
+    Set<String> indexes = new TreeSet<>();
+    definitions
+        .active()
+        .forEach(type -> type.indexes().forEach(it -> indexes.add(signature(type, it))));
+    Set<String> views = new TreeSet<>();
+    definitions
+        .views()
+        .forEach(view -> new SdlReader().read(view.sdl()).forEach(it -> views.add(it.name())));
+    return new ManagedNames(indexes, views);
+  }
+
+  static ManagedNames read(LocalState local) {
+    byte[] stored = local.get(LocalState.Space.FLEET, KEY);
+    List<String> lines = stored == null ? List.of() : Bytes.wrap(stored).toUtf8().lines().toList();
+    return new ManagedNames(after("index ", lines), after("view ", lines));
+  }
+
+  /** Identifies an index by its effect, because its name can differ between members. */
+  static String signature(CollectionVersion type, IndexDescription index) {
+    return type.name()
+        + index.fields().stream()
+            .map(it -> it.name() + (it.isDescending() ? " DESC" : ""))
+            .collect(Collectors.joining(", ", "(", ")"))
+        + (index.isUnique() ? " unique" : "");
+  }
+
+  void write(LocalState local) {
+    String lines =
+        Stream.concat(
+                indexes.stream().map(it -> "index " + it), views.stream().map(it -> "view " + it))
+            .collect(Collectors.joining("\n"));
+    local.put(LocalState.Space.FLEET, KEY, Bytes.utf8(lines).toArray());
+  }
+
+  private static Set<String> after(String prefix, List<String> lines) {
+    return lines.stream()
+        .filter(it -> it.startsWith(prefix))
+        .map(it -> it.substring(prefix.length()))
+        .collect(Collectors.toSet());
+  }
+}

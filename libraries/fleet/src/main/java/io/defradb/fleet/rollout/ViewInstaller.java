@@ -1,0 +1,93 @@
+package io.defradb.fleet.rollout;
+
+import io.defradb.db.Catalog;
+import io.defradb.db.Transaction;
+import io.defradb.ddl.CollectionEditor;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.fleet.description.View;
+import io.defradb.graphql.GraphqlParser;
+import io.defradb.graphql.sdl.SdlReader;
+import io.defradb.graphql.view.StoredViewQueries;
+import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.RelationSides;
+import io.defradb.schema.draft.CollectionDraft;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Adds, replaces and removes the views of a description in one transaction. */
+final class ViewInstaller {
+  private final Transaction transaction;
+  private final Catalog catalog;
+  private final Set<String> managed;
+
+  /** Creates an installer that may replace and remove the views with the {@code managed} names. */
+  ViewInstaller(Transaction transaction, Set<String> managed) {
+    this.transaction = transaction;
+    this.catalog = transaction.catalog();
+    this.managed = managed;
+  }
+
+  void removeExcept(Set<String> kept) {
+    remove(managed.stream().filter(it -> !kept.contains(it)).toList());
+  }
+
+  void install(View view) {
+    try {
+      List<CollectionDraft> drafts = new SdlReader().read(view.sdl());
+      CollectionVersion.Source.Query query =
+          new StoredViewQueries(new GraphqlParser()).source(view.query(), null, catalog);
+      if (drafts.stream().allMatch(it -> isPresent(it, query))) {
+        return;
+      }
+      List<String> names = drafts.stream().map(CollectionDraft::name).toList();
+      remove(names.stream().filter(managed::contains).toList());
+      for (String name : names) {
+        if (catalog.activeByName(name).isPresent()) {
+          throw new DefraException(
+              ErrorCode.INVALID_SCHEMA, "this node has its own, different " + name + ": drop it");
+        }
+      }
+      new CollectionEditor().addView(transaction, view.sdl(), any -> query);
+    } catch (DefraException failure) {
+      throw new DefraException(failure.code(), "cannot add the view " + view.name(), failure);
+    }
+  }
+
+  private boolean isPresent(CollectionDraft draft, CollectionVersion.Source.Query query) {
+    CollectionVersion stored = catalog.activeByName(draft.name()).orElse(null);
+    if (stored == null
+        || !stored.query().equals(Optional.of(query))
+        || stored.isMaterialized() != draft.isMaterialized()) {
+      return false;
+    }
+    Map<String, String> names =
+        catalog.active().stream()
+            .collect(Collectors.toMap(CollectionVersion::collectionId, CollectionVersion::name));
+    Set<String> implicit = new HashSet<>(Set.of("_docID"));
+    stored.fields().stream()
+        .filter(it -> it.kind().isRelation())
+        .forEach(it -> implicit.add(RelationSides.keyName(it.name())));
+    Map<String, String> fields = new HashMap<>();
+    stored.fields().forEach(it -> fields.put(it.name(), TypeRules.kind(stored, it, names)));
+    return draft.fields().stream().allMatch(it -> it.kind().text().equals(fields.remove(it.name())))
+        && implicit.containsAll(fields.keySet());
+  }
+
+  private void remove(List<String> names) {
+    Set<String> ids =
+        names.stream()
+            .flatMap(it -> catalog.activeByName(it).stream())
+            .filter(CollectionVersion::isView)
+            .map(CollectionVersion::collectionId)
+            .collect(Collectors.toSet());
+    if (!ids.isEmpty()) {
+      catalog.remove(ids);
+    }
+  }
+}

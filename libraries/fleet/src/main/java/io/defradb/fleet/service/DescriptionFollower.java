@@ -1,0 +1,139 @@
+package io.defradb.fleet.service;
+
+import io.defradb.acp.Principal;
+import io.defradb.fleet.description.Description;
+import io.defradb.fleet.flow.Flows;
+import io.defradb.fleet.rollout.Rollout;
+import io.defradb.fleet.signed.Fields;
+import io.defradb.fleet.signed.Signed;
+import io.defradb.fleet.state.FleetRecords;
+import io.defradb.fleet.state.FleetState;
+import io.defradb.fleet.state.FleetStore;
+import io.defradb.logging.Loggers;
+import io.defradb.multiformats.Bytes;
+import io.defradb.replication.service.LinkServices;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Makes the database and the flows conform to the newest description, and repeats a failed attempt
+ * with backoff. Thread-safe.
+ */
+final class DescriptionFollower {
+  private static final Logger LOG = Loggers.get("fleet");
+  private static final Duration DELAY_MIN = Duration.ofSeconds(5);
+  private static final Duration DELAY_MAX = Duration.ofMinutes(5);
+
+  private final FleetRecords records;
+  private final FleetStore store;
+  private final LinkServices links;
+  private final Flows flows;
+  private final Rollout rollout;
+
+  /** Held while the schema changes, which can take minutes. */
+  private final ReentrantLock lock = new ReentrantLock();
+
+  private volatile Progress progress;
+  private Bytes attempted = Bytes.EMPTY;
+  private @Nullable FleetState followed;
+  private Duration delay = DELAY_MIN;
+  private long retryNanos;
+
+  /**
+   * The result of the last attempt.
+   *
+   * @param number the number of the description that was applied last; 0 = none
+   * @param error why a later attempt has failed; empty if none has
+   */
+  record Progress(long number, String error) {}
+
+  DescriptionFollower(
+      FleetRecords records, FleetStore store, LinkServices links, Flows flows, Rollout rollout) {
+    this.records = records;
+    this.store = store;
+    this.links = links;
+    this.flows = flows;
+    this.rollout = rollout;
+    long applied =
+        store.list(FleetStore.Table.APPLIED).stream()
+            .mapToLong(each -> each.number("number"))
+            .sum();
+    this.progress = new Progress(applied, "");
+  }
+
+  Progress progress() {
+    return progress;
+  }
+
+  /** Applies what has changed. Does nothing if another thread is changing the schema. */
+  void follow() {
+    if (!lock.tryLock()) {
+      return;
+    }
+    try {
+      records.state().ifPresent(this::follow);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void follow(FleetState state) {
+    Signed<Description> description = state.signedDescription();
+    boolean isRetryDue =
+        !progress.error.isEmpty() && links.host().loop().nanoTime() - retryNanos >= 0;
+    if (description != null && (isRetryDue || !description.fingerprint().equals(attempted))) {
+      attempted = description.fingerprint();
+      attempt(description.value());
+    }
+    if (isRetryDue || !state.equals(followed)) { // rights can change although the plan does not
+      followed = state;
+      flows.update(FlowPlans.of(state));
+    }
+  }
+
+  private void attempt(Description description) {
+    try {
+      links.database().signWholeCommits(description.signsWholeCommits());
+      apply(description);
+      if (progress.number != description.number()) {
+        Fields applied = new Fields().put("number", description.number());
+        store.write(List.of(new FleetStore.Change(FleetStore.Table.APPLIED, Bytes.EMPTY, applied)));
+        LOG.atInfo()
+            .addKeyValue("Number", description.number())
+            .log("Applied the fleet's description");
+      }
+      progress = new Progress(description.number(), "");
+      delay = DELAY_MIN;
+    } catch (RuntimeException failure) {
+      String error = "description " + description.number() + ": " + failure.getMessage();
+      if (!error.equals(progress.error)) {
+        LOG.atError().addKeyValue("Error", error).log("Applying the fleet's description failed");
+      }
+      progress = new Progress(progress.number, error);
+      retryNanos = links.host().loop().nanoTime() + delay.toNanos();
+      delay = Collections.min(List.of(delay.multipliedBy(2), DELAY_MAX));
+    }
+  }
+
+  /** Changes the schema. Call it in {@link #exclusively}. */
+  void apply(Description description) {
+    links.forget(rollout.apply(description, Principal.NODE).droppedIds());
+  }
+
+  /** Runs a task while no description is being applied, and then applies what has changed. */
+  <T> T exclusively(Supplier<T> task) {
+    lock.lock();
+    try {
+      follow();
+      return task.get();
+    } finally {
+      lock.unlock();
+      follow();
+    }
+  }
+}

@@ -1,0 +1,220 @@
+package io.defradb.fleet.service;
+
+import io.defradb.error.DefraException;
+import io.defradb.fleet.FleetStatus;
+import io.defradb.fleet.flow.Flows;
+import io.defradb.fleet.hub.Enrolment;
+import io.defradb.fleet.hub.RootKey;
+import io.defradb.fleet.peer.Admission;
+import io.defradb.fleet.peer.Membership;
+import io.defradb.fleet.peer.RecordExchange;
+import io.defradb.fleet.rollout.Rollout;
+import io.defradb.fleet.signed.JoinToken;
+import io.defradb.fleet.state.FleetRecords;
+import io.defradb.fleet.state.FleetStore;
+import io.defradb.libp2p.host.Connection;
+import io.defradb.libp2p.host.ConnectionListener;
+import io.defradb.logging.Loggers;
+import io.defradb.replication.service.LinkServices;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Creates the parts of a member on a node's replication services, and runs them. They stay idle
+ * until the node founds or joins a fleet. Thread-safe.
+ */
+final class FleetMember implements ConnectionListener, AutoCloseable {
+  private static final Logger LOG = Loggers.get("fleet");
+  private static final Duration TICK = Duration.ofSeconds(5);
+
+  final LocalNode node;
+  final Membership membership;
+  final RootKey rootKey;
+  final Enrolment enrolment;
+  final Rollout rollout;
+  final Flows flows;
+  final DescriptionFollower follower;
+  private final LinkServices links;
+  private final Admission admission;
+  private final RecordExchange exchange;
+  private final Reporter reporter;
+  private final StatusView view;
+  private final HubVisits visits;
+  private final AtomicBoolean isActive = new AtomicBoolean();
+  private final AtomicBoolean isUpdateQueued = new AtomicBoolean();
+  private final CompletableFuture<Void> described = new CompletableFuture<>();
+  private volatile @Nullable Joining joining;
+  private volatile boolean isStarted;
+  private volatile boolean isClosed;
+
+  FleetMember(
+      LocalNode node,
+      LinkServices links,
+      FleetStore store,
+      Membership membership,
+      Rollout rollout) {
+    FleetRecords records = membership.records();
+    this.node = node;
+    this.links = links;
+    this.membership = membership;
+    this.rollout = rollout;
+    rootKey = new RootKey(records, node.fleetKeys(), links.random());
+    enrolment =
+        new Enrolment(
+            records, store, membership.registry(), rootKey, links.clock(), links.random());
+    flows = new Flows(links);
+    follower = new DescriptionFollower(records, store, links, flows, rollout);
+    admission = new Admission(membership, enrolment, links.random().nextLong());
+    exchange = new RecordExchange(membership);
+    reporter = new Reporter(membership, links, node, flows, follower, exchange);
+    view = new StatusView(membership, admission, rootKey, reporter);
+    visits = new HubVisits(links.host(), flows);
+    records.onChange(this::recordsChanged);
+    if (records.state().isPresent()) {
+      activate();
+    }
+  }
+
+  /** Returns whether the node is a member, or is joining. */
+  boolean isActive() {
+    return isActive.get();
+  }
+
+  /** Closes the node to strangers. Idempotent. */
+  void activate() {
+    if (isActive.compareAndSet(false, true)) {
+      exchange.start();
+      admission.guard();
+      links.host().listen(this);
+      admission.recheck();
+      if (isStarted) {
+        scheduleTick();
+      }
+    }
+  }
+
+  /** Prepares to redeem a token at {@link #start}; see {@link FleetServices#join}. */
+  CompletionStage<Void> join(JoinToken token) {
+    admission.joinWith(token, node.identity());
+    var attempt = new Joining(links.host(), admission, token, links.random());
+    joining = attempt;
+    activate();
+    return attempt.admitted().thenCompose(admitted -> described);
+  }
+
+  void start() {
+    isStarted = true;
+    if (isActive()) {
+      Optional.ofNullable(joining).ifPresent(Joining::start);
+      queueUpdate();
+      scheduleTick();
+    }
+  }
+
+  private void recordsChanged() {
+    admission.recheck();
+    exchange.update();
+    queueUpdate();
+  }
+
+  @Override
+  public void connected(Connection connection) {
+    if (membership
+        .records()
+        .state()
+        .filter(state -> state.isHub(connection.remotePeer()))
+        .isPresent()) {
+      queueUpdate();
+    }
+  }
+
+  private void queueUpdate() {
+    if (isStarted && isUpdateQueued.compareAndSet(false, true)) {
+      execute(
+          () -> {
+            isUpdateQueued.set(false);
+            update();
+          },
+          () -> isUpdateQueued.set(false));
+    }
+  }
+
+  private void update() {
+    follower.follow();
+    DescriptionFollower.Progress progress = follower.progress();
+    if (progress.number() > 0 || !progress.error().isEmpty()) {
+      described.complete(null);
+    }
+    membership.records().state().ifPresent(reporter::report);
+  }
+
+  private void scheduleTick() {
+    if (!isClosed) {
+      links.host().loop().schedule(TICK, () -> execute(this::tick, this::scheduleTick));
+    }
+  }
+
+  private void tick() {
+    admission.recheck();
+    exchange.retry();
+    membership.registry().save();
+    membership
+        .records()
+        .state()
+        .filter(state -> state.member().isPresent())
+        .ifPresent(visits::poll);
+    scheduleTick();
+    queueUpdate();
+  }
+
+  /** Runs a task on a worker, and {@code onFailure} if it is rejected or throws. */
+  private void execute(Runnable task, Runnable onFailure) {
+    var unused =
+        CompletableFuture.completedFuture(null)
+            .thenRunAsync(
+                () -> {
+                  if (!isClosed) {
+                    task.run();
+                  }
+                },
+                links.workers())
+            .exceptionally(
+                failure -> {
+                  if (!isClosed) {
+                    LOG.atWarn()
+                        .addKeyValue("Error", failure.getMessage())
+                        .log("A task of the fleet failed, and will be repeated");
+                    onFailure.run();
+                  }
+                  return null;
+                });
+  }
+
+  Optional<FleetStatus> status() {
+    return Optional.ofNullable(joining)
+        .filter(
+            attempt ->
+                !attempt.admitted().isDone() || attempt.admitted().isCompletedExceptionally())
+        .map(Joining::status)
+        .or(() -> membership.records().state().map(view::read));
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    Optional.ofNullable(joining).ifPresent(attempt -> attempt.admitted().cancel(false));
+    flows.close();
+    try {
+      membership.registry().save();
+    } catch (DefraException failure) {
+      LOG.atWarn()
+          .addKeyValue("Error", failure.getMessage())
+          .log("Storing the last reports failed");
+    }
+  }
+}

@@ -1,0 +1,130 @@
+package io.defradb.fleet.service;
+
+import io.defradb.db.Database;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.fleet.Fleet;
+import io.defradb.fleet.description.Description;
+import io.defradb.fleet.flow.Flows;
+import io.defradb.fleet.hub.Registry;
+import io.defradb.fleet.peer.Membership;
+import io.defradb.fleet.peer.Sessions;
+import io.defradb.fleet.rights.FleetSharing;
+import io.defradb.fleet.rights.MemberDirectory;
+import io.defradb.fleet.rollout.Rollout;
+import io.defradb.fleet.signed.JoinToken;
+import io.defradb.fleet.state.FleetRecords;
+import io.defradb.fleet.state.FleetState;
+import io.defradb.fleet.state.FleetStore;
+import io.defradb.logging.Loggers;
+import io.defradb.replication.Sharing;
+import io.defradb.replication.service.LinkServices;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Makes a node or an embedded database a member of a fleet. Use it in this order:
+ *
+ * <ol>
+ *   <li>Create the replication services with {@link #sharing}.
+ *   <li>Call {@link #attach}, and {@link #join} if there is a token, before they listen.
+ *   <li>Call {@link #start} when they listen.
+ *   <li>Close this object before them.
+ * </ol>
+ *
+ * <p>A database that has not joined or founded a fleet replicates as it does without this class.
+ */
+public final class FleetServices implements AutoCloseable {
+  private static final Logger LOG = Loggers.get("fleet");
+
+  private final LocalNode node;
+  private final FleetStore store;
+  private final FleetRecords records;
+  private final Registry registry;
+  private final MemberDirectory directory;
+  private final FleetSharing sharing;
+  private volatile @Nullable FleetMember member;
+
+  /** Loads the records of the fleet to which a database belongs, if any. */
+  public FleetServices(Database database, LocalNode node) {
+    this.node = node;
+    store = new FleetStore(database);
+    records = new FleetRecords(store, node.peerKey());
+    registry = new Registry(store);
+    directory = new MemberDirectory(registry);
+    sharing = new FleetSharing(records, directory);
+  }
+
+  public Sharing sharing() {
+    return sharing;
+  }
+
+  /** Connects the fleet to the replication services. A member rejects strangers from now on. */
+  public void attach(LinkServices links, Rollout rollout) {
+    var membership =
+        new Membership(
+            links.host(),
+            links.workers(),
+            links.clock(),
+            records,
+            registry,
+            directory,
+            links.clones(),
+            new Sessions());
+    member = new FleetMember(node, links, store, membership, rollout);
+  }
+
+  /**
+   * Joins the fleet of a token. A member ignores the token, unless its keys have changed. Throws
+   * {@code INVALID_CONFIG} if the token is damaged or the database belongs to another fleet.
+   *
+   * @return completes when the node is a member and has tried to apply a description. It fails with
+   *     {@code FORBIDDEN} if the hub rejects the token, and waits while the hub is unavailable
+   */
+  public CompletionStage<Void> join(String token) {
+    JoinToken parsed = JoinToken.parse(token);
+    node.requireLastingKeys();
+    FleetState state = records.state().orElse(null);
+    if (state != null && !state.charter().fleetId().equals(parsed.fleetId())) {
+      throw new DefraException(
+          ErrorCode.INVALID_CONFIG,
+          "the token is for another fleet than the fleet to which this database belongs",
+          "Fleet",
+          state.description().map(Description::name).orElse(state.charter().fleetId().toHex()));
+    }
+    if (state != null && state.member().filter(self -> self.did().equals(node.did())).isPresent()) {
+      LOG.info("This node is a member of the fleet already, so the token is not used");
+      return CompletableFuture.completedFuture(null);
+    }
+    sharing.closeUntilJoined();
+    return member().join(parsed);
+  }
+
+  /** Starts to dial the hubs. */
+  public void start() {
+    member().start();
+  }
+
+  /** Returns the operations for the operator. */
+  public Fleet fleet() {
+    return new HubOperations(member());
+  }
+
+  /** Returns the links to the hubs. */
+  public Flows flows() {
+    return member().flows;
+  }
+
+  private FleetMember member() {
+    return Objects.requireNonNull(member, "the services are not attached");
+  }
+
+  @Override
+  public void close() {
+    Optional.ofNullable(member).ifPresent(FleetMember::close);
+  }
+}

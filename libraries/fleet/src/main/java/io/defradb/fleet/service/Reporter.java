@@ -1,0 +1,135 @@
+package io.defradb.fleet.service;
+
+import io.defradb.fleet.MemberReport;
+import io.defradb.fleet.flow.FlowStatus;
+import io.defradb.fleet.flow.Flows;
+import io.defradb.fleet.peer.Membership;
+import io.defradb.fleet.peer.RecordExchange;
+import io.defradb.fleet.signed.Member;
+import io.defradb.fleet.state.FleetState;
+import io.defradb.libp2p.host.Connection;
+import io.defradb.replication.service.LinkServices;
+import io.defradb.replication.service.PeerNetwork;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports this member's state to its hub: at once when it has changed, and otherwise rarely,
+ * because devices may pay for each byte. Thread-safe; its methods read the store.
+ */
+final class Reporter {
+  private static final Duration HEARTBEAT = Duration.ofMinutes(5);
+
+  /** The interval while changes flow. */
+  private static final Duration BUSY_INTERVAL = Duration.ofSeconds(30);
+
+  /** A younger backlog is no news. */
+  private static final Duration STALLED_AGE = Duration.ofSeconds(4);
+
+  private final Membership membership;
+  private final LinkServices links;
+  private final LocalNode node;
+  private final Flows flows;
+  private final DescriptionFollower follower;
+  private final RecordExchange exchange;
+  private @Nullable MemberReport sent;
+  private List<Connection> receivers = List.of();
+  private long sentNanos;
+
+  Reporter(
+      Membership membership,
+      LinkServices links,
+      LocalNode node,
+      Flows flows,
+      DescriptionFollower follower,
+      RecordExchange exchange) {
+    this.membership = membership;
+    this.links = links;
+    this.node = node;
+    this.flows = flows;
+    this.follower = follower;
+    this.exchange = exchange;
+  }
+
+  MemberReport current(FleetState state) {
+    FlowStatus status = flows.status();
+    List<String> problems = new ArrayList<>();
+    if (!state.isHub()) {
+      state
+          .member()
+          .flatMap(
+              self -> state.description().map(each -> each.problems(self.role(), self.labels())))
+          .ifPresent(problems::addAll);
+    }
+    state.member().ifPresent(self -> addOwnProblems(state, self, problems));
+    problems.addAll(status.problems());
+    DescriptionFollower.Progress progress = follower.progress();
+    return new MemberReport(
+        PeerNetwork.VERSION,
+        progress.number(),
+        progress.error(),
+        status.backlog(),
+        status.backlogAge(),
+        node.freeDiskBytes().getAsLong(),
+        status.rejectedCommits() + links.countRejectedCommits(),
+        links.host().traffic().sentBytes(),
+        links.host().traffic().receivedBytes(),
+        problems);
+  }
+
+  private void addOwnProblems(FleetState state, Member self, List<String> problems) {
+    if (!self.did().equals(node.did())) {
+      problems.add(
+          "the node's identity is not the identity of its certificate; join with a new token");
+    }
+    Optional<String> group = state.group(self);
+    if (group.isPresent()
+        && state.charter().hubs().stream()
+            .noneMatch(hub -> group.equals(state.group(hub.toMember())))) {
+      problems.add("no hub of the group " + group.get() + " has joined the fleet");
+    }
+  }
+
+  /** Sends a report if there is news, or if a hub has connected. */
+  synchronized void report(FleetState state) {
+    List<Connection> hubs =
+        FlowPlans.otherHubs(state)
+            .flatMap(hub -> membership.host().connections(hub.id()).stream())
+            .toList();
+    if (hubs.isEmpty()) {
+      return;
+    }
+    MemberReport report = current(state);
+    long now = membership.host().loop().nanoTime();
+    if (sent == null
+        || !receivers.containsAll(hubs)
+        || isDue(sent, report, Duration.ofNanos(now - sentNanos))) {
+      sent = report;
+      sentNanos = now;
+      receivers = hubs;
+      hubs.stream()
+          .map(Connection::remotePeer)
+          .distinct()
+          .forEach(hub -> exchange.report(hub, report));
+    }
+  }
+
+  private static boolean isDue(MemberReport last, MemberReport next, Duration since) {
+    boolean hasNews =
+        last.description() != next.description()
+            || !last.descriptionError().equals(next.descriptionError())
+            || !last.problems().equals(next.problems())
+            || last.rejectedCommits() != next.rejectedCommits()
+            || isStalled(last) != isStalled(next)
+            || (last.backlog() > 0 && next.backlog() == 0);
+    boolean isBusy = next.backlog() > 0;
+    return hasNews || since.compareTo(isBusy ? BUSY_INTERVAL : HEARTBEAT) >= 0;
+  }
+
+  private static boolean isStalled(MemberReport report) {
+    return report.backlogAge().compareTo(STALLED_AGE) >= 0;
+  }
+}

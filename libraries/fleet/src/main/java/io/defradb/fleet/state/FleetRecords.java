@@ -1,0 +1,231 @@
+package io.defradb.fleet.state;
+
+import io.defradb.crypto.Signer;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.fleet.description.Description;
+import io.defradb.fleet.signed.Certificate;
+import io.defradb.fleet.signed.Charter;
+import io.defradb.fleet.signed.Revocation;
+import io.defradb.fleet.signed.Signed;
+import io.defradb.fleet.signed.SignedRecord;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.logging.Loggers;
+import io.defradb.multiformats.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Holds the newest verified records of this node's fleet. A record is stored before it takes
+ * effect. Thread-safe; only {@link #state} and {@link #sign} do not block.
+ */
+public final class FleetRecords {
+  private static final Logger LOG = Loggers.get("fleet");
+
+  private final FleetStore store;
+  private final Signer key;
+  private final PeerId self;
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private volatile @Nullable FleetState state;
+
+  /** Loads the stored records. {@code key} is the node's peer key. */
+  public FleetRecords(FleetStore store, Signer key) {
+    this.store = store;
+    this.key = key;
+    this.self = PeerId.of(key.publicKey());
+    Signed<Charter> charter = loadOne(FleetStore.Table.CHARTER, Charter::decode);
+    if (charter != null) {
+      state =
+          new FleetState(
+              self,
+              charter,
+              loadOne(FleetStore.Table.CERTIFICATE, Certificate::decode),
+              loadOne(FleetStore.Table.DESCRIPTION, Description::decode),
+              Revocations.NONE.with(load(FleetStore.Table.REVOCATION, Revocation::decode)));
+    }
+  }
+
+  private <T> @Nullable Signed<T> loadOne(FleetStore.Table table, Function<Bytes, T> decoder) {
+    return load(table, decoder).stream().findFirst().orElse(null);
+  }
+
+  private <T> List<Signed<T>> load(FleetStore.Table table, Function<Bytes, T> decoder) {
+    return store.list(table).stream()
+        .map(fields -> Signed.decode(SignedRecord.of(fields), decoder))
+        .toList();
+  }
+
+  /** Returns the current records; empty if the node belongs to no fleet. */
+  public Optional<FleetState> state() {
+    return Optional.ofNullable(state);
+  }
+
+  /** Returns the current records. Throws {@code INVALID_REQUEST} outside a fleet. */
+  public FleetState require() {
+    return state()
+        .orElseThrow(
+            () ->
+                new DefraException(
+                    ErrorCode.INVALID_REQUEST,
+                    "this node belongs to no fleet; create one with `defradb fleet apply`"));
+  }
+
+  /** Registers a listener for changes. It must not block. */
+  public void onChange(Runnable listener) {
+    listeners.add(listener);
+  }
+
+  /** Signs a record with this node's peer key, which counts only if the node is a hub. */
+  public SignedRecord sign(SignedRecord.Kind kind, Bytes fleetId, Bytes payload) {
+    return SignedRecord.sign(kind, fleetId, payload, key);
+  }
+
+  /** Adopts the records that are valid and newer than this node's, and ignores the others. */
+  public void merge(RecordBatch batch) {
+    merge(require().charter().fleetId(), batch);
+  }
+
+  /** Merges records like {@link #merge(RecordBatch)}. The first batch needs a charter. */
+  public synchronized void merge(Bytes fleetId, RecordBatch batch) {
+    FleetState before = state;
+    Signed<Charter> charter = newestCharter(fleetId, batch.charter());
+    FleetState base =
+        before == null ? new FleetState(self, charter, null, null, Revocations.NONE) : before;
+    List<FleetStore.Change> changes = new ArrayList<>();
+    if (before == null || !charter.equals(before.signedCharter())) {
+      changes.add(change(FleetStore.Table.CHARTER, Bytes.EMPTY, charter));
+    }
+    Signed<Certificate> certificate = ownCertificate(charter.value(), batch.certificate());
+    if (certificate != null) {
+      changes.add(change(FleetStore.Table.CERTIFICATE, Bytes.EMPTY, certificate));
+    }
+    Signed<Description> description = newerDescription(charter.value(), base, batch.description());
+    if (description != null) {
+      changes.add(change(FleetStore.Table.DESCRIPTION, Bytes.EMPTY, description));
+    }
+    List<Signed<Revocation>> revoked = newRevocations(charter.value(), base, batch.revocations());
+    revoked.forEach(
+        each ->
+            changes.add(change(FleetStore.Table.REVOCATION, each.value().peer().bytes(), each)));
+    if (changes.isEmpty()) {
+      return;
+    }
+    store.write(changes);
+    state =
+        new FleetState(
+            self,
+            charter,
+            certificate == null ? base.certificate() : certificate,
+            description == null ? base.signedDescription() : description,
+            base.revocations().with(revoked));
+    signOrphans();
+    listeners.forEach(Runnable::run);
+  }
+
+  private static FleetStore.Change change(FleetStore.Table table, Bytes name, Signed<?> signed) {
+    return new FleetStore.Change(table, name, signed.record().toFields());
+  }
+
+  private Signed<Charter> newestCharter(Bytes fleetId, @Nullable SignedRecord offered) {
+    Optional<Signed<Charter>> current = state().map(FleetState::signedCharter);
+    return Optional.ofNullable(offered)
+        .filter(record -> current.isEmpty() || !current.get().record().equals(record))
+        .flatMap(record -> Charter.verify(record, fleetId))
+        .filter(next -> current.isEmpty() || Charter.replaces(next, current.get()))
+        .or(() -> current)
+        .orElseThrow(() -> new DefraException(ErrorCode.FORBIDDEN, "the charter is not valid"));
+  }
+
+  private @Nullable Signed<Certificate> ownCertificate(
+      Charter charter, @Nullable SignedRecord offered) {
+    if (offered == null || !charter.isSignedByHub(offered, SignedRecord.Kind.CERTIFICATE)) {
+      return null;
+    }
+    Signed<Certificate> certificate = Signed.decode(offered, Certificate::decode);
+    Signed<Certificate> current = state().map(FleetState::certificate).orElse(null);
+    boolean isOlder =
+        current != null
+            && current.value().member().peer().equals(self)
+            && current.value().serial() > certificate.value().serial();
+    return certificate.value().member().peer().equals(self) && !isOlder ? certificate : null;
+  }
+
+  private static @Nullable Signed<Description> newerDescription(
+      Charter charter, FleetState base, @Nullable SignedRecord offered) {
+    if (offered == null || !charter.isSignedByHub(offered, SignedRecord.Kind.DESCRIPTION)) {
+      return null;
+    }
+    Signed<Description> next = Signed.decode(offered, Description::decode);
+    Signed<Description> current = base.signedDescription();
+    if (current == null || next.value().number() != current.value().number()) {
+      return next.value().number() > base.descriptionNumber() ? next : null;
+    }
+    int order = next.fingerprint().compareTo(current.fingerprint());
+    if (order > 0) {
+      LOG.atWarn()
+          .addKeyValue("Number", next.value().number())
+          .log("Two hubs have issued different descriptions with one number; apply the file again");
+    }
+    return order > 0 || (order == 0 && isOrphan(charter, current)) ? next : null;
+  }
+
+  private static List<Signed<Revocation>> newRevocations(
+      Charter charter, FleetState base, List<SignedRecord> offered) {
+    Map<PeerId, Signed<Revocation>> found = new TreeMap<>();
+    for (SignedRecord record : offered) {
+      Signed<Revocation> next = Signed.decode(record, Revocation::decode);
+      if (base.revocations().isNew(next.value())
+          && charter.isSignedByHub(record, SignedRecord.Kind.REVOCATION)) {
+        found.merge(next.value().peer(), next, (a, b) -> a.value().keepsCommits() ? a : b);
+      }
+    }
+    return List.copyOf(found.values());
+  }
+
+  private static boolean isOrphan(Charter charter, Signed<?> signed) {
+    return charter.hub(signed.record().issuer()).isEmpty();
+  }
+
+  /** On a hub, signs the records of revoked hubs again, so that other members accept them. */
+  private void signOrphans() {
+    FleetState current = require();
+    Charter charter = current.charter();
+    if (!current.isHub()) {
+      return;
+    }
+    List<FleetStore.Change> changes = new ArrayList<>();
+    Signed<Description> description = current.signedDescription();
+    if (description != null && isOrphan(charter, description)) {
+      description = signAgain(SignedRecord.Kind.DESCRIPTION, charter, description);
+      changes.add(change(FleetStore.Table.DESCRIPTION, Bytes.EMPTY, description));
+    }
+    List<Signed<Revocation>> revoked =
+        current.revocations().all().stream()
+            .filter(each -> isOrphan(charter, each))
+            .map(each -> signAgain(SignedRecord.Kind.REVOCATION, charter, each))
+            .toList();
+    revoked.forEach(
+        each ->
+            changes.add(change(FleetStore.Table.REVOCATION, each.value().peer().bytes(), each)));
+    store.write(changes);
+    state =
+        new FleetState(
+            self,
+            current.signedCharter(),
+            current.certificate(),
+            description,
+            current.revocations().with(revoked));
+  }
+
+  private <T> Signed<T> signAgain(SignedRecord.Kind kind, Charter charter, Signed<T> signed) {
+    SignedRecord record = sign(kind, charter.fleetId(), signed.record().payload());
+    return new Signed<>(signed.value(), record, signed.fingerprint());
+  }
+}

@@ -1,0 +1,95 @@
+package io.defradb.fleet.state;
+
+import io.defradb.fleet.description.Description;
+import io.defradb.fleet.description.Hub;
+import io.defradb.fleet.signed.Certificate;
+import io.defradb.fleet.signed.Charter;
+import io.defradb.fleet.signed.Member;
+import io.defradb.fleet.signed.Signed;
+import io.defradb.libp2p.peer.PeerAddresses;
+import io.defradb.libp2p.peer.PeerId;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The verified records that a member holds at one moment.
+ *
+ * @param self the peer ID of this node
+ * @param certificate this node's certificate; {@code null} on a hub
+ * @param signedDescription {@code null} until the first description has arrived
+ */
+public record FleetState(
+    PeerId self,
+    Signed<Charter> signedCharter,
+    @Nullable Signed<Certificate> certificate,
+    @Nullable Signed<Description> signedDescription,
+    Revocations revocations) {
+  public Charter charter() {
+    return signedCharter.value();
+  }
+
+  public Optional<Description> description() {
+    return Optional.ofNullable(signedDescription).map(Signed::value);
+  }
+
+  /** Returns the number of the description; 0 if there is none. */
+  public long descriptionNumber() {
+    return description().map(Description::number).orElse(0L);
+  }
+
+  public boolean isHub() {
+    return isHub(self);
+  }
+
+  public boolean isHub(PeerId peer) {
+    return charter().hub(peer).isPresent();
+  }
+
+  /** Returns this node as a member; empty if it is a revoked hub, or has got another peer key. */
+  public Optional<Member> member() {
+    return charter()
+        .hub(self)
+        .map(Charter.CharterHub::toMember)
+        .or(() -> Optional.ofNullable(certificate).map(own -> own.value().member()))
+        .filter(member -> member.peer().equals(self));
+  }
+
+  /** Returns whether a peer is revoked. Only a new charter can revoke a hub. */
+  public boolean isRevoked(PeerId peer) {
+    return revocations.contains(peer) && !isHub(peer);
+  }
+
+  /** Returns a peer that the description admits by its ID. */
+  public Optional<Member> listed(PeerId peer) {
+    return description().stream()
+        .flatMap(description -> description.peers().stream())
+        .filter(listed -> listed.id().equals(peer) && !isRevoked(peer))
+        .map(listed -> new Member(listed.name(), peer, "", listed.role(), listed.labels()))
+        .findFirst();
+  }
+
+  /** Returns the hub group of a member; empty if the description assigns none. */
+  public Optional<String> group(Member member) {
+    return isHub(member.peer())
+        ? describedHub(member.name()).map(Hub::group)
+        : description().flatMap(description -> description.group(member.labels()));
+  }
+
+  /** Returns the description's entry of a hub. */
+  public Optional<Hub> describedHub(String name) {
+    return description().stream()
+        .flatMap(description -> description.hubs().stream())
+        .filter(hub -> hub.name().equals(name))
+        .findFirst();
+  }
+
+  /** Returns a hub's addresses in the description, or else those in the charter. */
+  public PeerAddresses addresses(Charter.CharterHub hub) {
+    return new PeerAddresses(
+        hub.peer(),
+        describedHub(hub.name())
+            .map(Hub::addresses)
+            .filter(addresses -> !addresses.isEmpty())
+            .orElse(hub.addresses()));
+  }
+}

@@ -1,0 +1,73 @@
+package io.defradb.fleet.state;
+
+import io.defradb.db.ConflictRetry;
+import io.defradb.db.Database;
+import io.defradb.db.LocalState;
+import io.defradb.db.Transaction;
+import io.defradb.fleet.signed.Fields;
+import io.defradb.multiformats.Bytes;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Stores a fleet's records in the local state of a database. Thread-safe. */
+public record FleetStore(Database database) {
+  /** A kind of entry; its letter begins the key. */
+  public enum Table {
+    CHARTER('c'),
+    DESCRIPTION('d'),
+    CERTIFICATE('s'),
+    REVOCATION('r'),
+    APPLIED('a'),
+    MEMBER('m'),
+    INVITATION('i');
+
+    private final char letter;
+
+    Table(char letter) {
+      this.letter = letter;
+    }
+
+    private byte[] key(Bytes name) {
+      return ByteBuffer.allocate(1 + name.length())
+          .put((byte) letter)
+          .put(name.unsafeArray())
+          .array();
+    }
+  }
+
+  /** The change of one entry; {@code value} is {@code null} to delete it. */
+  public record Change(Table table, Bytes name, @Nullable Fields value) {}
+
+  /** Returns all entries of a table. */
+  public List<Fields> list(Table table) {
+    try (Transaction transaction = database.begin(true)) {
+      return transaction.local().list(LocalState.Space.FLEET, table.key(Bytes.EMPTY)).stream()
+          .map(entry -> Fields.decode(Bytes.wrap(entry.value())))
+          .toList();
+    }
+  }
+
+  /** Applies changes atomically. */
+  public void write(List<Change> changes) {
+    if (changes.isEmpty()) {
+      return;
+    }
+    ConflictRetry.OWN.execute(
+        () -> {
+          try (Transaction transaction = database.begin(false)) {
+            changes.forEach(change -> write(transaction.local(), change));
+            transaction.commit();
+          }
+        });
+  }
+
+  private static void write(LocalState local, Change change) {
+    byte[] key = change.table.key(change.name);
+    if (change.value == null) {
+      local.delete(LocalState.Space.FLEET, key);
+    } else {
+      local.put(LocalState.Space.FLEET, key, change.value.encode().unsafeArray());
+    }
+  }
+}

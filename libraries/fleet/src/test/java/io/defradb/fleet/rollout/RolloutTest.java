@@ -1,0 +1,360 @@
+package io.defradb.fleet.rollout;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.defradb.acp.Principal;
+import io.defradb.document.DocId;
+import io.defradb.document.Value;
+import io.defradb.fleet.description.Access;
+import io.defradb.fleet.description.Description;
+import io.defradb.libp2p.address.Multiaddr;
+import io.defradb.replication.Sharing.Pacing;
+import io.defradb.schema.CollectionVersion;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RolloutTest {
+  private static final String POLICY =
+      "{name: p, resources: {r: {permissions: {read: {expr: owner}, update: {expr: owner}, delete:"
+          + " {expr: owner}}, relations: {owner: {types: [actor]}}}}}";
+  private static final String POLICIES = "policies: {p: " + POLICY + "}\n";
+  private static final String PROTECTED = "type S @policy(id: \"p\", resource: \"r\") { x: Int }";
+
+  private final TestMember hub = new TestMember();
+  private final TestMember device = new TestMember();
+
+  @AfterEach
+  void close() {
+    hub.close();
+    device.close();
+  }
+
+  private static String file(String sdl) {
+    return "name: f\nschema: |\n  " + sdl + "\n";
+  }
+
+  private static List<String> ids(TestMember member) {
+    return member.versions().stream()
+        .map(
+            it ->
+                it.name()
+                    + it.collectionId()
+                    + it.versionId()
+                    + it.policy()
+                    + it.isActive()
+                    + it.indexes().stream()
+                        .filter(index -> it.isActive())
+                        .map(index -> ManagedNames.signature(it, index))
+                        .sorted()
+                        .toList()
+                    + (it.isActive()
+                        ? it.fields().stream()
+                            .map(
+                                field -> field.name() + field.relationName() + field.defaultValue())
+                            .sorted()
+                            .toList()
+                        : ""))
+        .toList();
+  }
+
+  @Test
+  void givenTheExampleOfTheManual_whenAppliedTwice_thenTheSecondPlanIsEmpty() throws IOException {
+    String yaml = Files.readString(Path.of("../../docs/fleet-file.md")).split("```(yaml)?", -1)[1];
+    hub.prepare(yaml);
+    assertThat(hub.names()).isEmpty();
+
+    Rollout.Prepared first = hub.publish(yaml);
+
+    assertThat(hub.names()).containsExactly("Level", "Note", "Reading");
+    assertThat(first.plan().steps())
+        .contains(
+            "Add the type Reading.",
+            "Add the index Reading(site).",
+            "Protect Note with the policy notes.",
+            "Add the flow of Reading up from the role device where site = ${label.site}: at most"
+                + " 64000 bytes per second.");
+    Rollout.Prepared second = hub.prepare((char) 0xFEFF + yaml.replace("\n", "\r\n"));
+    assertThat(second.plan().steps()).isEmpty();
+    assertThat(second.next()).isSameAs(first.next());
+  }
+
+  @Test
+  void givenManyRollouts_whenMembersApplyOnlyTheLast_thenTheyHaveTheTypesOfTheHub() {
+    String b =
+        " type B { y: Int a: A @relation(name: \"one\") b: A @relation(name: \"two\") up: B card: C"
+            + " @primary }";
+    String a =
+        "type A { x: Int z: String @default(string: \"n\") @index(unique: true) bs: [B]"
+            + " @relation(name: \"one\") more: [B] @relation(name: \"two\") ";
+    List<String> schemas =
+        List.of(
+            "type A { x: Int @index }",
+            "type A { x: Int z: String @default(string: \"m\") @index }",
+            "type A { x: Int z: String bs: [B] } type B { y: Int a: A }",
+            a + "}" + b + " type C { holder: B }",
+            a
+                + "d: D @relation(name: \"ad\") }"
+                + b
+                + " type C { holder: B k: Int @key } type D { a: A @relation(name: \"da\") } "
+                + PROTECTED);
+    Description last = hub.publish(file(schemas.get(0))).next();
+    device.apply(last);
+    device.create("A", Map.of("x", new Value.Int(1)));
+    for (String sdl : schemas.subList(1, schemas.size())) {
+      last = hub.publish(file(sdl) + POLICIES).next();
+      assertThat(hub.prepare(file(sdl) + POLICIES).plan().steps()).isEmpty();
+    }
+
+    try (var late = new TestMember()) {
+      late.apply(last);
+      assertThat(device.apply(last).droppedIds()).isEmpty();
+      assertThat(ids(late)).isEqualTo(ids(hub));
+      assertThat(ids(device)).isEqualTo(ids(hub));
+      List<CollectionVersion> before = late.versions();
+      late.apply(last);
+      assertThat(late.versions()).isEqualTo(before);
+    }
+    assertThat(last.number()).isEqualTo(5);
+    assertThat(device.count("A")).isEqualTo(1);
+    device.create(
+        "B",
+        Map.of("b_id", new Value.Text(device.create("A", Map.of("x", new Value.Int(2))).text())));
+    assertThat(device.count("B")).isEqualTo(1);
+  }
+
+  @Test
+  void givenANodeOutsideTheFleet_whenItAddsTheSameSdl_thenItHasTheSameIds() {
+    String sdl =
+        "type A { b: B @relation(name: \"ab\") } type B { a: A @relation(name: \"ba\") cs: [C] }"
+            + " type C { b: B } type D { x: Int }";
+    hub.publish(file(sdl));
+    device.add(sdl);
+    assertThat(ids(hub)).isEqualTo(ids(device));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "type A { x: Int }|type A { x: Int y: Int }|A.y is missing",
+        "type A { x: Int }|type A { x: Int } type B { x: Int }|type B is missing",
+        "type A { x: String }|type A { x: Int }|A.x cannot change from Int to String",
+        "type A { x: Int @crdt(type: pncounter) }|type A { x: Int }|@crdt of A.x",
+        "type A { x: Int }|type A { x: Int @key }|@key of A",
+        "type S { x: Int }|" + PROTECTED + "|policy of S cannot be removed",
+        PROTECTED + "|type S { x: Int }|S cannot get a policy"
+      })
+  void givenAChangeThatLosesData_whenPlanned_thenItIsRejectedByName(
+      String after, String before, String message) {
+    hub.publish(file(before) + POLICIES);
+    assertThatThrownBy(() -> hub.prepare(file(after) + POLICIES)).hasMessageContaining(message);
+  }
+
+  @Test
+  void givenAnotherNameOrAnInvalidFilter_whenPlanned_thenItIsRejected() {
+    String yaml = file("type A { x: Int }");
+    hub.publish(yaml);
+    assertThatThrownBy(() -> hub.prepare(yaml.replace("name: f", "name: g")))
+        .hasMessageContaining("cannot be renamed");
+    assertThatThrownBy(
+            () ->
+                hub.prepare(
+                    yaml + "flows: [{collection: A, direction: up, filter: {x: {_near: 1}}}]"))
+        .hasMessageContaining("is invalid for A")
+        .hasMessageContaining("_near");
+  }
+
+  @Test
+  void givenExistingTypes_whenFoundedAndJoined_thenDocumentsAndLocalTypesStay() {
+    hub.add("type A { x: Int }");
+    hub.add(
+        "extend type A { y: Int @index } type Local { a: A } extend type A { locals: [Local] }");
+    DocId kept = hub.create("A", Map.of("x", new Value.Int(1)));
+    CollectionVersion local = hub.type("Local");
+    device.add("type A { x: Int own: String }");
+    device.create("A", Map.of("own", new Value.Text("mine")));
+    String former = device.type("A").collectionId();
+
+    Description description = hub.publish(file("type A { x: Int y: Int z: Int }")).next();
+    Rollout.Result joined = device.apply(description);
+
+    boolean isKept =
+        hub.transact(
+            it ->
+                it.documents(Principal.NODE)
+                    .get(it.catalog().requireByName("A"), kept, false)
+                    .isPresent());
+    assertThat(isKept).isTrue();
+    assertThat(hub.type("Local")).isEqualTo(local);
+    assertThat(hub.type("A").indexes()).hasSize(1);
+    assertThat(device.names()).containsExactly("A");
+    assertThat(device.type("A").collectionId()).isEqualTo(hub.type("A").collectionId());
+    assertThat(device.type("A").field("own")).isPresent();
+    assertThat(device.count("A")).isEqualTo(1);
+    assertThat(joined.droppedIds()).containsExactly(former);
+    assertThat(joined.notes()).singleElement().asString().contains("new DocIDs");
+    assertThat(device.apply(description).notes()).isEmpty();
+  }
+
+  @Test
+  void givenOwnPolicies_whenFoundedAndJoined_thenProtectedTypesKeepWorking() {
+    String id = hub.transact(it -> it.access().addPolicy(new Principal("did:key:a"), POLICY));
+    hub.add(PROTECTED.replace("\"p\"", "\"" + id + "\""));
+    device.add("type S { x: Int }");
+    device.apply(hub.publish(file(PROTECTED) + POLICIES).next());
+    assertThat(device.type("S").policy()).isEqualTo(new CollectionVersion.Policy(id, "r"));
+
+    device.transact(
+        it ->
+            it.access()
+                .addPolicy(new Principal("did:key:a"), POLICY.replace("name: p", "name: own")));
+    device.apply(
+        hub.publish(
+                file(PROTECTED + " type T @policy(id: \"q\", resource: \"r\") { x: Int }")
+                    + "policies: {p: "
+                    + POLICY
+                    + ", q: "
+                    + POLICY.replace("name: p", "name: q")
+                    + "}")
+            .next());
+    assertThat(ids(device)).isEqualTo(ids(hub));
+  }
+
+  @Test
+  void givenARemovedPolicy_whenAnotherIsAdded_thenMembersAcceptIt() {
+    device.apply(hub.publish("name: f\n" + POLICIES).next());
+    hub.publish("name: f");
+    device.apply(hub.publish(file(PROTECTED) + POLICIES.replace("name: p", "name: q")).next());
+    assertThat(device.type("S").policy()).isNotNull().isEqualTo(hub.type("S").policy());
+  }
+
+  @Test
+  void givenDuplicatesOnADevice_whenAUniqueIndexIsRolledOut_thenNothingIsApplied() {
+    device.apply(hub.publish(file("type A { x: Int y: Int }")).next());
+    device.create("A", Map.of("x", new Value.Int(1), "y", new Value.Int(1)));
+    device.create("A", Map.of("x", new Value.Int(1), "y", new Value.Int(2)));
+    List<CollectionVersion> before = device.versions();
+    Description next =
+        hub.publish(file("type A { x: Int @index(unique: true) y: Int } type B { x: Int }")).next();
+
+    assertThatThrownBy(() -> device.apply(next))
+        .hasMessageContaining("unique index")
+        .hasMessageContaining("A(x)");
+    assertThat(device.versions()).isEqualTo(before);
+  }
+
+  @Test
+  void givenViews_whenChangedAndRemoved_thenMembersFollow() {
+    String yaml = file("type A { x: Int }");
+    String view =
+        "views: [{query: 'A%s { x }', sdl: 'type V @materialized(if: false) { x: Int }'}]";
+    hub.publish(yaml + view.formatted(""));
+    assertThat(hub.publish(yaml + view.formatted("(limit: 77)")).plan().steps())
+        .containsExactly("Change the view V.");
+    assertThat(hub.type("V").query().orElseThrow().queryJson()).contains("77");
+    hub.publish(yaml);
+    assertThat(hub.names()).containsExactly("A");
+
+    hub.add("type Local { x: Int }");
+    assertThatThrownBy(() -> hub.prepare(yaml + view.replace("A%s", "Local")))
+        .hasMessageContaining("cannot add the view V");
+  }
+
+  @Test
+  void givenLabels_whenFilledIn_thenTheyStayValuesOfTheFieldsType() {
+    Description description =
+        hub.prepare(
+                file("type A { s: String n: Int }")
+                    + """
+                    flows:
+                      - &flow {collection: A, direction: up, filter: s = ${label.s} and n >= ${label.n}}
+                      - {<<: *flow, direction: down, filter: {s: {_like: "${label.s}%"}}}
+                      - {collection: A, role: viewer, direction: down, documents: used, filter: 's in (007, no)'}
+                    """)
+            .next();
+
+    Access access = description.access("device", "d", Map.of("s", "\"},${name}%", "n", "07"), "A");
+    assertThat(access.up())
+        .contains("{\"_and\":[{\"s\":{\"_eq\":\"\\\"},${name}%\"}},{\"n\":{\"_ge\":7}}]}");
+    assertThat(access.down()).isEmpty();
+    assertThat(description.access("device", "d", Map.of("s", "a", "n", "x"), "A").up()).isEmpty();
+    assertThat(description.problems("device", Map.of("s", "a", "n", "x")))
+        .singleElement()
+        .asString()
+        .contains("${label.n}", "not a valid Int");
+    assertThat(description.problems("device", Map.of()))
+        .singleElement()
+        .asString()
+        .contains("the label s is missing");
+    Access used = description.access("viewer", "v", Map.of(), "A");
+    assertThat(used.down()).isEmpty();
+    assertThat(used.readable()).contains("{\"s\":{\"_in\":[\"007\",\"no\"]}}");
+    assertThat(description.subscribesUsed("viewer", "A")).isTrue();
+    assertThat(description.access("stranger", "d", Map.of(), "A")).isEqualTo(Access.NONE);
+    assertThat(description.access("hub", "h", Map.of(), "Local")).isEqualTo(Access.NONE);
+  }
+
+  @Test
+  void givenRolesAndGroupsWithoutFlows_whenAsked_thenRightsAndLabelsDecide() {
+    Description description =
+        hub.prepare(
+                file("type A { x: Int }")
+                    + """
+                    hubs: [{name: a, group: one, address: "[::1]:9171"}, {name: b, group: two}]
+                    groups: {one: {zone: [01, 2.0]}, two: {site: no}}
+                    roles: {sensor: {write: A}}
+                    """)
+            .next();
+
+    assertThat(description.hubs().get(0).addresses())
+        .containsExactly(Multiaddr.parse("/ip6/::1/tcp/9171"));
+    assertThat(description.group(Map.of("zone", "01", "site", "no"))).contains("one");
+    assertThat(description.group(Map.of("zone", "1", "site", "no"))).contains("two");
+    assertThat(description.problems("sensor", Map.of()))
+        .singleElement()
+        .asString()
+        .startsWith("No group");
+    assertThat(description.access("sensor", "s", Map.of(), "A"))
+        .isEqualTo(
+            new Access(
+                Optional.of("{}"),
+                Optional.empty(),
+                Optional.empty(),
+                true,
+                Pacing.NONE,
+                Pacing.NONE));
+    assertThat(description.access("device", "d", Map.of(), "A")).isEqualTo(Access.NONE);
+    assertThatThrownBy(() -> Description.decode(description.encode().slice(0, 40)))
+        .hasMessageContaining("malformed");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "flow: []|Did you mean \"flows\"",
+        "name: g|duplicate key \"name\"",
+        "roles: {hub: {}}|reserved",
+        "views: &a [*a]|too deep",
+        "hubs: [{name: a, address: nowhere}]|host:port",
+        "flows: [{collection: A, direction: up, rate: 64}]|has a unit",
+        "flows: [{collection: A, direction: up, filter: x = a}]|not a valid Int",
+        "flows: [{collection: A, direction: up, filter: x = 1 x}]|expected \"and\"",
+        "flows: [{collection: A, direction: up, filter: x = ${site}}]|unknown placeholder",
+        "flows: [{collection: A, direction: up, filter: y = 1}]|unknown field of A"
+      })
+  void givenAMistake_whenPlanned_thenTheErrorNamesItsLine(String line, String message) {
+    assertThatThrownBy(() -> hub.prepare(file("type A { x: Int }") + line))
+        .hasMessageStartingWith("line 4: ")
+        .hasMessageContaining(message);
+  }
+}

@@ -1,0 +1,129 @@
+package io.defradb.replication.pacing;
+
+import io.defradb.cache.LruMap;
+import io.defradb.dag.BlockCodec;
+import io.defradb.db.Catalog;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Bytes;
+import io.defradb.replication.Sharing;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+
+/**
+ * Decides which collections are sent to a peer next, and how much of them. Replicators and the
+ * server for pulls ask before they select documents. The protocols that carry blocks report their
+ * bytes, and never wait. Thread-safe and non-blocking.
+ */
+public final class FlowPacer {
+  private static final int FLOWS_MAX = 50_000;
+
+  private final Sharing sharing;
+  private final LongSupplier nanoTime;
+  private final Map<Key, FlowRate> rates = new LruMap<>(FLOWS_MAX);
+
+  /** The IDs of limited collections, by the IDs of their versions. */
+  private final Map<String, String> collectionIds = new LruMap<>(FLOWS_MAX);
+
+  private volatile boolean hasLimits;
+
+  private record Key(PeerId peer, String collectionId) {}
+
+  public FlowPacer(Sharing sharing, LongSupplier nanoTime) {
+    this.sharing = sharing;
+    this.nanoTime = nanoTime;
+  }
+
+  /** Returns a pacer without priorities and limits. */
+  public static FlowPacer none() {
+    return new FlowPacer(Sharing.ALL, () -> 0);
+  }
+
+  /**
+   * Divides collections into groups, the highest priority first. Unknown IDs have the default.
+   *
+   * @param turn counts the calls, so that groups with the same priority take turns
+   */
+  public List<FlowGroup> groups(PeerId peer, Collection<String> ids, Catalog catalog, int turn) {
+    List<FlowGroup> groups = new ArrayList<>();
+    Map<Integer, Set<String>> unlimited = new TreeMap<>();
+    for (String id : ids) {
+      Sharing.Pacing pacing =
+          catalog.activeById(id).map(it -> sharing.pacing(peer, it)).orElse(Sharing.Pacing.NONE);
+      if (pacing.bytesPerSecond() > 0) {
+        groups.add(limited(new Key(peer, id), pacing, catalog));
+      } else {
+        unlimited.computeIfAbsent(pacing.priority(), any -> new HashSet<>()).add(id);
+        forget(new Key(peer, id));
+      }
+    }
+    unlimited.forEach(
+        (priority, same) ->
+            groups.add(new FlowGroup(same, priority, Duration.ZERO, FlowGroup.UNLIMITED)));
+    Collections.rotate(groups, turn);
+    groups.sort(Comparator.comparingInt(FlowGroup::priority).reversed());
+    return groups;
+  }
+
+  private synchronized FlowGroup limited(Key key, Sharing.Pacing pacing, Catalog catalog) {
+    hasLimits = true;
+    catalog.all().stream()
+        .filter(version -> version.collectionId().equals(key.collectionId))
+        .forEach(version -> collectionIds.put(version.versionId(), key.collectionId));
+    long now = nanoTime.getAsLong();
+    FlowRate rate = rates.computeIfAbsent(key, any -> new FlowRate(pacing.bytesPerSecond(), now));
+    Duration delay = rate.delay(pacing.bytesPerSecond(), now);
+    return new FlowGroup(Set.of(key.collectionId), pacing.priority(), delay, rate.changesMax());
+  }
+
+  private void forget(Key key) {
+    if (hasLimits) {
+      synchronized (this) {
+        rates.remove(key);
+      }
+    }
+  }
+
+  /** Notes how many changes of a group were selected. The next bytes are attributed to them. */
+  public void selected(PeerId peer, FlowGroup group, int changes) {
+    if (group.isLimited() && changes > 0) {
+      synchronized (this) {
+        FlowRate rate = rates.get(new Key(peer, group.collectionIds().iterator().next()));
+        if (rate != null) {
+          rate.began(changes);
+        }
+      }
+    }
+  }
+
+  /** Counts bytes that were sent for the collection with an ID, or with a version of that ID. */
+  public void sent(PeerId peer, String id, long bytes) {
+    if (hasLimits) {
+      synchronized (this) {
+        FlowRate rate = rates.get(new Key(peer, collectionIds.getOrDefault(id, id)));
+        if (rate != null) {
+          rate.sent(bytes, nanoTime.getAsLong());
+        }
+      }
+    }
+  }
+
+  /** Counts bytes that were sent for some stored blocks of one collection. */
+  public void sent(PeerId peer, List<Bytes> blocks, long bytes) {
+    if (hasLimits) {
+      blocks.stream()
+          .map(Bytes::unsafeArray)
+          .filter(BlockCodec::isCommit)
+          .findFirst()
+          .ifPresent(block -> sent(peer, BlockCodec.read(block).delta().schemaVersionId(), bytes));
+    }
+  }
+}

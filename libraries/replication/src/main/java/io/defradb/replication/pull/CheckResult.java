@@ -1,0 +1,62 @@
+package io.defradb.replication.pull;
+
+import io.defradb.db.Transaction;
+import io.defradb.db.log.ByteSink;
+import io.defradb.db.log.ByteSource;
+import io.defradb.db.log.LogReader;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.LogPosition;
+import io.defradb.replication.LoggedCollection;
+import io.defradb.replication.Sharing;
+import java.util.BitSet;
+
+/**
+ * The response to a {@link PullRequest.Check}.
+ *
+ * @param instance differs after each start of the server, which may have lost commits then
+ * @param hasPosition whether the server's log still contains the requested position
+ * @param position the end of the server's log
+ * @param present the indexes of the commits that the server has
+ */
+public record CheckResult(Bytes instance, boolean hasPosition, Bytes position, BitSet present) {
+  static CheckResult of(
+      PullRequest.Check request,
+      PeerId peer,
+      Bytes instance,
+      Sharing sharing,
+      Transaction transaction) {
+    var present = new BitSet();
+    for (int i = 0; i < request.commits().size(); i++) {
+      present.set(i, isPresent(request.commits().get(i), peer, sharing, transaction));
+    }
+    LogReader log = transaction.log();
+    return new CheckResult(
+        instance,
+        request.position().isEmpty() || LogPosition.seq(request.position(), log) > 0,
+        LogPosition.after(log.newestSeq(), log),
+        present);
+  }
+
+  /** Denies the commits that the peer could not push, and those that a policy may hide from it. */
+  private static boolean isPresent(Cid cid, PeerId peer, Sharing sharing, Transaction transaction) {
+    return transaction
+        .commits()
+        .entry(cid)
+        .flatMap(entry -> transaction.catalog().activeById(LoggedCollection.id(transaction, entry)))
+        .filter(collection -> sharing.receives(peer, collection))
+        .filter(collection -> collection.policy() == null || sharing.sharesRights(peer))
+        .isPresent();
+  }
+
+  Bytes encode() {
+    var out = new ByteSink().prefixed(instance).octet(hasPosition ? 1 : 0).prefixed(position);
+    return Bytes.wrap(out.prefixed(Bytes.wrap(present.toByteArray())).toBytes());
+  }
+
+  static CheckResult read(ByteSource in) {
+    return new CheckResult(
+        in.prefixed(), in.octet() == 1, in.prefixed(), BitSet.valueOf(in.prefixed().toArray()));
+  }
+}

@@ -1,0 +1,49 @@
+package io.defradb.replication.replicator;
+
+import io.defradb.db.CommitReader;
+import io.defradb.db.log.LogEntry;
+import io.defradb.multiformats.Cid;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** The commits of one document in a part of the log. Not thread-safe. */
+final class LogChanges {
+  /** A peer fetches a longer history with one request, down from the current heads. */
+  private static final int STEPWISE_MAX = 32;
+
+  private final Set<Cid> commits = new LinkedHashSet<>();
+  private final Set<Cid> parents = new HashSet<>();
+
+  void add(LogEntry entry) {
+    Cid cid = entry.cid();
+    if (cid != null) {
+      commits.add(cid);
+      parents.addAll(entry.heads());
+    }
+  }
+
+  boolean contains(Cid cid) {
+    return commits.contains(cid);
+  }
+
+  /**
+   * Replaces the heads that come later in the log by the newest commits of this part. A backlog
+   * then sends each commit once, after its parents, and the peer fetches nothing.
+   *
+   * @param lastSeq the end of this part
+   */
+  List<Cid> headsAtEnd(List<Cid> current, long lastSeq, CommitReader reader) {
+    if (commits.isEmpty() || commits.size() > STEPWISE_MAX || commits.containsAll(current)) {
+      return current;
+    }
+    Set<Cid> heads = new LinkedHashSet<>(current);
+    if (!heads.removeIf(head -> reader.entry(head).filter(it -> it.seq() > lastSeq).isPresent())) {
+      return current;
+    }
+    commits.stream().filter(cid -> !parents.contains(cid)).forEach(heads::add);
+    return new ArrayList<>(heads);
+  }
+}

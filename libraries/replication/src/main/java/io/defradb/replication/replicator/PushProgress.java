@@ -1,0 +1,102 @@
+package io.defradb.replication.replicator;
+
+import io.defradb.db.CommitReader;
+import io.defradb.db.Transaction;
+import io.defradb.document.DocId;
+import io.defradb.libp2p.peer.PeerId;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the stored progress of a peer's replicator from one snapshot. Not thread-safe. */
+public final class PushProgress {
+  private static final int EXAMINED_MAX = 2048;
+
+  private final Transaction transaction;
+  private final PeerId peer;
+  private final @Nullable ReplicatorState state;
+
+  /** Reads the state. A peer without a replicator has no collections and the position 0. */
+  public PushProgress(Transaction transaction, PeerId peer) {
+    this.transaction = transaction;
+    this.peer = peer;
+    this.state = ReplicatorStore.read(transaction.local(), peer);
+  }
+
+  /** Returns the filters as JSON, by the IDs of the pushed collections. */
+  public Map<String, String> filters() {
+    Map<String, String> filters = new TreeMap<>();
+    if (state != null) {
+      state.collectionIds().forEach(id -> filters.put(id, CollectionFilter.NONE));
+      state.filters().forEach((id, filter) -> filters.put(id, filter.json()));
+    }
+    return filters;
+  }
+
+  /** Returns whether the replicator pushes anything besides these collections. */
+  public boolean hasOthers(Set<String> collectionIds) {
+    return state != null
+        && (!state.docIds().isEmpty() || !collectionIds.containsAll(state.collectionIds()));
+  }
+
+  /** Returns the log position that all collections have reached. */
+  public long cursor() {
+    return state == null ? 0 : state.cursor();
+  }
+
+  /** Returns the log position that a collection has reached. */
+  public long position(String collectionId) {
+    return state == null ? 0 : state.position(collectionId);
+  }
+
+  /**
+   * Returns the DocID after which the existing documents of a collection were not pushed: empty if
+   * none was pushed, {@code null} if all were.
+   */
+  public @Nullable String backfill(String collectionId) {
+    return state != null && state.collectionIds().contains(collectionId)
+        ? state.backfill().get(collectionId)
+        : "";
+  }
+
+  /** Returns whether a document is replicated, and is not among the existing ones still to come. */
+  public boolean hasReached(String collectionId, DocId docId) {
+    String last = backfill(collectionId);
+    return (last == null || docId.text().compareTo(last) <= 0)
+        && ReplicatorTargets.isPushed(transaction, peer, state, collectionId, docId);
+  }
+
+  /** Returns whether the replicator has log entries, existing documents or retries left. */
+  public boolean isBehind() {
+    return state != null
+        && (state.cursor() < transaction.log().newestSeq()
+            || !state.backfill().isEmpty()
+            || countUnconfirmed() > 0);
+  }
+
+  /** Returns the number of documents that have failed, are rejected or are not shown. */
+  public int countUnconfirmed() {
+    return ReplicatorStore.unconfirmed(transaction.local(), peer).size();
+  }
+
+  /** Returns a log position up to which the peer has acknowledged everything; 0 if unknown. */
+  public long acknowledgedSeq() {
+    List<String> names = ReplicatorStore.unconfirmed(transaction.local(), peer);
+    if (state == null || !state.backfill().isEmpty() || names.size() > EXAMINED_MAX) {
+      return 0;
+    }
+    CommitReader commits = transaction.commits();
+    return names.stream()
+        .mapToLong(
+            name ->
+                commits.compositeHeads(new DocId(name)).stream()
+                    .flatMap(List::stream)
+                    .flatMap(head -> commits.entry(head).stream())
+                    .mapToLong(entry -> entry.seq() - 1)
+                    .min()
+                    .orElse(0))
+        .reduce(state.cursor(), Math::min);
+  }
+}

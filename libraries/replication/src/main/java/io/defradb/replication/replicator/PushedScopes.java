@@ -1,0 +1,109 @@
+package io.defradb.replication.replicator;
+
+import io.defradb.db.ConflictRetry;
+import io.defradb.db.Database;
+import io.defradb.db.LocalState;
+import io.defradb.db.Transaction;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Bytes;
+import io.defradb.replication.scope.Scope;
+import io.defradb.replication.scope.Scopes;
+import io.defradb.schema.CollectionVersion;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Remembers the scopes by which a replicator has withheld documents, and pushes a collection again
+ * when its scope changes. Thread-safe.
+ *
+ * <pre>
+ * 'w' | peer ID text | 00 | collection ID -> filter; empty if nothing is shared, absent if all is
+ * </pre>
+ */
+final class PushedScopes {
+  private final Database database;
+  private final ReplicatorStore store;
+  private final Scopes scopes;
+  private final PeerId peer;
+
+  /** The stored filters by collection ID; {@code null} until they are read. */
+  private volatile @Nullable Map<String, String> stored;
+
+  PushedScopes(Database database, ReplicatorStore store, Scopes scopes, PeerId peer) {
+    this.database = database;
+    this.store = store;
+    this.scopes = scopes;
+    this.peer = peer;
+  }
+
+  static byte[] prefix(PeerId peer) {
+    return key(peer, "");
+  }
+
+  private static byte[] key(PeerId peer, String collectionId) {
+    return Bytes.utf8("w" + peer + '\0' + collectionId).toArray();
+  }
+
+  /** Stores the current scopes. Call it while the peer is connected, before a batch is read. */
+  synchronized void update() {
+    Map<String, String> before = stored;
+    Map<String, String> now = new HashMap<>();
+    try (Transaction transaction = database.begin(true)) {
+      before = before == null ? read(transaction.local()) : before;
+      for (CollectionVersion collection : transaction.catalog().active()) {
+        Scope scope = scopes.of(transaction, peer, collection.collectionId());
+        if (!scope.isWhole()) {
+          now.put(collection.collectionId(), scope.filter());
+        }
+      }
+    }
+    if (!now.equals(before)) {
+      Map<String, String> changed = new HashMap<>(before);
+      changed.entrySet().removeAll(now.entrySet());
+      if (!changed.isEmpty()) {
+        store.change(
+            peer,
+            state -> state == null ? null : state.again(changed.keySet()),
+            store.find(peer).map(ReplicatorState::docIds).orElseGet(TreeSet::new),
+            Set.of());
+      }
+      ConflictRetry.OWN.execute(() -> write(changed.keySet(), now));
+    }
+    stored = now;
+  }
+
+  /** Throws BUSY if a scope has changed since {@link #update}, so that no document is skipped. */
+  void requireStored(String collectionId, Scope scope) {
+    Map<String, String> known = stored;
+    if (!scope.isWhole() && (known == null || !scope.filter().equals(known.get(collectionId)))) {
+      throw new DefraException(ErrorCode.BUSY, "the rights of the peer have changed");
+    }
+  }
+
+  private Map<String, String> read(LocalState local) {
+    byte[] prefix = prefix(peer);
+    Map<String, String> filters = new HashMap<>();
+    for (LocalState.Entry entry : local.list(LocalState.Space.REPLICATOR, prefix)) {
+      filters.put(
+          Bytes.wrap(entry.key()).toUtf8().substring(prefix.length),
+          Bytes.wrap(entry.value()).toUtf8());
+    }
+    return filters;
+  }
+
+  private void write(Set<String> removed, Map<String, String> filters) {
+    try (Transaction transaction = database.begin(false)) {
+      LocalState local = transaction.local();
+      removed.forEach(id -> local.delete(LocalState.Space.REPLICATOR, key(peer, id)));
+      filters.forEach(
+          (id, filter) ->
+              local.put(LocalState.Space.REPLICATOR, key(peer, id), Bytes.utf8(filter).toArray()));
+      transaction.commit();
+    }
+  }
+}

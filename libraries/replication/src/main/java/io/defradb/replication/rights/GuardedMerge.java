@@ -1,0 +1,234 @@
+package io.defradb.replication.rights;
+
+import io.defradb.acp.DocumentRights;
+import io.defradb.acp.RightsStore;
+import io.defradb.db.MergeOutcome;
+import io.defradb.db.Transaction;
+import io.defradb.db.keys.DocumentKey;
+import io.defradb.db.log.Origin;
+import io.defradb.db.merge.MergeRequest;
+import io.defradb.db.merge.RightsGuard;
+import io.defradb.document.DocId;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.logging.Loggers;
+import io.defradb.multiformats.Bytes;
+import io.defradb.schema.CollectionVersion;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Merges one request from a peer. Before a new protected document is stored, it requests the
+ * document's rights from that peer, and closes the document if they do not arrive. Its steps run
+ * one after another.
+ */
+final class GuardedMerge implements RightsGuard.Check {
+  private static final Logger LOG = Loggers.get("net");
+
+  /** The services that all merges share. */
+  record Services(
+      RightsContext context, Lookups lookups, PeerSupport support, AtomicBoolean isClosingLogged) {}
+
+  private record Document(String collectionId, DocId docId) {}
+
+  private final Services services;
+  private final RightsContext context;
+  private final MergeRequest request;
+  private final Set<Document> missing = new LinkedHashSet<>();
+
+  /** The results of {@link Lookups#request}. */
+  private final Map<Document, CompletableFuture<Boolean>> requested = new HashMap<>();
+
+  /** The rights by which the commits of the request's document were judged. */
+  private @Nullable Deferred judged;
+
+  GuardedMerge(Services services, MergeRequest request) {
+    this.services = services;
+    this.context = services.context;
+    this.request = request;
+  }
+
+  CompletableFuture<MergeOutcome> run(
+      Function<RightsGuard.Check, CompletableFuture<MergeOutcome>> attempt) {
+    return attempt
+        .apply(this)
+        .thenApply(this::deferIfRefused)
+        .exceptionallyCompose(
+            failure ->
+                missing.isEmpty() ? CompletableFuture.failedFuture(failure) : repeat(attempt));
+  }
+
+  private MergeOutcome deferIfRefused(MergeOutcome outcome) {
+    Deferred commit = judged;
+    if (commit != null && outcome instanceof MergeOutcome.Refused) {
+      context.write(Origin.LOCAL, next -> commit.put(next.local(), context.clock().instant()));
+    }
+    return outcome;
+  }
+
+  /** Requests the rights of the document that the request names, if a merge would need them. */
+  CompletableFuture<Void> prepare(Transaction transaction) {
+    DocId docId = request.docId();
+    CollectionVersion collection =
+        transaction.catalog().activeById(request.collectionId()).orElse(null);
+    if (docId != null
+        && collection != null
+        && collection.policy() != null
+        && isWellFormed(docId)
+        && needsLookup(
+            collection,
+            transaction.rights().ownership(collection, docId),
+            transaction.commits().tip(collection, docId).isEmpty())) {
+      missing.add(new Document(collection.collectionId(), docId));
+    }
+    return lookUp();
+  }
+
+  private CompletableFuture<Void> lookUp() {
+    for (Document document : missing) {
+      requested.put(
+          document, services.lookups.request(peer(), document.collectionId, document.docId));
+    }
+    missing.clear();
+    return CompletableFuture.allOf(requested.values().toArray(CompletableFuture<?>[]::new));
+  }
+
+  private CompletableFuture<MergeOutcome> repeat(
+      Function<RightsGuard.Check, CompletableFuture<MergeOutcome>> attempt) {
+    return lookUp()
+        .handleAsync(
+            (done, failure) ->
+                failure == null
+                    ? run(attempt)
+                    : CompletableFuture.<MergeOutcome>failedFuture(busy()),
+            context.workers())
+        .thenCompose(next -> next);
+  }
+
+  @Override
+  public boolean isTrusted(Transaction transaction, CollectionVersion collection, DocId docId) {
+    if (!isWellFormed(docId)) {
+      return false; // the merge rejects a malformed DocID
+    }
+    PeerId peer = peer();
+    RightsPeers peers = context.peers();
+    RightsStore.Ownership ownership = transaction.rights().ownership(collection, docId);
+    boolean isNew = transaction.commits().tip(collection, docId).isEmpty();
+    boolean isUnknown = ownership == null && isNew;
+    var document = new Document(collection.collectionId(), docId);
+    CompletableFuture<Boolean> isProtected = requested.get(document);
+    if (isProtected == null
+        ? needsLookup(collection, ownership, isNew)
+        : isProtected.isCompletedExceptionally()) {
+      missing.add(document);
+      if (request.docId() != null) { // a collection's commit can have further documents below it
+        beforeCommit();
+      }
+      return true;
+    }
+    if (isUnknown && (peers.isFleet() || (isProtected != null && isProtected.join()))) {
+      close(transaction, collection, docId);
+      return true;
+    }
+    if (ownership == null || isTrusted(transaction, collection, docId, ownership, isNew)) {
+      return ownership != null;
+    }
+    if (docId.equals(request.docId()) && transaction.rights().isShared()) {
+      Bytes rights = DeferredRetries.hashRights(context, transaction, peer, collection, docId);
+      judged = new Deferred(peer, collection.collectionId(), docId, request.cid(), rights);
+    }
+    return false;
+  }
+
+  /**
+   * Trusts a peer that checks the rights of its users itself, and the source of a closed document.
+   */
+  private boolean isTrusted(
+      Transaction transaction,
+      CollectionVersion collection,
+      DocId docId,
+      RightsStore.Ownership ownership,
+      boolean isNew) {
+    PeerId peer = peer();
+    RightsPeers peers = context.peers();
+    return (ownership.isClosed() && ownership.creator().equals(request.peerId()))
+        || peers.mayChange(transaction, peer, collection, docId)
+        // A filter cannot be tested before the document is stored.
+        || (isNew
+            && peers.accepts(peer, collection)
+            && peers.scopes().sharing().sentFilter(peer, collection).isPresent());
+  }
+
+  /**
+   * Admits the first signer of a closed document outside a fleet, because its changes can arrive
+   * through several trusted replicators.
+   */
+  @Override
+  public boolean admitsSigner(
+      Transaction transaction, CollectionVersion collection, DocId docId, @Nullable String signer) {
+    RightsStore.Ownership ownership = transaction.rights().ownership(collection, docId);
+    return !context.peers().isFleet()
+        && ownership != null
+        && ownership.isClosed()
+        && KnownRights.firstEntry(transaction, collection, docId)
+            .filter(first -> Objects.equals(first.signer(), signer))
+            .isPresent();
+  }
+
+  private boolean needsLookup(
+      CollectionVersion collection, RightsStore.@Nullable Ownership ownership, boolean isNew) {
+    PeerId peer = peer();
+    RightsPeers peers = context.peers();
+    // Anyone can register an owner here by creating the same document, so an authority decides.
+    boolean isUnconfirmed =
+        (ownership == null || !ownership.isConfirmed())
+            && peers.accepts(peer, collection)
+            && peers.isAuthority(peer);
+    return (isUnconfirmed || (ownership == null && isNew))
+        && (peers.shares(peer) || (!peers.isFleet() && services.support.mayHaveRights(peer)));
+  }
+
+  private static boolean isWellFormed(DocId docId) {
+    return DocumentKey.of(0, docId) != null;
+  }
+
+  private void close(Transaction transaction, CollectionVersion collection, DocId docId) {
+    var closed = new DocumentRights(DocumentRights.CLOSED, request.peerId());
+    transaction.rights().put(collection, docId, closed, false);
+    if (!services.isClosingLogged.getAndSet(true)) {
+      LOG.atWarn()
+          .addKeyValue("Peer", request.peerId())
+          .addKeyValue("Collection", collection.name())
+          .addKeyValue("DocID", docId)
+          .log(
+              context.peers().isFleet()
+                  ? "Received documents without their rights. They are closed until these arrive"
+                  : "Received protected documents without their owners. They are closed to all"
+                      + " users; in a fleet their rights would be accepted");
+    }
+  }
+
+  @Override
+  public void beforeCommit() {
+    if (!missing.isEmpty()) {
+      throw busy();
+    }
+  }
+
+  private static DefraException busy() {
+    return new DefraException(ErrorCode.BUSY, "the rights of the document have not arrived");
+  }
+
+  private PeerId peer() {
+    return PeerId.parse(request.peerId());
+  }
+}

@@ -1,0 +1,208 @@
+package io.defradb.replication.rights;
+
+import io.defradb.db.Database;
+import io.defradb.db.MergeOutcome;
+import io.defradb.db.Transaction;
+import io.defradb.db.merge.MergeRequest;
+import io.defradb.db.merge.RightsGuard;
+import io.defradb.event.EventBus;
+import io.defradb.libp2p.host.Connection;
+import io.defradb.libp2p.host.ConnectionListener;
+import io.defradb.libp2p.host.Host;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.pushlog.HeadFetcher;
+import io.defradb.replication.scope.Scopes;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+
+/**
+ * Exchanges the owners and relationships of protected documents over existing connections. Each
+ * node reads the changed rights of its peers, which send a notice when there are new ones. As the
+ * guard of the merge queue, it stores the rights of a document before its commits. Thread-safe and
+ * non-blocking.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // a failed poll is repeated
+public final class RightsExchange implements RightsGuard, AutoCloseable {
+  /** The ID of the protocol. */
+  public static final String PROTOCOL = RightsRequest.PROTOCOL;
+
+  /** Pause between the checks for changed decisions, failed requests and deferred changes. */
+  private static final Duration POLL_PAUSE = Duration.ofSeconds(5);
+
+  private final RightsContext context;
+  private final RightsReceiver receiver;
+  private final Subscribers subscribers;
+  private final DeferredRetries retries;
+  private final PeerSupport support;
+  private final GuardedMerge.Services merging;
+  private final EventBus.Subscription subscription;
+  private final Map<PeerId, Follower> followers = new ConcurrentSkipListMap<>();
+  private volatile boolean isClosed;
+
+  /**
+   * Registers the protocol with the host.
+   *
+   * @param accepted the peers whose rights are accepted outside a fleet
+   * @param workers run the tasks that read or write the store
+   */
+  public RightsExchange(
+      Host host,
+      Database database,
+      EventBus events,
+      Scopes scopes,
+      Set<PeerId> accepted,
+      Executor workers,
+      InstantSource clock,
+      RandomGenerator random) {
+    context =
+        new RightsContext(
+            host,
+            database,
+            new RightsPeers(scopes, Set.copyOf(accepted), host.id()),
+            new KnownRights(database, host.id(), random),
+            workers,
+            clock);
+    receiver = new RightsReceiver(context);
+    subscribers = new Subscribers(context);
+    retries = new DeferredRetries(context, receiver);
+    support = new PeerSupport(host.loop());
+    merging =
+        new GuardedMerge.Services(
+            context, new Lookups(context, receiver), support, new AtomicBoolean());
+    subscription = events.subscribe(advanced -> subscribers.schedule());
+    host.handle(List.of(PROTOCOL), new RightsServer(context, subscribers, this::follow));
+    host.listen(new Listener());
+  }
+
+  /**
+   * Starts the periodic checks. Reads and writes the store.
+   *
+   * @param fetcher fetches rejected commits again
+   */
+  public void start(HeadFetcher fetcher) {
+    if (context.read(RightsExchange::isShared)) {
+      context.known().recordRevocations();
+    }
+    awaitPoll(fetcher);
+  }
+
+  private static boolean isShared(Transaction transaction) {
+    return !RightsPeers.protectedCollections(transaction).isEmpty()
+        && transaction.rights().isShared();
+  }
+
+  @Override
+  public CompletableFuture<MergeOutcome> merge(
+      MergeRequest request, Function<Check, CompletableFuture<MergeOutcome>> attempt) {
+    var result = new CompletableFuture<MergeOutcome>();
+    new GuardedMerge(merging, request)
+        .run(attempt)
+        .whenComplete(
+            (outcome, failure) -> {
+              if (failure == null) {
+                result.complete(outcome);
+              } else {
+                result.completeExceptionally(RightsContext.cause(failure));
+              }
+            });
+    return result;
+  }
+
+  @Override
+  public CompletableFuture<Function<MergeRequest, Check>> prepare(List<MergeRequest> requests) {
+    Map<MergeRequest, Check> checks = new IdentityHashMap<>();
+    List<CompletableFuture<Void>> lookups = new ArrayList<>();
+    try (Transaction transaction = context.database().begin(true)) {
+      for (MergeRequest request : requests) {
+        var merge = new GuardedMerge(merging, request);
+        checks.put(request, merge);
+        lookups.add(merge.prepare(transaction));
+      }
+    }
+    Function<MergeRequest, Check> find = request -> Objects.requireNonNull(checks.get(request));
+    var all = CompletableFuture.allOf(lookups.toArray(CompletableFuture<?>[]::new));
+    return all.isDone()
+        ? CompletableFuture.completedFuture(find)
+        : all.handleAsync((done, failure) -> find, context.workers());
+  }
+
+  private void follow(PeerId peer) {
+    Follower follower = followers.get(peer);
+    if (follower != null && !isClosed && context.peers().shares(peer)) {
+      follower.follow();
+    }
+  }
+
+  private void awaitPoll(HeadFetcher fetcher) {
+    context
+        .host()
+        .loop()
+        .schedule(
+            POLL_PAUSE,
+            () -> {
+              if (!isClosed) {
+                subscribers.poll();
+                context.later(() -> poll(fetcher)).whenComplete((any, e) -> awaitPoll(fetcher));
+              }
+            });
+  }
+
+  private boolean poll(HeadFetcher fetcher) {
+    if (context.peers().isFleet() || !context.peers().listed().isEmpty()) {
+      try (Transaction transaction = context.database().begin(true)) {
+        followers.values().forEach(follower -> follower.poll(transaction));
+      }
+    }
+    if (context.known().isRecording()) {
+      retries.runRound(fetcher);
+    }
+    return true;
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    subscription.close();
+    subscribers.close();
+  }
+
+  /** Follows each connected peer that serves the protocol. */
+  private final class Listener implements ConnectionListener {
+    @Override
+    public void connected(Connection connection) {
+      support.connected(connection);
+    }
+
+    @Override
+    public void identified(Connection connection, Set<String> protocols) {
+      PeerId peer = connection.remotePeer();
+      if (protocols.contains(PROTOCOL)) {
+        followers.computeIfAbsent(peer, any -> new Follower(context, receiver, peer));
+        follow(peer);
+      }
+    }
+
+    @Override
+    public void disconnected(Connection connection) {
+      PeerId peer = connection.remotePeer();
+      if (support.disconnected(connection)) {
+        follow(peer); // the peer may have seen a moment without any connection
+      } else {
+        followers.remove(peer);
+        subscribers.remove(peer);
+      }
+    }
+  }
+}

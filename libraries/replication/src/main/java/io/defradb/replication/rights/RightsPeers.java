@@ -1,0 +1,107 @@
+package io.defradb.replication.rights;
+
+import io.defradb.acp.RightsStore;
+import io.defradb.db.Transaction;
+import io.defradb.document.DocId;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.Sharing;
+import io.defradb.replication.replicator.ReplicatorTargets;
+import io.defradb.replication.scope.Scope;
+import io.defradb.replication.scope.Scopes;
+import io.defradb.schema.CollectionVersion;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Decides which rights are exchanged with each peer. In a fleet, {@link Sharing} decides. Outside,
+ * a node offers what its trusted replicators push, and accepts rights from the listed peers.
+ * Thread-safe.
+ *
+ * @param listed the peers whose rights are accepted outside a fleet
+ */
+record RightsPeers(Scopes scopes, Set<PeerId> listed, PeerId self) {
+  /** Returns the active collections that have a policy, sorted by name. */
+  static List<CollectionVersion> protectedCollections(Transaction transaction) {
+    return transaction.catalog().active().stream()
+        .filter(collection -> collection.policy() != null && !collection.isView())
+        .toList();
+  }
+
+  boolean isFleet() {
+    return scopes.isEnforced();
+  }
+
+  /** Returns whether the peer enforces the policies, so that its rights may be accepted. */
+  boolean shares(PeerId peer) {
+    return isFleet() ? scopes.sharesRights(peer) : listed.contains(peer);
+  }
+
+  boolean accepts(PeerId peer, CollectionVersion collection) {
+    return shares(peer) && scopes.sharing().receives(peer, collection);
+  }
+
+  /** Returns an active collection with a policy if its rights are accepted from the peer. */
+  Optional<CollectionVersion> accepted(Transaction transaction, PeerId peer, String collectionId) {
+    return transaction
+        .catalog()
+        .activeById(collectionId)
+        .filter(collection -> collection.policy() != null && accepts(peer, collection));
+  }
+
+  /** Returns whether a node decides on owners, and may change the rights of every document. */
+  boolean isAuthority(PeerId peer) {
+    return isFleet() ? scopes.sharing().isAuthority(peer) : peer.equals(self) || shares(peer);
+  }
+
+  /** Returns the offers of all collections whose rights are sent to a peer, by collection ID. */
+  SortedMap<String, Offer> offers(Transaction transaction, PeerId peer) {
+    SortedMap<String, Offer> offers = new TreeMap<>();
+    for (CollectionVersion collection : protectedCollections(transaction)) {
+      offer(transaction, peer, collection)
+          .ifPresent(offer -> offers.put(collection.collectionId(), offer));
+    }
+    return offers;
+  }
+
+  private Optional<Offer> offer(
+      Transaction transaction, PeerId peer, CollectionVersion collection) {
+    String id = collection.collectionId();
+    if (!isFleet()) {
+      return ReplicatorTargets.describeTrust(transaction, peer, id)
+          .map(
+              trust ->
+                  new Offer(
+                      collection,
+                      trust,
+                      docId -> ReplicatorTargets.areTrusted(transaction, peer, id, docId)));
+    }
+    if (!shares(peer) || !scopes.sharing().includes(peer, collection)) {
+      return Optional.empty();
+    }
+    Scope scope = scopes.of(transaction, peer, id);
+    return Optional.of(
+        new Offer(
+            collection,
+            scope.filter(),
+            docId ->
+                scope.lastSharedSeq(docId) > 0 || isCreator(transaction, peer, collection, docId)));
+  }
+
+  /** Returns whether a peer may change a document and its relationships on behalf of its users. */
+  boolean mayChange(
+      Transaction transaction, PeerId peer, CollectionVersion collection, DocId docId) {
+    return accepts(peer, collection)
+        && (isAuthority(peer)
+            || isCreator(transaction, peer, collection, docId)
+            || scopes.of(transaction, peer, collection.collectionId()).lastSharedSeq(docId) > 0);
+  }
+
+  private static boolean isCreator(
+      Transaction transaction, PeerId peer, CollectionVersion collection, DocId docId) {
+    RightsStore.Ownership ownership = transaction.rights().ownership(collection, docId);
+    return ownership != null && ownership.creator().equals(peer.toString());
+  }
+}

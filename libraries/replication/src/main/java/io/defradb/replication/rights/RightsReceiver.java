@@ -1,0 +1,150 @@
+package io.defradb.replication.rights;
+
+import io.defradb.acp.DocumentRights;
+import io.defradb.acp.RightsStore;
+import io.defradb.db.Transaction;
+import io.defradb.db.log.Origin;
+import io.defradb.document.DocId;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.logging.Loggers;
+import io.defradb.schema.CollectionVersion;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Stores the rights that peers send, as far as each peer may change them. Thread-safe; it writes
+ * the store.
+ */
+record RightsReceiver(RightsContext context) {
+  private static final Logger LOG = Loggers.get("net");
+  private static final int ENTRIES_PER_TRANSACTION = 128;
+
+  /** Size beyond which only authorities and local users can enlarge the rights of a document. */
+  private static final int GROWN_BYTES_MAX = PageBuilder.RIGHTS_BYTES_MAX / 4;
+
+  /** The result of one entry. */
+  private enum Outcome {
+    DONE,
+    /** The peer may not change the document in the state that this node has. */
+    DEFERRED,
+    OTHER_OWNER,
+    TOO_LARGE
+  }
+
+  /** Returns false if entries were ignored because their collection is not accepted. */
+  boolean receive(PeerId peer, List<RightsEntry> entries) {
+    if (entries.isEmpty() || !context.peers().shares(peer)) {
+      return entries.isEmpty();
+    }
+    var isComplete = new AtomicBoolean(true);
+    Map<Outcome, DocId> examples = new EnumMap<>(Outcome.class);
+    for (int i = 0; i < entries.size(); i += ENTRIES_PER_TRANSACTION) {
+      List<RightsEntry> some =
+          entries.subList(i, Math.min(entries.size(), i + ENTRIES_PER_TRANSACTION));
+      context.known().recordRevocations();
+      context.write(
+          new Origin.Remote(peer.toString()),
+          transaction -> {
+            for (RightsEntry entry : some) {
+              context
+                  .peers()
+                  .accepted(transaction, peer, entry.collectionId())
+                  .ifPresentOrElse(
+                      found -> examples.put(store(transaction, peer, found, entry), entry.docId()),
+                      () -> isComplete.set(false));
+            }
+          });
+    }
+    examples.forEach((outcome, docId) -> log(peer, outcome, docId));
+    return isComplete.get();
+  }
+
+  private Outcome store(
+      Transaction transaction, PeerId peer, CollectionVersion collection, RightsEntry entry) {
+    Outcome outcome = apply(transaction, peer, collection, entry);
+    if (outcome == Outcome.DEFERRED) {
+      Deferred.ofRights(peer, entry).put(transaction.local(), context.clock().instant());
+    }
+    return outcome;
+  }
+
+  private static void log(PeerId peer, Outcome outcome, DocId docId) {
+    if (outcome != Outcome.DONE) {
+      LOG.atWarn()
+          .addKeyValue("Peer", peer)
+          .addKeyValue("DocID", docId)
+          .log(
+              switch (outcome) {
+                case OTHER_OWNER -> "A document has different owners on two nodes; one is kept";
+                case TOO_LARGE -> "Ignored the rights of a document: too many relationships";
+                default -> "Postponed the rights of a document: it is outside the peer's flows";
+              });
+    }
+  }
+
+  /** Returns whether a deferred entry would be deferred again. Writes nothing. */
+  boolean isDeferred(
+      Transaction transaction, PeerId peer, CollectionVersion collection, DocId docId) {
+    return !context.peers().isAuthority(peer)
+        && (known(transaction, collection, docId) == null
+            ? KnownRights.origin(transaction, collection, docId)
+                .filter(origin -> !origin.equals(new Origin.Remote(peer.toString())))
+                .isPresent()
+            : !context.peers().mayChange(transaction, peer, collection, docId));
+  }
+
+  private @Nullable DocumentRights known(
+      Transaction transaction, CollectionVersion collection, DocId docId) {
+    return context
+        .known()
+        .find(transaction, collection, docId)
+        .filter(rights -> !rights.isClosed())
+        .orElse(null);
+  }
+
+  private Outcome apply(
+      Transaction transaction, PeerId peer, CollectionVersion collection, RightsEntry entry) {
+    DocumentRights sent = entry.rights();
+    DocId docId = entry.docId();
+    if (sent.isClosed()) {
+      return Outcome.DONE;
+    }
+    RightsStore store = transaction.rights();
+    DocumentRights known = known(transaction, collection, docId);
+    RightsStore.Ownership ownership = store.ownership(collection, docId);
+    boolean isConfirmed = ownership != null && ownership.isConfirmed();
+    boolean isOtherOwner = known != null && !known.owner().equals(sent.owner());
+
+    if (context.peers().isAuthority(peer)) {
+      boolean isDecided = isConfirmed || context.peers().isAuthority(context.peers().self());
+      DocumentRights merged =
+          known == null || (isOtherOwner && !isDecided) ? sent : known.merge(sent);
+      if (!merged.equals(known)) {
+        store.put(collection, docId, merged, true);
+      } else if (!isConfirmed) {
+        store.confirm(collection, docId, merged);
+      }
+      return isOtherOwner ? Outcome.OTHER_OWNER : Outcome.DONE;
+    }
+
+    if (isOtherOwner) {
+      return Outcome.OTHER_OWNER;
+    }
+    DocumentRights merged = known == null ? sent : known.merge(sent.withCreator(known.creator()));
+    if (merged.equals(known)) {
+      return Outcome.DONE;
+    }
+    if (merged.size() > Math.max(GROWN_BYTES_MAX, known == null ? 0 : known.size())) {
+      return Outcome.TOO_LARGE;
+    }
+    if (isDeferred(transaction, peer, collection, docId)) {
+      return Outcome.DEFERRED;
+    }
+    store.put(collection, docId, merged, isConfirmed);
+    return Outcome.DONE;
+  }
+}

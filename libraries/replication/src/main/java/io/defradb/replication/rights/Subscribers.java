@@ -1,0 +1,174 @@
+package io.defradb.replication.rights;
+
+import io.defradb.db.Transaction;
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.LogReader;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Bytes;
+import io.defradb.replication.LoggedCollection;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Sends a notice to the peers that have read all rights, when there are new ones for them. One pass
+ * over new log entries serves all peers. Thread-safe and non-blocking.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // a failed pass or notice is repeated periodically
+final class Subscribers {
+  private static final Duration DELAY = Duration.ofMillis(10);
+  private static final int ENTRIES_MAX = 2_000;
+
+  private final RightsContext context;
+  private final Map<PeerId, Subscriber> waiting = new ConcurrentSkipListMap<>();
+  private final AtomicBoolean isScheduled = new AtomicBoolean();
+  private final AtomicBoolean isPeriodic = new AtomicBoolean();
+  private final AtomicBoolean isRunning = new AtomicBoolean();
+  private volatile boolean isClosed;
+
+  /** A peer that waits for a notice. Only the running pass uses its plain fields. */
+  private static final class Subscriber {
+    private final Bytes offers;
+    private long seq;
+    private boolean isDue;
+    private volatile boolean isSending;
+
+    Subscriber(Bytes offers, long seq) {
+      this.offers = offers;
+      this.seq = seq;
+    }
+  }
+
+  /** A log entry of a collection that has a policy. */
+  private record Change(String collectionId, LogEntry entry) {}
+
+  Subscribers(RightsContext context) {
+    this.context = context;
+  }
+
+  /** Adds a peer that has read the offers with this hash, up to the log entry {@code seq}. */
+  void add(PeerId peer, Bytes offers, long seq) {
+    waiting.put(peer, new Subscriber(offers, seq));
+    if (!context.host().isConnected(peer)) {
+      remove(peer);
+    }
+    schedule();
+  }
+
+  void remove(PeerId peer) {
+    waiting.remove(peer);
+  }
+
+  /** Notifies the peers whose offers have changed, and repeats failed notices. */
+  void poll() {
+    isPeriodic.set(true);
+    schedule();
+  }
+
+  /** Examines the new log entries after a short delay. */
+  void schedule() {
+    if (!isClosed && !waiting.isEmpty() && isScheduled.compareAndSet(false, true)) {
+      context.host().loop().schedule(DELAY, this::start);
+    }
+  }
+
+  private void start() {
+    isScheduled.set(false);
+    if (!isRunning.compareAndSet(false, true)) {
+      schedule();
+      return;
+    }
+    context
+        .later(this::pass)
+        .whenComplete(
+            (isMore, failure) -> {
+              isRunning.set(false);
+              if (failure == null && isMore) {
+                schedule();
+              }
+            });
+  }
+
+  /** Returns whether log entries are left. */
+  private boolean pass() {
+    boolean isComplete = isPeriodic.getAndSet(false);
+    var subscribers = new TreeMap<>(waiting);
+    try (Transaction transaction = context.database().begin(true)) {
+      long newest = transaction.log().newestSeq();
+      long from =
+          subscribers.values().stream()
+              .filter(subscriber -> !subscriber.isDue)
+              .mapToLong(subscriber -> subscriber.seq)
+              .min()
+              .orElse(newest);
+      long to = Math.min(newest, from + ENTRIES_MAX);
+      List<Change> changes = changes(transaction, from, to);
+      subscribers.forEach(
+          (peer, subscriber) -> {
+            boolean wasDue = subscriber.isDue;
+            if (!wasDue && (isComplete || !changes.isEmpty())) {
+              subscriber.isDue = isDue(transaction, peer, subscriber, changes);
+            }
+            subscriber.seq = Math.max(subscriber.seq, to);
+            if (subscriber.isDue && (!wasDue || isComplete) && !subscriber.isSending) {
+              sendNotice(peer, subscriber);
+            }
+          });
+      return to < newest;
+    }
+  }
+
+  private static List<Change> changes(Transaction transaction, long from, long to) {
+    Set<String> ids = new HashSet<>();
+    RightsPeers.protectedCollections(transaction).forEach(next -> ids.add(next.collectionId()));
+    List<Change> changes = new ArrayList<>();
+    if (!ids.isEmpty()) {
+      try (LogReader.Entries log = transaction.log().after(from)) {
+        for (LogEntry entry = log.next(); entry != null && entry.seq() <= to; entry = log.next()) {
+          String collectionId = LoggedCollection.id(transaction, entry);
+          if (ids.contains(collectionId)) {
+            changes.add(new Change(collectionId, entry));
+          }
+        }
+      }
+    }
+    return changes;
+  }
+
+  private boolean isDue(
+      Transaction transaction, PeerId peer, Subscriber subscriber, List<Change> changes) {
+    Map<String, Offer> offers = context.peers().offers(transaction, peer);
+    return !Offer.hash(offers.values()).equals(subscriber.offers)
+        || changes.stream()
+            .filter(change -> change.entry.seq() > subscriber.seq)
+            .anyMatch(
+                change -> {
+                  Offer offer = offers.get(change.collectionId);
+                  return offer != null && offer.isAffectedBy(change.entry);
+                });
+  }
+
+  private void sendNotice(PeerId peer, Subscriber subscriber) {
+    subscriber.isSending = true;
+    new RightsRequest.Notice()
+        .send(context.host(), peer)
+        .whenComplete(
+            (page, failure) -> {
+              if (failure == null) {
+                waiting.remove(peer, subscriber);
+              } else {
+                subscriber.isSending = false;
+              }
+            });
+  }
+
+  void close() {
+    isClosed = true;
+  }
+}

@@ -1,0 +1,117 @@
+package io.defradb.replication.service;
+
+import io.defradb.db.Database;
+import io.defradb.event.EventBus;
+import io.defradb.libp2p.host.Host;
+import io.defradb.libp2p.peer.PeerAddresses;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.Problem;
+import io.defradb.replication.clone.ClonedPeers;
+import io.defradb.replication.headexchange.DocumentFetcher;
+import io.defradb.replication.headexchange.HeadReports;
+import io.defradb.replication.pushlog.PushLogReceiver;
+import io.defradb.replication.replicator.FilterCompiler;
+import io.defradb.replication.replicator.Replicators;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.random.RandomGenerator;
+
+/**
+ * The services with which a caller keeps a database in sync with chosen peers. A node and an
+ * embedded database have the same ones. Thread-safe.
+ */
+public final class LinkServices {
+  private final PeerContext context;
+  private final ReceivingServices receiving;
+  private final PushingServices pushing;
+
+  LinkServices(PeerContext context, ReceivingServices receiving, PushingServices pushing) {
+    this.context = context;
+    this.receiving = receiving;
+    this.pushing = pushing;
+  }
+
+  public Host host() {
+    return context.host();
+  }
+
+  public Database database() {
+    return context.database();
+  }
+
+  public EventBus events() {
+    return context.events();
+  }
+
+  /** Returns the executor for tasks that read or write the store. It rejects tasks when full. */
+  public Executor workers() {
+    return context.workers();
+  }
+
+  public InstantSource clock() {
+    return context.clock();
+  }
+
+  public RandomGenerator random() {
+    return context.random();
+  }
+
+  public FilterCompiler filters() {
+    return pushing.filters;
+  }
+
+  public Replicators replicators() {
+    return pushing.replicators;
+  }
+
+  public DocumentFetcher fetcher() {
+    return receiving::fetch;
+  }
+
+  public HeadReports reports() {
+    return receiving.reports;
+  }
+
+  public ClonedPeers clones() {
+    return pushing.clones;
+  }
+
+  /** Pushes collections to a peer. {@code filters} has a filter for the name of each. */
+  public void push(PeerAddresses peer, Map<String, String> filters) {
+    pushing.replicators.set(peer, List.copyOf(filters.keySet()), List.of(), null, filters);
+    pushing.recovery.resume(peer.id());
+  }
+
+  /** Returns the problems of the pushes to a peer. Reads the store. */
+  public List<Problem> pushProblems(PeerId peer) {
+    return pushing.status().stream()
+        .filter(status -> status.peerId().equals(peer.toString()))
+        .flatMap(status -> status.problems().stream())
+        .toList();
+  }
+
+  /** Tells the peers that wait for changes that the decisions of the sharing have changed. */
+  public void sharingChanged() {
+    pushing.pullServer.sharingChanged();
+  }
+
+  /** Removes dropped collections from replicators, subscriptions and digests. Writes the store. */
+  public void forget(Set<String> droppedCollectionIds) {
+    if (!droppedCollectionIds.isEmpty()) {
+      pushing.replicators.forget(droppedCollectionIds);
+      receiving.subscriptions.forget(droppedCollectionIds);
+      receiving.reports.forget(droppedCollectionIds);
+    }
+  }
+
+  /**
+   * Returns the number of incoming commits that this node has rejected since its start, see {@link
+   * PushLogReceiver#countUnauthorizedCommits}.
+   */
+  public long countRejectedCommits() {
+    return receiving.receiver.countUnauthorizedCommits();
+  }
+}

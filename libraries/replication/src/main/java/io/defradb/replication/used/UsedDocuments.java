@@ -1,0 +1,226 @@
+package io.defradb.replication.used;
+
+import io.defradb.cache.LruMap;
+import io.defradb.db.Database;
+import io.defradb.db.ReadListener;
+import io.defradb.db.Transaction;
+import io.defradb.document.DocId;
+import io.defradb.error.DefraException;
+import io.defradb.event.EventBus;
+import io.defradb.libp2p.host.Connection;
+import io.defradb.libp2p.host.ConnectionListener;
+import io.defradb.libp2p.host.Host;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.libp2p.protocol.gossipsub.PubSub;
+import io.defradb.logging.Loggers;
+import io.defradb.replication.docsync.PeerHeads;
+import io.defradb.replication.headexchange.DocumentFetcher;
+import io.defradb.replication.scope.Scopes;
+import io.defradb.replication.topic.CommitTopics;
+import io.defradb.replication.topic.SubscribedTopics;
+import io.defradb.schema.CollectionVersion;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Keeps the documents that users have read or written last up to date, in the collections for which
+ * {@link Sharing#subscribesUsed} holds. It works in rounds on a worker, one at a time; the pause
+ * after a round limits the rate of new subscriptions. Thread-safe and non-blocking.
+ */
+public final class UsedDocuments
+    implements ReadListener, PubSub.NewPeerListener, ConnectionListener, AutoCloseable {
+  private static final Logger LOG = Loggers.get("net");
+  private static final Duration PERIOD = Duration.ofSeconds(30);
+  private static final Duration PAUSE_MIN = Duration.ofMillis(100);
+  private static final Duration PAUSE_PER_DOCUMENT = Duration.ofMillis(50);
+
+  /** Limits the stored list and the size of a request. */
+  private static final int DOCUMENTS_MAX = 1_000;
+
+  private final Services services;
+  private final int documentsMax;
+  private final EventBus.Subscription subscription;
+  private final Map<PeerId, PeerSubscription> peers = new ConcurrentHashMap<>();
+
+  /** The reads since the last round, the most recent one at the end. Guarded by itself. */
+  private final Map<DocId, Use> reads;
+
+  /** Whether a round or the pause after it is under way. */
+  private final AtomicBoolean isRunning = new AtomicBoolean();
+
+  private final AtomicBoolean isWoken = new AtomicBoolean();
+  private final AtomicBoolean isPeriodic = new AtomicBoolean();
+  private volatile boolean isClosed;
+
+  /** Used by the running round only; {@code null} until a collection needs it. */
+  private @Nullable RecentDocuments recent;
+
+  /** The services that the subscriptions use. {@code workers} read and write the store. */
+  public record Services(
+      Database database,
+      Host host,
+      Scopes scopes,
+      PubSub pubSub,
+      CommitTopics topics,
+      PeerHeads heads,
+      DocumentFetcher fetcher,
+      Executor workers) {}
+
+  /** Creates the service for at most {@code documentsMax} documents, before the host listens. */
+  public UsedDocuments(Services services, EventBus events, int documentsMax) {
+    this.services = services;
+    this.documentsMax = Math.min(documentsMax, DOCUMENTS_MAX);
+    this.reads = new LruMap<>(this.documentsMax);
+    this.subscription = events.subscribe(advanced -> wake());
+    services.database.onRead(this);
+    services.pubSub.listen(this);
+    services.host.listen(this);
+  }
+
+  @Override
+  public boolean isListening() {
+    return documentsMax > 0 && !isClosed && services.scopes.isEnforced();
+  }
+
+  @Override
+  public boolean listensTo(CollectionVersion collection) {
+    return services.scopes.sharing().subscribesUsed(collection);
+  }
+
+  @Override
+  public void read(Map<DocId, String> collectionIds, boolean isScan) {
+    Use.Kind kind = isScan ? Use.Kind.BULK : Use.Kind.ACCESS;
+    synchronized (reads) {
+      collectionIds.forEach(
+          (docId, collectionId) -> {
+            if (!isScan || (reads.size() < documentsMax && !reads.containsKey(docId))) {
+              reads.put(docId, new Use(collectionId, docId, kind));
+            }
+          });
+    }
+    wake();
+  }
+
+  @Override
+  public void arrived(PeerId peer, Set<String> topics) {
+    peers.put(peer, new PeerSubscription(services, peer));
+    wake();
+  }
+
+  @Override
+  public void disconnected(Connection connection) {
+    if (!services.host.isConnected(connection.remotePeer())) {
+      peers.remove(connection.remotePeer());
+    }
+  }
+
+  /** Starts the periodic rounds, which apply changed rights and repeat failed fetches. */
+  public void start() {
+    if (!isClosed) {
+      isPeriodic.set(true);
+      wake();
+      services.host.loop().schedule(PERIOD, this::start);
+    }
+  }
+
+  private void wake() {
+    if (!isListening()) {
+      return;
+    }
+    isWoken.set(true);
+    if (isRunning.compareAndSet(false, true)) {
+      try {
+        services.workers.execute(this::run);
+      } catch (RejectedExecutionException full) {
+        pause(PAUSE_MIN);
+      }
+    }
+  }
+
+  private void run() {
+    isWoken.set(false);
+    int added = 0;
+    try {
+      added = update();
+    } catch (DefraException failure) {
+      LOG.atDebug()
+          .addKeyValue("Error", failure.getMessage())
+          .log("Subscribing to used documents failed");
+    } finally {
+      pause(PAUSE_MIN.plus(PAUSE_PER_DOCUMENT.multipliedBy(added)));
+    }
+  }
+
+  private void pause(Duration pause) {
+    services
+        .host
+        .loop()
+        .schedule(
+            pause,
+            () -> {
+              isRunning.set(false);
+              if (isWoken.get()) {
+                wake();
+              }
+            });
+  }
+
+  /** Runs a round, and returns the number of documents that were added. */
+  private int update() {
+    RecentDocuments documents = recent;
+    try (Transaction transaction = services.database.begin(true)) {
+      Set<String> collectionIds = collectionIds(transaction);
+      if (documents == null && collectionIds.isEmpty()) {
+        return 0;
+      }
+      documents = documents == null ? new RecentDocuments(transaction, documentsMax) : documents;
+      recent = documents;
+      documents.addWritten(transaction, collectionIds);
+      takeReads().stream()
+          .filter(use -> collectionIds.contains(use.collectionId()))
+          .forEach(documents::add);
+      documents.retainCollections(collectionIds);
+      List<Use> uses = documents.uses();
+      boolean isDue = isPeriodic.getAndSet(false);
+      peers.values().forEach(peer -> peer.update(transaction, uses, isDue));
+    }
+    return documents.store(services.database);
+  }
+
+  /** Returns the collections whose used documents are subscribed, except those subscribed whole. */
+  private Set<String> collectionIds(Transaction transaction) {
+    Set<String> ids =
+        transaction.catalog().active().stream()
+            .filter(this::listensTo)
+            .map(CollectionVersion::collectionId)
+            .collect(Collectors.toCollection(HashSet::new));
+    if (!ids.isEmpty()) {
+      ids.removeAll(SubscribedTopics.collectionIds(transaction));
+    }
+    return ids;
+  }
+
+  private List<Use> takeReads() {
+    synchronized (reads) {
+      List<Use> taken = List.copyOf(reads.values());
+      reads.clear();
+      return taken;
+    }
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    subscription.close();
+  }
+}

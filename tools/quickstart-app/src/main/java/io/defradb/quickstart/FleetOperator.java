@@ -1,0 +1,99 @@
+package io.defradb.quickstart;
+
+import io.defradb.quickstart.server.LocalNode;
+import io.defradb.quickstart.server.QuickstartException;
+import io.defradb.quickstart.server.ServerSettings;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Types the commands of {@code defradb fleet} at the first hub, and shows them. */
+final class FleetOperator {
+  private final ServerSettings settings;
+  private final Terminal terminal;
+  private final Path file;
+
+  FleetOperator(ServerSettings settings, Terminal terminal) {
+    this.settings = settings;
+    this.terminal = terminal;
+    this.file = settings.folder().resolve("fleet.yaml");
+  }
+
+  /** Creates the fleet of {@code docker-compose.yml}, with its hubs on the loopback interface. */
+  void create() throws InterruptedException {
+    String yaml = read(settings.home().resolve("config/fleet.yaml"));
+    for (LocalNode hub : settings.hubNodes()) {
+      yaml =
+          yaml.replace("/dns4/" + hub.name() + "/tcp/9171", "/ip4/127.0.0.1/tcp/" + hub.p2pPort());
+    }
+    apply(yaml);
+  }
+
+  /** Adds a field to the airports in the file, and rolls it out. */
+  void addField(String name, String kind) throws InterruptedException {
+    apply(read(file).replaceFirst("(?m)^( +)generation: Int$", "$0\n$1" + name + ": " + kind));
+  }
+
+  /** Returns the token for a node. */
+  String invite(LocalNode node) throws InterruptedException {
+    String role = settings.hubNodes().contains(node) ? "hub" : "device";
+    return run("invite", "--role", role, "--name", node.name()).strip();
+  }
+
+  void revoke(LocalNode node) throws InterruptedException {
+    show(run("revoke", node.name()));
+  }
+
+  void showStatus() throws InterruptedException {
+    show(run("status"));
+  }
+
+  private void apply(String yaml) throws InterruptedException {
+    try {
+      Files.writeString(file, yaml);
+    } catch (IOException e) {
+      throw new QuickstartException(
+          "The file " + file + " cannot be written: " + e.getMessage(), e);
+    }
+    show(run("apply", file.getFileName().toString()));
+  }
+
+  private void show(String output) {
+    output.lines().forEach(line -> terminal.line("    %s", line));
+  }
+
+  private String run(String... arguments) throws InterruptedException {
+    terminal.line("  $ defradb fleet %s", String.join(" ", arguments));
+    LocalNode hub = settings.hubNodes().get(0);
+    List<String> command = new ArrayList<>();
+    command.addAll(List.of(settings.home().resolve("bin/defradb").toString(), "fleet"));
+    command.addAll(List.of(arguments));
+    command.addAll(List.of("--url", hub.address(), "--rootdir", hub.name()));
+    Path errors = settings.folder().resolve("fleet-command.log");
+    try {
+      Process process =
+          new ProcessBuilder(command)
+              .directory(settings.folder().toFile())
+              .redirectError(errors.toFile())
+              .start();
+      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      if (process.waitFor() != 0) {
+        throw new QuickstartException("The command failed: " + read(errors).strip());
+      }
+      return output;
+    } catch (IOException e) {
+      throw new QuickstartException("The command cannot be run: " + e.getMessage(), e);
+    }
+  }
+
+  private static String read(Path file) {
+    try {
+      return Files.readString(file);
+    } catch (IOException e) {
+      throw new QuickstartException("The file " + file + " cannot be read: " + e.getMessage(), e);
+    }
+  }
+}
