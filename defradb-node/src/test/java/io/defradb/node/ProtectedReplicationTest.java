@@ -111,14 +111,10 @@ class ProtectedReplicationTest {
       assertThat(get(source, "/api/v0/p2p/replicators").get(0).has("Trusted")).isFalse();
 
       push(source, target, ",\"Trusted\":true");
-      await()
-          .atMost(PATIENCE)
-          .until(
-              () ->
-                  ann.sendRequest(target, "GET", "/metrics", "")
-                      .body()
-                      .matches("(?s).*defradb_log_seq 3\\b.*"));
-      assertThat(names(target)).as("it is closed without its owner").doesNotContain("secret");
+      await().atMost(PATIENCE).until(() -> names(target).contains("secret"));
+      assertThat(Person.NOBODY.graphql(target, "query{User{name}}"))
+          .contains("open")
+          .doesNotContain("secret");
       assertThat(get(source, "/api/v0/p2p/replicators").get(0).get("Trusted").asBoolean()).isTrue();
     }
   }

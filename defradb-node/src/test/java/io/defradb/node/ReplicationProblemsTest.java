@@ -354,7 +354,7 @@ class ReplicationProblemsTest {
     hub.replication().setReplicator(edge.asTarget(true));
     run(5);
     edge.replica().addSchema("extend type Note { x: Int }");
-    edge.replica().update("Note", docId, "{\"x\":1}");
+    edge.replica().update(new Principal(edge.did()), "Note", docId, "{\"x\":1}");
     replicate();
     SimulatedNode stranger = node("stranger", 3);
 

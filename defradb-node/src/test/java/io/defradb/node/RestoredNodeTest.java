@@ -181,6 +181,20 @@ class RestoredNodeTest {
   }
 
   @Test
+  void givenLostChangesOfAProtectedDocument_whenTheNodeStarts_thenTheyReturn() {
+    begin(Proof.SIGNED, false);
+    String notes = ProtectedNotes.COLLECTION;
+    DocId note = edge.replica().create(PeerPair.ANN, notes, "{}", EncryptionChoice.NONE);
+    copy = edge.disk().copy();
+    edge.replica().update(PeerPair.ANN, notes, note, PeerPair.text("lost"));
+    restore();
+    run(5);
+
+    assertThat(PeerPair.text(edge)).isEqualTo("lost");
+    assertThat(status().problems()).isEmpty();
+  }
+
+  @Test
   void givenALostProtectedDocument_thenItDoesNotReturnWithoutItsOwner() {
     begin(Proof.SIGNED, false);
     edge.replica().create(PeerPair.ANN, ProtectedNotes.COLLECTION, "{}", EncryptionChoice.NONE);

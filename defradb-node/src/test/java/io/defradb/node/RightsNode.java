@@ -39,7 +39,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -68,15 +67,12 @@ final class RightsNode implements Sharing {
   /** The filter of the documents that this node may read; {@code null} = it reads none. */
   @Nullable String readable = UNFILTERED;
 
-  /** The peers whose rights it accepts outside a fleet, from the next start on. */
-  Set<PeerId> accepted = Set.of();
-
   final String name;
   final Identity identity;
+  final SimulatedDisk disk = new SimulatedDisk();
   private final Map<PeerId, RightsNode> nodes;
   private final MemoryNetwork network;
   private final Random random;
-  private final SimulatedDisk disk = new SimulatedDisk();
   private final InstantSource clock;
   private @Nullable Running running;
 
@@ -123,7 +119,7 @@ final class RightsNode implements Sharing {
             new ReplicationSettings(
                 ReplicationSettings.Topics.DEFAULT,
                 List.of(Duration.ofSeconds(2)),
-                new PeerPolicy(identity, true, false, accepted)),
+                new PeerPolicy(identity, true, false)),
             this,
             key,
             replica.database(),
@@ -137,9 +133,13 @@ final class RightsNode implements Sharing {
 
   /** Kills the node and starts it again. */
   void restart() {
+    kill();
+    start();
+  }
+
+  void kill() {
     running().process.kill();
     network.crash(name);
-    start();
   }
 
   private Running running() {

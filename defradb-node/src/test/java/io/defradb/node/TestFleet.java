@@ -46,7 +46,14 @@ final class TestFleet implements AutoCloseable {
   /** Starts or restarts the node with a name. {@code token} is {@code null} to join no fleet. */
   DefraNode start(String name, @Nullable String token) {
     NodeConfig config = TestNodes.networked(directory.resolve(name), List.of());
-    DefraNode node = DefraNode.startInApplication(TestNodes.protecting(config), token);
+    DefraNode node = DefraNode.startInApplication(config, token);
+    nodes.add(node);
+    return node;
+  }
+
+  /** Restarts a member without a network. */
+  DefraNode startOffline(String name) {
+    DefraNode node = DefraNode.startInApplication(TestNodes.onDisk(directory.resolve(name)), null);
     nodes.add(node);
     return node;
   }

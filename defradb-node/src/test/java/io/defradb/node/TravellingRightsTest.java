@@ -9,10 +9,13 @@ import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.log.LogEntry;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
+import io.defradb.libp2p.host.Stream;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.batch.BatchServer;
 import io.defradb.replication.rights.RightsExchange;
+import io.defradb.replication.rpc.RpcServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -310,36 +313,115 @@ class TravellingRightsTest {
   }
 
   @Test
-  void givenATrustedReplicator_whenTheTargetHasNotConsented_thenDocumentsAreClosedUntilItDoes() {
+  void givenADeviceRestoredFromAnOlderCopy_whenItStarts_thenALostDocumentReturnsWithItsRights() {
+    RightsNode device = device("device");
+    device.readable = null;
+    link(device, hub("hub"));
+    settle();
+    SimulatedDisk.Copy copy = device.disk.copy();
+    DocId note = device.create(ANN, "north", "secret");
+    device.grant(ANN, note, "reader", BOB);
+    settle();
+    device.kill();
+    device.disk.restore(copy);
+    device.start();
+    settle();
+    assertThat(device.shows(BOB, note)).isTrue();
+    assertThat(device.shows(EVE, note)).isFalse();
+  }
+
+  @Test
+  void givenATrustedReplicator_whenItPushes_thenTheTargetFollowsItsOwnersAndRelationships() {
     RightsNode edge = outsider("edge");
     RightsNode hub = outsider("hub");
     DocId note = edge.create(ANN, "north", "secret");
     DocId open = edge.create(ANONYMOUS, "north", "open");
     edge.pushTo(hub, true);
-    promptly(() -> hub.shows(NODE, note) && hub.shows(ANONYMOUS, open));
-    edge.write(ANN, note, "text", "edited");
-    promptly(() -> hub.text(NODE, note).equals("edited"));
-    assertThat(List.of(ANONYMOUS, ANN)).noneMatch(reader -> hub.shows(reader, note));
-
-    hub.accepted = Set.of(edge.id());
-    hub.restart();
-    edge.connect(hub);
+    promptly(
+        () -> {
+          assertThat(hub.shows(ANONYMOUS, note)).isFalse();
+          return hub.shows(ANN, note) && hub.shows(ANONYMOUS, open);
+        });
     settle();
-    assertThat(hub.shows(ANN, note)).isTrue();
-    assertThat(hub.shows(ANONYMOUS, note)).isFalse();
+    edge.write(ANN, note, "text", "edited");
+    promptly(() -> hub.text(ANN, note).equals("edited"));
     edge.grant(ANN, note, "reader", BOB);
     promptly(() -> hub.shows(BOB, note));
     edge.revoke(ANN, note, "reader", BOB);
     promptly(() -> !hub.shows(BOB, note));
-
-    hub.grant(ANN, note, "reader", EVE);
-    hub.pushTo(edge, true);
-    settle();
-    assertThat(edge.shows(EVE, note)).as("the edge has not consented").isFalse();
   }
 
   @Test
-  void givenAClosedDocument_whenAnotherPeerDeliversChanges_thenOnlyItsFirstSignerIsAccepted() {
+  void givenATrustedReplicator_whenItsTargetGrants_thenTheGrantReturnsOnlyByATrustedOne() {
+    RightsNode edge = outsider("edge");
+    RightsNode hub = outsider("hub");
+    DocId note = edge.create(ANN, "north", "secret");
+    edge.grant(ANN, note, "editor", new Principal(hub.identity.did()));
+    edge.pushTo(hub, true);
+    hub.pushTo(edge, false);
+    settle();
+    hub.grant(ANN, note, "reader", BOB);
+    hub.write(ANN, note, "text", "edited");
+    settle();
+    assertThat(edge.text(ANN, note)).isEqualTo("edited");
+    assertThat(edge.shows(BOB, note)).isFalse();
+
+    hub.pushTo(edge, true);
+    settle();
+    assertThat(edge.shows(BOB, note)).isTrue();
+  }
+
+  @Test
+  void givenACopyWithoutOwner_whenItsReplicatorBecomesTrusted_thenItIsProtected() {
+    RightsNode edge = outsider("edge");
+    RightsNode hub = outsider("hub");
+    DocId note = edge.create(ANN, "north", "secret");
+    edge.grant(ANN, note, "reader", new Principal(hub.identity.did()));
+    edge.pushTo(hub, false);
+    promptly(() -> hub.shows(ANONYMOUS, note));
+    edge.pushTo(hub, true);
+    settle();
+    assertThat(hub.shows(ANN, note)).isTrue();
+    assertThat(hub.shows(ANONYMOUS, note)).isFalse();
+  }
+
+  @Test
+  void givenAStranger_whenItSendsRightsOfDocumentsThatItHasNotDelivered_thenTheyAreIgnored() {
+    RightsNode edge = outsider("edge");
+    RightsNode hub = outsider("hub");
+    RightsNode stranger = outsider("stranger");
+    DocId pushed = edge.create(ANN, "north", "pushed");
+    DocId open = edge.create(ANONYMOUS, "north", "open");
+    DocId local = hub.create(ANN, "north", "local");
+    edge.pushTo(hub, true);
+    settle();
+    for (String text : List.of("pushed", "open", "local")) {
+      stranger.grant(ANN, stranger.create(ANN, "north", text), "reader", EVE);
+    }
+    stranger.pushTo(hub, true);
+    settle();
+    assertThat(List.of(pushed, local)).noneMatch(note -> hub.shows(EVE, note));
+    assertThat(hub.shows(ANONYMOUS, open)).isTrue();
+  }
+
+  @Test
+  void givenAStrangersRightsWithoutTheirDocument_whenItIsCreatedLocally_thenTheyHaveNoEffect() {
+    RightsNode hub = outsider("hub");
+    RightsNode stranger = outsider("stranger");
+    DocId note = stranger.create(ANN, "north", "later");
+    stranger.grant(ANN, note, "reader", EVE);
+    hub.host().handle(List.of(BatchServer.PROTOCOL, RpcServer.PROTOCOL), Stream::reset);
+    stranger.pushTo(hub, true);
+    network.schedule().runFor(Duration.ofSeconds(7));
+    assertThat(hub.shows(NODE, note)).isFalse();
+
+    hub.create(ANN, "north", "later");
+    settle();
+    assertThat(hub.shows(EVE, note)).isFalse();
+  }
+
+  @Test
+  void givenAPushedDocument_whenAnotherPeerDeliversChanges_thenOnlyItsFirstSignerIsAccepted() {
     RightsNode edge = outsider("edge");
     RightsNode relay = outsider("relay");
     RightsNode hub = outsider("hub");
@@ -356,7 +438,10 @@ class TravellingRightsTest {
     stranger.write(EVE, note, "text", "forged again");
     stranger.pushTo(hub, true);
     settle();
-    assertThat(hub.text(NODE, note)).isEqualTo("edited");
+    assertThat(hub.text(ANN, note)).isEqualTo("edited");
+
+    edge.grant(ANN, note, "reader", BOB); // the relay has named the edge as the creator
+    promptly(() -> hub.shows(BOB, note));
   }
 
   @Test

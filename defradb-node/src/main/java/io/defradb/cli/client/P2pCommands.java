@@ -22,9 +22,8 @@ final class P2pCommands {
   private static final int WITHOUT_NETWORK = 400;
 
   private static final String PUBLIC_ON_PEER =
-      "Warning: outside a fleet, owners and relationships are not replicated. A Java node closes a"
-          + " protected document to all its users. On a Go node it is public, unless it is"
-          + " registered there";
+      "Warning: protected documents stay protected only on a Java node of this version whose type"
+          + " has the policy. On any other peer they are public, unless they are registered there";
   private static final Arguments ONE_LIST = Arguments.exactly(1, "<one[,another...]>");
 
   private P2pCommands() {}

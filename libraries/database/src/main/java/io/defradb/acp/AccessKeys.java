@@ -22,6 +22,7 @@ import java.util.List;
  *   origin of an owner     6 | policy number u32 | resource | object
  *   revocations            7 | policy number u32 | resource | object | relation | actor
  *   replica ID             8
+ *   enabled by a fleet     9
  * </pre>
  */
 enum AccessKeys {
@@ -36,6 +37,7 @@ enum AccessKeys {
   private static final int ORIGIN = 6;
   private static final int REVOCATION = 7;
   private static final int REPLICA = 8;
+  private static final int ENABLED = 9;
 
   private final int domain;
 
@@ -92,6 +94,10 @@ enum AccessKeys {
 
   byte[] replica() {
     return new byte[] {(byte) domain, REPLICA};
+  }
+
+  byte[] enabled() {
+    return new byte[] {(byte) domain, ENABLED};
   }
 
   /** Returns the texts of a key from the byte {@code offset} on. */

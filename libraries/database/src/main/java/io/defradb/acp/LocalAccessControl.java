@@ -13,7 +13,8 @@ public final class LocalAccessControl implements AccessControl {
   private final PolicyCache policies;
 
   /**
-   * @param isOffered whether policies and relationships can be added
+   * @param isOffered whether policies and relationships can be added before {@link
+   *     RightsStore#enable} is called
    * @param parser reads new and stored policies
    */
   public LocalAccessControl(boolean isOffered, InstantSource clock, PolicyParser parser) {

@@ -195,7 +195,7 @@ final class LocalDocumentAccess implements DocumentAccess {
 
   @Override
   public void check(String policyId, String resourceName) {
-    if (!isOffered) {
+    if (!isAvailable()) {
       PolicyCheck.NONE.check(policyId, resourceName);
     }
     if (policyId.isEmpty() && resourceName.isEmpty()) {
@@ -317,8 +317,12 @@ final class LocalDocumentAccess implements DocumentAccess {
 
   @Override
   public void requireAvailable() {
-    if (!isOffered) {
+    if (!isAvailable()) {
       throw DocumentAccess.notAvailable();
     }
+  }
+
+  private boolean isAvailable() {
+    return isOffered || store.get(KEYS.enabled()) != null;
   }
 }

@@ -92,6 +92,13 @@ public final class RightsStore {
     store.put(KEYS.replica(), ByteBuffer.allocate(Long.BYTES).putLong(replicaId).array());
   }
 
+  /** Lets callers add policies and relationships from now on, however the node is started. */
+  public void enable() {
+    if (store.get(KEYS.enabled()) == null) {
+      store.put(KEYS.enabled(), new byte[] {FORMAT});
+    }
+  }
+
   /** Returns {@code null} if the document has no owner, and no rights of it were received. */
   public @Nullable Ownership ownership(CollectionVersion collection, DocId docId) {
     Document document = document(collection, docId);

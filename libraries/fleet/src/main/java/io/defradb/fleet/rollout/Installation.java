@@ -79,16 +79,11 @@ final class Installation {
   }
 
   private void addPolicy(NamedPolicy policy) {
+    transaction.rights().enable();
     try {
       transaction.access().takeOverPolicy(CREATOR, policy.text(), policy.id());
     } catch (DefraException failure) {
-      throw failure.code() == ErrorCode.UNSUPPORTED
-          ? new DefraException(
-              failure.code(),
-              "the policy "
-                  + policy.name()
-                  + " needs document access control: start the node with --document-acp-type local")
-          : new DefraException(failure.code(), "cannot add the policy " + policy.name(), failure);
+      throw new DefraException(failure.code(), "cannot add the policy " + policy.name(), failure);
     }
   }
 

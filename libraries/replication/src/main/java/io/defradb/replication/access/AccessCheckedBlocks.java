@@ -12,6 +12,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.bitswap.BlockSource;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.DocumentSources;
 import io.defradb.replication.replicator.ReplicatorTargets;
 import io.defradb.replication.scope.Scopes;
 import io.defradb.schema.CollectionVersion;
@@ -26,9 +27,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Serves stored commit blocks to peers, and withholds those of documents that the requesting peer
  * may not read. Encryption keys are not served, as they are stored separately. Commits of protected
- * documents are served only to peers whose identity may read them, and to trusted replicator
- * targets, which may read what is pushed to them. A peer's identity is requested only when a
- * decision needs it. Without any policies or enforced {@link Scopes}, no block is checked.
+ * documents are served only to peers whose identity may read them, to their {@link
+ * DocumentSources}, and to trusted replicator targets, which may read what is pushed to them. A
+ * peer's identity is requested only when a decision needs it. Without any policies or enforced
+ * {@link Scopes}, no block is checked.
  */
 public final class AccessCheckedBlocks implements BlockSource {
   private final Database database;
@@ -129,7 +131,8 @@ public final class AccessCheckedBlocks implements BlockSource {
     if (docId == null
         || collection.policy() == null
         || isAllowed(transaction, Principal.ANONYMOUS, collection, docId)
-        || ReplicatorTargets.areTrusted(transaction, peer, collection.collectionId(), docId)) {
+        || ReplicatorTargets.areTrusted(transaction, peer, collection.collectionId(), docId)
+        || DocumentSources.contains(transaction.local(), peer, collection.collectionId(), docId)) {
       return Verdict.YES;
     }
     if (principal == null) {

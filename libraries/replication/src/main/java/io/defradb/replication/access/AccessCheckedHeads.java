@@ -9,6 +9,7 @@ import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.DocumentSources;
 import io.defradb.replication.docsync.HeadSource;
 import io.defradb.replication.replicator.ReplicatorTargets;
 import io.defradb.replication.scope.Scope;
@@ -24,8 +25,8 @@ import java.util.function.Function;
 /**
  * Reads the heads (newest commits) of the documents that a peer requests, and omits documents that
  * the peer may not read. Heads of protected documents are returned only to trusted replicator
- * targets and to peers whose identity may read the document. A peer's identity is requested only
- * when a document needs it.
+ * targets, to their {@link DocumentSources}, and to peers whose identity may read the document. A
+ * peer's identity is requested only when a document needs it.
  */
 public final class AccessCheckedHeads implements HeadSource {
   private final Database database;
@@ -115,7 +116,8 @@ public final class AccessCheckedHeads implements HeadSource {
         }
         if (scopes.sharesRights(peer)
             || access.isVisible(docId)
-            || ReplicatorTargets.areTrusted(transaction, peer, heads.collectionId(), docId)) {
+            || ReplicatorTargets.areTrusted(transaction, peer, heads.collectionId(), docId)
+            || DocumentSources.contains(transaction.local(), peer, heads.collectionId(), docId)) {
           found.put(docId, shared);
         } else {
           isWhole = false;

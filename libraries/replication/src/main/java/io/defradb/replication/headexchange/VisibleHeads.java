@@ -2,11 +2,13 @@ package io.defradb.replication.headexchange;
 
 import io.defradb.acp.DocumentAccess.Permission;
 import io.defradb.acp.Principal;
+import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.DocumentSources;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.digest.ChainHeads;
 import io.defradb.replication.digest.HeadSelection;
@@ -25,7 +27,8 @@ import java.util.function.Predicate;
  * Applies access control to set reconciliation, so that a peer learns only the heads (newest
  * commits) of documents that it may read. A collection without a policy is open. In a protected
  * one, a trusted replicator target may learn everything, other peers the documents that their
- * identity may read. A peer's identity is requested only when a decision needs it.
+ * identity may read or whose source they are. A peer's identity is requested only when a decision
+ * needs it.
  */
 public final class VisibleHeads {
   private final HeadSets sets;
@@ -181,7 +184,11 @@ public final class VisibleHeads {
     if (isOpen(transaction, scopes, peer, collection)) {
       return HeadSelection.all(collection);
     }
-    Predicate<DocId> isTrusted = ReplicatorTargets.areTrusted(transaction, peer, collectionId);
+    LocalState local = transaction.local();
+    boolean isSource = DocumentSources.containsAny(local, peer, collectionId);
+    Predicate<DocId> isTrusted =
+        ReplicatorTargets.areTrusted(transaction, peer, collectionId)
+            .or(docId -> isSource && DocumentSources.contains(local, peer, collectionId, docId));
     Predicate<DocId> isVisible =
         docId ->
             !docId.equals(ChainHeads.COLLECTION) // it names all documents
@@ -192,7 +199,8 @@ public final class VisibleHeads {
             use == Use.PUSH
                 || transaction.access().owner(collection, docId) != null
                 || isTrusted.test(docId);
-    String target = ReplicatorTargets.isTrusted(transaction, peer) ? peer.toString() : "";
+    String target =
+        isSource || ReplicatorTargets.isTrusted(transaction, peer) ? peer.toString() : "";
     return new HeadSelection(collection, target + " " + principal.did(), isVisible, isListed);
   }
 }

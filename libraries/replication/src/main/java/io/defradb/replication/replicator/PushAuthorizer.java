@@ -10,6 +10,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.DocumentSources;
 import io.defradb.replication.scope.Scope;
 import io.defradb.replication.scope.Scopes;
 import io.defradb.schema.CollectionVersion;
@@ -165,6 +166,9 @@ final class PushAuthorizer {
     if (collection == null || collection.policy() == null) {
       return true;
     }
+    if (docId != null && DocumentSources.contains(transaction.local(), peer, collectionId, docId)) {
+      return true;
+    }
     boolean mayRead =
         now.isTrusted
             || (docId != null
@@ -181,8 +185,8 @@ final class PushAuthorizer {
           .addKeyValue("Collection", collection.name())
           .addKeyValue("DocID", docId)
           .log(
-              "Pushing protected documents outside a fleet. A trusted Java node closes them to its"
-                  + " users; on any other peer they are public");
+              "Pushing protected documents. They stay protected on a trusted Java node with the"
+                  + " same policy; on any other peer they are public");
     }
     if (!mayRead && !isWithholdingLogged && replicators != null) {
       isWithholdingLogged = true;

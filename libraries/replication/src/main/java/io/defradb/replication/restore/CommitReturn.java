@@ -15,6 +15,7 @@ import io.defradb.replication.Problem;
 import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.docsync.DocumentSync;
 import io.defradb.replication.replicator.Replicators;
+import io.defradb.replication.scope.Scopes;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -34,6 +35,7 @@ public final class CommitReturn {
   private static final Logger LOG = Loggers.get("net");
 
   private final Database database;
+  private final Scopes scopes;
   private final DocumentSync documentSync;
   private final Replicators replicators;
   private final LostWrites lostWrites;
@@ -43,11 +45,13 @@ public final class CommitReturn {
   /** Creates the service. {@code self} is this node's DID, empty if it has none. */
   public CommitReturn(
       Database database,
+      Scopes scopes,
       DocumentSync documentSync,
       Replicators replicators,
       String self,
       Executor workers) {
     this.database = database;
+    this.scopes = scopes;
     this.documentSync = documentSync;
     this.replicators = replicators;
     this.lostWrites = new LostWrites(database, self);
@@ -72,10 +76,12 @@ public final class CommitReturn {
           unavailable.put(
               commit, "this node lacks its collection. Add the type, and set the replicator again");
           isComplete = false;
-        } else if (wouldBePublic(collection, commit.docId(), transaction)) {
+        } else if (!scopes.sharesRights(peer)
+            && wouldBePublic(collection, commit.docId(), transaction)) {
           unavailable.put(
               commit,
-              "the document would have no owner and be public. Let its owner fetch it with POST /p2p/documents/fetch");
+              "the document would have no owner and be public. Let its owner fetch it with POST"
+                  + " /p2p/documents/fetch");
         } else {
           lost.computeIfAbsent(collection, any -> new ArrayList<>()).add(commit);
         }
@@ -154,7 +160,8 @@ public final class CommitReturn {
           .addKeyValue("Collection", collection.name())
           .addKeyValue("Count", applied)
           .log(
-              "Fetched documents back that this node had sent and lost, as after a restore from an older copy");
+              "Fetched documents back that this node had sent and lost, as after a restore from an"
+                  + " older copy");
       warnOfSinks(collection);
     }
     return applied == lost.size();
@@ -173,7 +180,8 @@ public final class CommitReturn {
         LOG.atWarn()
             .addKeyValue("Collection", collection.name())
             .log(
-                "Increments that have come back from a peer count twice if a sink writes them again");
+                "Increments that have come back from a peer count twice if a sink writes them"
+                    + " again");
       }
     }
   }

@@ -10,6 +10,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.replicator.ReplicatorTargets;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,7 +94,9 @@ final class Follower {
       throw new DefraException(ErrorCode.BUSY, "the peer's rights in the fleet have changed");
     }
     byte[] value = new ByteSink().prefixed(wanted.hash).prefixed(page.position()).toBytes();
-    context.write(Origin.LOCAL, next -> next.local().put(LocalState.Space.RIGHTS, key(), value));
+    if (page.position().length() > 0) { // a peer that offers nothing leaves no record
+      context.write(Origin.LOCAL, next -> next.local().put(LocalState.Space.RIGHTS, key(), value));
+    }
     if (page.isMore()) {
       follow();
     }
@@ -127,6 +130,11 @@ final class Follower {
       if (context.peers().accepts(peer, collection)) {
         ids.add(collection.collectionId());
         hashed.varint(transaction.catalog().shortId(collection.collectionId())); // new after a drop
+        if (!context.peers().isFleet()) { // rights that were ignored before the trust are needed
+          hashed.text(
+              ReplicatorTargets.describeTrust(transaction, peer, collection.collectionId())
+                  .orElse(""));
+        }
       }
     }
     return new Wanted(ids, Offer.hash(hashed));

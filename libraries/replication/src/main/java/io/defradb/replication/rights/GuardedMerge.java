@@ -18,7 +18,7 @@ import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -124,6 +124,9 @@ final class GuardedMerge implements RightsGuard.Check {
     RightsStore.Ownership ownership = transaction.rights().ownership(collection, docId);
     boolean isNew = transaction.commits().tip(collection, docId).isEmpty();
     boolean isUnknown = ownership == null && isNew;
+    if (isUnknown && !peers.isFleet() && acceptProposed(transaction, collection, docId)) {
+      return true;
+    }
     var document = new Document(collection.collectionId(), docId);
     CompletableFuture<Boolean> isProtected = requested.get(document);
     if (isProtected == null
@@ -149,6 +152,15 @@ final class GuardedMerge implements RightsGuard.Check {
     return false;
   }
 
+  /** Applies the rights that the peer has sent for a new document; false if there are none. */
+  private boolean acceptProposed(
+      Transaction transaction, CollectionVersion collection, DocId docId) {
+    var proposed = new ProposedRights(transaction, peer(), collection, docId);
+    Optional<DocumentRights> rights = proposed.find();
+    rights.ifPresent(proposed::accept);
+    return rights.isPresent();
+  }
+
   /**
    * Trusts a peer that checks the rights of its users itself, and the source of a closed document.
    */
@@ -164,23 +176,26 @@ final class GuardedMerge implements RightsGuard.Check {
         || peers.mayChange(transaction, peer, collection, docId)
         // A filter cannot be tested before the document is stored.
         || (isNew
+            && peers.isFleet()
             && peers.accepts(peer, collection)
             && peers.scopes().sharing().sentFilter(peer, collection).isPresent());
   }
 
   /**
-   * Admits the first signer of a closed document outside a fleet, because its changes can arrive
-   * through several trusted replicators.
+   * Outside a fleet, admits the first signer of a document whose rights were received, because its
+   * changes can arrive through several peers.
    */
   @Override
   public boolean admitsSigner(
       Transaction transaction, CollectionVersion collection, DocId docId, @Nullable String signer) {
     RightsStore.Ownership ownership = transaction.rights().ownership(collection, docId);
     return !context.peers().isFleet()
+        && signer != null
         && ownership != null
-        && ownership.isClosed()
+        && !ownership.creator().isEmpty()
+        && !ownership.creator().equals(context.peers().self().toString())
         && KnownRights.firstEntry(transaction, collection, docId)
-            .filter(first -> Objects.equals(first.signer(), signer))
+            .filter(first -> signer.equals(first.signer()))
             .isPresent();
   }
 
@@ -194,7 +209,7 @@ final class GuardedMerge implements RightsGuard.Check {
             && peers.accepts(peer, collection)
             && peers.isAuthority(peer);
     return (isUnconfirmed || (ownership == null && isNew))
-        && (peers.shares(peer) || (!peers.isFleet() && services.support.mayHaveRights(peer)));
+        && (peers.isFleet() ? peers.shares(peer) : services.support.mayHaveRights(peer));
   }
 
   private static boolean isWellFormed(DocId docId) {
@@ -203,17 +218,17 @@ final class GuardedMerge implements RightsGuard.Check {
 
   private void close(Transaction transaction, CollectionVersion collection, DocId docId) {
     var closed = new DocumentRights(DocumentRights.CLOSED, request.peerId());
-    transaction.rights().put(collection, docId, closed, false);
+    if (context.peers().isFleet()) {
+      transaction.rights().put(collection, docId, closed, false);
+    } else {
+      new ProposedRights(transaction, peer(), collection, docId).accept(closed);
+    }
     if (!services.isClosingLogged.getAndSet(true)) {
       LOG.atWarn()
           .addKeyValue("Peer", request.peerId())
           .addKeyValue("Collection", collection.name())
           .addKeyValue("DocID", docId)
-          .log(
-              context.peers().isFleet()
-                  ? "Received documents without their rights. They are closed until these arrive"
-                  : "Received protected documents without their owners. They are closed to all"
-                      + " users; in a fleet their rights would be accepted");
+          .log("Received documents without their rights. They are closed until these arrive");
     }
   }
 

@@ -54,7 +54,6 @@ public final class RightsExchange implements RightsGuard, AutoCloseable {
   /**
    * Registers the protocol with the host.
    *
-   * @param accepted the peers whose rights are accepted outside a fleet
    * @param workers run the tasks that read or write the store
    */
   public RightsExchange(
@@ -62,7 +61,6 @@ public final class RightsExchange implements RightsGuard, AutoCloseable {
       Database database,
       EventBus events,
       Scopes scopes,
-      Set<PeerId> accepted,
       Executor workers,
       InstantSource clock,
       RandomGenerator random) {
@@ -70,7 +68,7 @@ public final class RightsExchange implements RightsGuard, AutoCloseable {
         new RightsContext(
             host,
             database,
-            new RightsPeers(scopes, Set.copyOf(accepted), host.id()),
+            new RightsPeers(scopes, host.id()),
             new KnownRights(database, host.id(), random),
             workers,
             clock);
@@ -160,7 +158,7 @@ public final class RightsExchange implements RightsGuard, AutoCloseable {
   }
 
   private boolean poll(HeadFetcher fetcher) {
-    if (context.peers().isFleet() || !context.peers().listed().isEmpty()) {
+    if (!followers.isEmpty()) {
       try (Transaction transaction = context.database().begin(true)) {
         followers.values().forEach(follower -> follower.poll(transaction));
       }

@@ -4,6 +4,7 @@ import io.defradb.acp.RightsStore;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.DocumentSources;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.replicator.ReplicatorTargets;
 import io.defradb.replication.scope.Scope;
@@ -11,18 +12,15 @@ import io.defradb.replication.scope.Scopes;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
  * Decides which rights are exchanged with each peer. In a fleet, {@link Sharing} decides. Outside,
- * a node offers what its trusted replicators push, and accepts rights from the listed peers.
- * Thread-safe.
- *
- * @param listed the peers whose rights are accepted outside a fleet
+ * a node offers what its trusted replicators push, and accepts a document's rights from its {@link
+ * DocumentSources} and from the targets of these replicators. Thread-safe.
  */
-record RightsPeers(Scopes scopes, Set<PeerId> listed, PeerId self) {
+record RightsPeers(Scopes scopes, PeerId self) {
   /** Returns the active collections that have a policy, sorted by name. */
   static List<CollectionVersion> protectedCollections(Transaction transaction) {
     return transaction.catalog().active().stream()
@@ -34,9 +32,9 @@ record RightsPeers(Scopes scopes, Set<PeerId> listed, PeerId self) {
     return scopes.isEnforced();
   }
 
-  /** Returns whether the peer enforces the policies, so that its rights may be accepted. */
+  /** Returns whether any rights of the peer may be accepted. */
   boolean shares(PeerId peer) {
-    return isFleet() ? scopes.sharesRights(peer) : listed.contains(peer);
+    return !isFleet() || scopes.sharesRights(peer);
   }
 
   boolean accepts(PeerId peer, CollectionVersion collection) {
@@ -53,7 +51,7 @@ record RightsPeers(Scopes scopes, Set<PeerId> listed, PeerId self) {
 
   /** Returns whether a node decides on owners, and may change the rights of every document. */
   boolean isAuthority(PeerId peer) {
-    return isFleet() ? scopes.sharing().isAuthority(peer) : peer.equals(self) || shares(peer);
+    return isFleet() && scopes.sharing().isAuthority(peer);
   }
 
   /** Returns the offers of all collections whose rights are sent to a peer, by collection ID. */
@@ -90,9 +88,20 @@ record RightsPeers(Scopes scopes, Set<PeerId> listed, PeerId self) {
                 scope.lastSharedSeq(docId) > 0 || isCreator(transaction, peer, collection, docId)));
   }
 
-  /** Returns whether a peer may change a document and its relationships on behalf of its users. */
+  /** Returns whether a peer may change the relationships to a document on behalf of its users. */
+  boolean mayChangeRights(
+      Transaction transaction, PeerId peer, CollectionVersion collection, DocId docId) {
+    return mayChange(transaction, peer, collection, docId)
+        || (!isFleet()
+            && ReplicatorTargets.areTrusted(transaction, peer, collection.collectionId(), docId));
+  }
+
+  /** Returns whether a peer may change a document on behalf of its users. */
   boolean mayChange(
       Transaction transaction, PeerId peer, CollectionVersion collection, DocId docId) {
+    if (!isFleet()) {
+      return DocumentSources.contains(transaction.local(), peer, collection.collectionId(), docId);
+    }
     return accepts(peer, collection)
         && (isAuthority(peer)
             || isCreator(transaction, peer, collection, docId)

@@ -31,6 +31,8 @@ record RightsReceiver(RightsContext context) {
     DONE,
     /** The peer may not change the document in the state that this node has. */
     DEFERRED,
+    /** Outside a fleet, the peer is neither a source of the document nor trusted with it. */
+    UNTRUSTED,
     OTHER_OWNER,
     TOO_LARGE
   }
@@ -80,6 +82,9 @@ record RightsReceiver(RightsContext context) {
           .log(
               switch (outcome) {
                 case OTHER_OWNER -> "A document has different owners on two nodes; one is kept";
+                case UNTRUSTED ->
+                    "Ignored the rights of a document: the peer did not deliver it first, and is"
+                        + " not the target of a trusted replicator";
                 case TOO_LARGE -> "Ignored the rights of a document: too many relationships";
                 default -> "Postponed the rights of a document: it is outside the peer's flows";
               });
@@ -94,7 +99,7 @@ record RightsReceiver(RightsContext context) {
             ? KnownRights.origin(transaction, collection, docId)
                 .filter(origin -> !origin.equals(new Origin.Remote(peer.toString())))
                 .isPresent()
-            : !context.peers().mayChange(transaction, peer, collection, docId));
+            : !context.peers().mayChangeRights(transaction, peer, collection, docId));
   }
 
   private @Nullable DocumentRights known(
@@ -110,7 +115,8 @@ record RightsReceiver(RightsContext context) {
       Transaction transaction, PeerId peer, CollectionVersion collection, RightsEntry entry) {
     DocumentRights sent = entry.rights();
     DocId docId = entry.docId();
-    if (sent.isClosed()) {
+    boolean isFleet = context.peers().isFleet();
+    if (sent.isClosed() || (sent.isPublic() && !isFleet)) {
       return Outcome.DONE;
     }
     RightsStore store = transaction.rights();
@@ -134,7 +140,11 @@ record RightsReceiver(RightsContext context) {
     if (isOtherOwner) {
       return Outcome.OTHER_OWNER;
     }
-    DocumentRights merged = known == null ? sent : known.merge(sent.withCreator(known.creator()));
+    var proposed = new ProposedRights(transaction, peer, collection, docId);
+    DocumentRights merged =
+        known == null
+            ? proposed.find().map(sent::merge).orElse(sent)
+            : known.merge(sent.withCreator(known.creator()));
     if (merged.equals(known)) {
       return Outcome.DONE;
     }
@@ -142,9 +152,15 @@ record RightsReceiver(RightsContext context) {
       return Outcome.TOO_LARGE;
     }
     if (isDeferred(transaction, peer, collection, docId)) {
-      return Outcome.DEFERRED;
+      return isFleet ? Outcome.DEFERRED : Outcome.UNTRUSTED;
     }
-    store.put(collection, docId, merged, isConfirmed);
+    if (isFleet || known != null) {
+      store.put(collection, docId, merged, isConfirmed);
+    } else if (transaction.commits().tip(collection, docId).isEmpty()) {
+      proposed.put(merged);
+    } else {
+      proposed.accept(merged);
+    }
     return Outcome.DONE;
   }
 }

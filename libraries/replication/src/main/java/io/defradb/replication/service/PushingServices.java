@@ -77,7 +77,8 @@ final class PushingServices implements AutoCloseable {
             receiving.sentCommits,
             new SignedHeads(
                 database, blocks.scopes, gossip.heads, blocks.bitswap, replicators, did, workers),
-            new CommitReturn(database, receiving.documentSync, replicators, did, workers),
+            new CommitReturn(
+                database, blocks.scopes, receiving.documentSync, replicators, did, workers),
             workers);
     host.listen(recovery);
     pullServer =

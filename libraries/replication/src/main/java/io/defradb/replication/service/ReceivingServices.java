@@ -69,7 +69,6 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             database,
             context.events(),
             blocks.scopes,
-            context.settings().policy().rightsAcceptedFrom(),
             workers,
             context.clock(),
             context.random());

@@ -1,0 +1,123 @@
+package io.defradb.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.defradb.crypto.KeyType;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real members, started without document access control, enforce the policies of their fleet. */
+@Tag("slow")
+class FleetRightsTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
+  private static final String YAML =
+      """
+      name: plants
+      hubs:
+        - name: hub-a
+        - name: hub-b
+      schema: |
+        type Note @policy(id: "notes", resource: "note") { text: String }
+      policies:
+        notes:
+          name: notes
+          resources:
+            note:
+              permissions: {read: {expr: owner + reader}, update: {expr: owner}, delete: {expr: owner}}
+              relations: {owner: {types: [actor]}, reader: {types: [actor]}}
+      """;
+
+  @TempDir Path root;
+  private final Person ann = Person.make(KeyType.SECP256K1);
+  private final Person bob = Person.make(KeyType.SECP256K1);
+  private final Person eve = Person.make(KeyType.SECP256K1);
+
+  @Test
+  void givenAPolicy_whenAnOwnerCreatesGrantsAndRevokes_thenAllMembersEnforceIt() throws Exception {
+    try (var fleet = new TestFleet(root, YAML)) {
+      DefraNode hubA = fleet.hub();
+      DefraNode hubB = fleet.join("hub-b", "hub", Map.of());
+      DefraNode near = fleet.join("near", "device", Map.of());
+      DefraNode far = fleet.join("far", "device", Map.of());
+      List<DefraNode> all = List.of(hubA, hubB, near, far);
+      for (DefraNode node : all) {
+        await().atMost(TIMEOUT).until(() -> !ann.graphql(node, "{Note{text}}").contains("errors"));
+      }
+      String note = create(near, ann, "secret");
+      create(near, Person.NOBODY, "open");
+      awaitShown(all, ann, "secret", true);
+      awaitShown(all, Person.NOBODY, "open", true);
+      for (DefraNode node : all) {
+        assertThat(feed(node, ann)).contains("secret");
+        for (Person other : List.of(Person.NOBODY, bob)) {
+          assertThat(texts(node, other)).contains("open").doesNotContain("secret");
+          assertThat(feed(node, other)).contains("open").doesNotContain(note, "secret");
+        }
+      }
+
+      relate(far, "POST", note, bob);
+      awaitShown(all, bob, "secret", true);
+      assertThat(feed(hubB, bob)).contains("secret");
+      relate(hubB, "DELETE", note, bob);
+      awaitShown(all, bob, "secret", false);
+
+      // The device is stopped while a hub revokes, and grants before it can learn of that.
+      far.close();
+      relate(hubB, "DELETE", note, eve);
+      far = fleet.startOffline("far");
+      relate(far, "POST", note, eve);
+      relate(far, "POST", note, bob);
+      assertThat(texts(far, eve)).contains("secret");
+      far.close();
+      all = List.of(hubA, hubB, near, fleet.start("far", null));
+      awaitShown(all, bob, "secret", true);
+      awaitShown(all, eve, "secret", false);
+
+      relate(near, "POST", note, eve);
+      awaitShown(all, eve, "secret", true);
+    }
+  }
+
+  private static String create(DefraNode node, Person owner, String text) throws Exception {
+    String response =
+        owner.graphql(node, "mutation{create_Note(input:{text:'" + text + "'}){_docID}}");
+    assertThat(response).doesNotContain("errors");
+    return new ObjectMapper().readTree(response).at("/data/create_Note/0/_docID").asText();
+  }
+
+  private void relate(DefraNode node, String method, String docId, Person reader) throws Exception {
+    String body =
+        "{'CollectionName':'Note','DocID':'%s','Relation':'reader','TargetActor':'%s'}"
+            .formatted(docId, reader.did())
+            .replace('\'', '"');
+    var response = ann.sendRequest(node, method, "/api/v0/acp/document/relationship", body);
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+  }
+
+  private static String texts(DefraNode node, Person reader) throws Exception {
+    String response = reader.graphql(node, "query{Note{text}}");
+    assertThat(response).doesNotContain("errors");
+    return response;
+  }
+
+  private static String feed(DefraNode node, Person reader) throws Exception {
+    return reader.sendRequest(node, "GET", "/api/v0/changes?include=after", "").body();
+  }
+
+  private static void awaitShown(
+      List<DefraNode> nodes, Person reader, String text, boolean isShown) {
+    for (DefraNode node : nodes) {
+      await("member " + nodes.indexOf(node))
+          .pollDelay(Duration.ZERO)
+          .atMost(TIMEOUT)
+          .until(() -> texts(node, reader).contains(text) == isShown);
+    }
+  }
+}
