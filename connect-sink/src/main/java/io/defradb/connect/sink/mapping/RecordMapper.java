@@ -39,6 +39,9 @@ public final class RecordMapper {
   /** The header of events from this product's source that omit some values. */
   private static final String CLAIM = "defradb.claim";
 
+  /** The header of events from this product's source that can repeat after a switch of hubs. */
+  private static final String GROUP = "defradb.group";
+
   private static final String AFTER = "after.";
 
   private final SinkSettings settings;
@@ -73,8 +76,8 @@ public final class RecordMapper {
    * identify.
    *
    * @throws UnmappableRecordException for the dead letter queue
-   * @throws ConnectException if the node does not respond correctly, which is not the record's
-   *     error
+   * @throws ConnectException if the node does not respond correctly, or the settings would count
+   *     the topic's events twice. Neither is the record's error
    */
   public Optional<Operation> map(SinkRecord record) {
     try {
@@ -143,8 +146,26 @@ public final class RecordMapper {
     Operation operation =
         shapes.map(
             collection, parsed.keyFields(), values, shape -> operation(parsed, values, shape));
+    requireCountedOnce(record, operation);
     warnings.log(parsed, operation, claims(record));
     return Optional.of(operation);
+  }
+
+  /**
+   * Rejects increments from a source with several hubs. Such a source repeats events at new offsets
+   * after a switch, so the stored position cannot exclude them.
+   */
+  private void requireCountedOnce(SinkRecord record, Operation operation) {
+    if (!operation.increments().isEmpty()
+        && settings.keyMode() != KeyMode.KAFKA
+        && record.headers().lastWithName(GROUP) != null) {
+      throw new ConnectException(
+          "The events of "
+              + record.originalTopic()
+              + " come from several hubs and can repeat, so crdt.increment.fields would count them"
+              + " twice. Remove that setting and write the totals to fields that are not counters,"
+              + " or use a source that reads one node.");
+    }
   }
 
   /** Returns whether a record is metadata for which no collection was declared. */

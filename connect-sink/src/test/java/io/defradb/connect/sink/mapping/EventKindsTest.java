@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.defradb.document.FieldKind;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.sink.SinkRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sources also write records that are not the current state of a row. */
 class EventKindsTest {
@@ -19,13 +22,17 @@ class EventKindsTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "{'databaseName':'d'} | {'source':{'table':'Order'},'databaseName':'d','ddl':'ALTER','tableChanges':[]}",
+        "{'databaseName':'d'} |"
+            + " {'source':{'table':'Order'},'databaseName':'d','ddl':'ALTER','tableChanges':[]}",
         "{'databaseName':'d'} | {'databaseName':'d','collection':'Order','tableChanges':[]}",
         "{}                   | {'source':{'server':'s'},'position':{'pos':1},'ddl':'ALTER'}",
-        "{'id':'o1'}          | {'status':'BEGIN','id':'o1','event_count':null,'data_collections':null}",
+        "{'id':'o1'}          |"
+            + " {'status':'BEGIN','id':'o1','event_count':null,'data_collections':null}",
         "{'serverName':'s'}   | {'ts_ms':1}",
-        "{'prefix':'p'}       | {'op':'m','ts_ms':1,'source':{'table':''},'message':{'prefix':'p'}}",
-        "{'id':'o1'}          | {'id':'o1','aggregate_type':'Initial Snapshot','type':'STARTED','additional_data':{}}",
+        "{'prefix':'p'}       |"
+            + " {'op':'m','ts_ms':1,'source':{'table':''},'message':{'prefix':'p'}}",
+        "{'id':'o1'}          | {'id':'o1','aggregate_type':'Initial"
+            + " Snapshot','type':'STARTED','additional_data':{}}",
         "{'docID':'bae-1'}    | {'docID':'bae-1','feedId':'f','field':'note','kept':{},'lost':{}}",
       })
   void givenMetadataOfASource_whenMapped_thenItIsIgnoredAndChangesNoCollection(
@@ -94,6 +101,28 @@ class EventKindsTest {
         RecordMapperTest.map(Map.of("crdt.increment.fields", "amount"), KEY, event);
 
     assertThat(operation.increments().path("amount").asInt()).isEqualTo(-5);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'op':'c','source':{},'before':null,'after':{'amount':7}}",
+        "{'op':'u','source':{},'before':{'amount':5},'after':{'amount':7}}",
+        "{'amount':7}"
+      })
+  void givenAnEventOfSeveralHubs_whenItWouldBeCounted_thenTheTaskStops_butItsTotalCanBeWritten(
+      String event) {
+    SinkRecord record = RecordMapperTest.record(KEY, json(event));
+    record.headers().addString("defradb.group", "");
+    var collections = new RecordMapperTest.FixedCollections(RecordMapperTest.SHAPE);
+    RecordMapper counting =
+        RecordMapperTest.mapper(Map.of("crdt.increment.fields", "amount"), collections);
+
+    assertThatThrownBy(() -> counting.map(record))
+        .isExactlyInstanceOf(ConnectException.class)
+        .hasMessageContainingAll("orders", "several hubs", "crdt.increment.fields");
+    assertThat(RecordMapperTest.mapper(Map.of(), collections).map(record).orElseThrow().document())
+        .hasToString(json("{'amount':7}"));
   }
 
   private static String json(String text) {
