@@ -20,7 +20,7 @@
   <dependencies>
     <dependency>
       <groupId>io.defradb</groupId>
-      <artifactId>defradb-replication</artifactId>
+      <artifactId>defradb-fleet</artifactId>
     </dependency>
     <dependency>
       <groupId>io.defradb</groupId>

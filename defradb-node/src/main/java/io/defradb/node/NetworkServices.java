@@ -1,30 +1,18 @@
 package io.defradb.node;
 
 import io.defradb.crypto.PrivateKey;
-import io.defradb.error.DefraException;
 import io.defradb.event.EventBus;
 import io.defradb.fleet.rollout.Rollout;
 import io.defradb.fleet.service.FleetServices;
 import io.defradb.fleet.service.LocalNode;
-import io.defradb.logging.Loggers;
 import io.defradb.replication.service.PeerServices;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /** Opens, starts and closes a node's replication together with its fleet. */
 record NetworkServices(PeerServices peers, FleetServices fleet) implements AutoCloseable {
-  private static final Logger LOG = Loggers.get("node");
-
-  /** A start waits this long for the hub of a token. The node then joins in the background. */
-  private static final Duration JOIN_WAIT = Duration.ofSeconds(10);
-
   /** Creates the services; no peer is contacted before {@link #listen}. */
   static NetworkServices open(
       NodeConfig config,
@@ -70,22 +58,7 @@ record NetworkServices(PeerServices peers, FleetServices fleet) implements AutoC
     peers.listen();
     fleet.start();
     if (joined != null) {
-      await(joined);
-    }
-  }
-
-  private static void await(CompletionStage<Void> joined) {
-    try {
-      joined.toCompletableFuture().get(JOIN_WAIT.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException late) {
-      LOG.warn("The node has not joined its fleet yet, and keeps trying in the background");
-    } catch (InterruptedException stop) {
-      Thread.currentThread().interrupt();
-    } catch (ExecutionException failure) {
-      if (failure.getCause() instanceof DefraException rejection) {
-        throw rejection;
-      }
-      throw new IllegalStateException(failure.getCause());
+      FleetServices.awaitBriefly(joined);
     }
   }
 

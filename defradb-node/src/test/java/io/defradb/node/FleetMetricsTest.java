@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 /** The page that Prometheus reads from a hub. */
 class FleetMetricsTest {
   private static final MemberReport REPORT =
-      new MemberReport("0.2.0", 3, "", 40, Duration.ofSeconds(90), 5_000, 2, 700, 800, List.of());
+      new MemberReport(
+          "0.2.0", 3, "", 40, Duration.ofSeconds(90), 5_000, 2, 700, 800, List.of(), List.of());
 
   private int statusCalls;
 
@@ -68,7 +69,8 @@ class FleetMetricsTest {
   @Test
   void givenMembersWithoutValidReports_whenScraped_thenThePageIsValidAndInventsNothing() {
     String version = "1\"} 1\nforged 1\n\ud800" + "x".repeat(10_000);
-    var faulty = new MemberReport(version, 1, "", 0, Duration.ZERO, -1, -5, -5, -5, List.of());
+    var faulty =
+        new MemberReport(version, 1, "", 0, Duration.ZERO, -1, -5, -5, -5, List.of(), List.of());
 
     List<String> page =
         scrape(

@@ -29,7 +29,8 @@ final class FleetTable {
   private FleetTable() {}
 
   /**
-   * Returns a summary of the whole fleet, a row for each of {@code members}, and their problems.
+   * Returns a summary of the whole fleet, a row for each of {@code members}, and their problems and
+   * notes.
    */
   static List<String> lines(JsonNode status, List<JsonNode> members) {
     Instant now = Instant.parse(status.path("time").asText());
@@ -105,6 +106,7 @@ final class FleetTable {
       problems.add("cannot apply the description: " + error);
     }
     member.path("report").path("problems").forEach(problem -> problems.add(problem.asText()));
+    member.path("report").path("notes").forEach(note -> problems.add("note: " + note.asText()));
     return problems.stream()
         .map(text -> member.path("name").asText() + ": " + shortened(text, PROBLEM_LENGTH_MAX))
         .map(ControlCharacters::escape)

@@ -64,6 +64,7 @@ public final class ChangeSubscription implements OpenResources.Resource {
     if (isClosed) {
       throw new IllegalStateException("the subscription is closed");
     }
+    reader.readAs(database.services().principal());
     var page = new ChangeBatchCollector(reader);
     FeedReader.Stop stop = reader.read(page, Long.MAX_VALUE);
     if (!page.isEmpty()) {

@@ -1,6 +1,5 @@
 package io.defradb.embedded;
 
-import io.defradb.acp.Principal;
 import io.defradb.db.feed.DocumentFilter;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.FeedQuery;
@@ -22,6 +21,7 @@ import java.util.concurrent.BlockingQueue;
 /** Reads the change feed of an embedded database for a listener of a typed collection. */
 final class EmbeddedChanges implements ChangeReader, OpenResources.Resource {
   private final OpenResources open;
+  private final DatabaseIdentity identity;
   private final FeedReader reader;
   private final BlockingQueue<Boolean> wakeUps = new ArrayBlockingQueue<>(1);
   private final EventBus.Subscription advances;
@@ -45,7 +45,7 @@ final class EmbeddedChanges implements ChangeReader, OpenResources.Resource {
       OpenResources open,
       String collection,
       boolean isOfConflicts,
-      Principal principal) {
+      DatabaseIdentity identity) {
     var query =
         new FeedQuery(
             Set.of(collection),
@@ -58,13 +58,15 @@ final class EmbeddedChanges implements ChangeReader, OpenResources.Resource {
             FeedQuery.Detail.BRIEF,
             DocumentFilter.NONE);
     this.open = open;
-    this.reader = feed.open(null, new Feed.Start.Now(), query, principal);
+    this.identity = identity;
+    this.reader = feed.open(null, new Feed.Start.Now(), query, identity.principal());
     this.advances = feed.onAdvance(() -> wakeUps.offer(true));
   }
 
   @Override
   public List<?> next() throws InterruptedException {
     var page = new Page(new ArrayList<>());
+    reader.readAs(identity.principal());
     if (open.use(() -> reader.read(page, Long.MAX_VALUE)) == FeedReader.Stop.END
         && !page.isFull()
         && !isClosed) {

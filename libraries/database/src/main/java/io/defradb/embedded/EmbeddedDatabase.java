@@ -148,7 +148,7 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
     return open.use(
         () -> {
           var reader =
-              new EmbeddedChanges(feed, open, collection, isOfConflicts, services().principal());
+              new EmbeddedChanges(feed, open, collection, isOfConflicts, services().identity());
           open.add(reader);
           return reader;
         });
@@ -156,7 +156,8 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
 
   /**
    * Returns a builder that starts to sync collections with nodes and other embedded databases. It
-   * needs the library {@code defradb-replication}.
+   * needs the library {@code defradb-replication}, or {@code defradb-fleet} for a member of a
+   * fleet.
    */
   public SyncBuilder sync() {
     return new SyncBuilder(settings -> open.use(() -> syncStarter.start(settings)));

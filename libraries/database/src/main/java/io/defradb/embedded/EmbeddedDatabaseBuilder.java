@@ -1,10 +1,8 @@
 package io.defradb.embedded;
 
-import io.defradb.acp.Principal;
 import io.defradb.db.backup.UnfinishedExports;
 import io.defradb.db.feed.Feed;
 import io.defradb.ddl.CollectionEditor;
-import io.defradb.embedded.spi.SyncedDatabase;
 import io.defradb.engine.DatabaseEngine;
 import io.defradb.engine.EngineSettings;
 import io.defradb.engine.StoreLocation;
@@ -76,7 +74,8 @@ public final class EmbeddedDatabaseBuilder {
   /**
    * Signs every change, so that others can verify its author. The key's identity also owns the
    * documents that it creates in collections with an access policy. Without a key, changes are not
-   * signed, and only documents that everybody may read are visible in such collections.
+   * signed, and only documents that everybody may read are visible in such collections. A database
+   * that joins a fleet without a key generates and stores one.
    *
    * @param key a private secp256k1 key of 32 bytes, or the text {@code ed25519:} and a private key
    * @throws DefraException if the key is invalid
@@ -136,11 +135,11 @@ public final class EmbeddedDatabaseBuilder {
             () -> {});
     var events = new EventBus();
     InstantSource clock = InstantSource.system();
+    var random = new SecureRandom();
     DatabaseEngine engine;
     try {
       engine =
-          DatabaseEngine.open(
-              location.openFiles(isLossAccepted), settings, events, clock, new SecureRandom());
+          DatabaseEngine.open(location.openFiles(isLossAccepted), settings, events, clock, random);
     } catch (DefraException failure) {
       throw failure.code() == ErrorCode.ENCRYPTION_KEY_MISMATCH && encryptionKey == null
           ? failure.with(
@@ -150,22 +149,22 @@ public final class EmbeddedDatabaseBuilder {
           : failure;
     }
     engine.database().signWholeCommits(signsWholeCommits);
+    var author = new DatabaseIdentity(engine.database(), signer, random);
     var exports = new UnfinishedExports(directory);
     exports.deleteAbandoned();
     return new EmbeddedDatabase(
         engine,
         new Feed(engine.database(), engine.feedState(), events, clock),
         exports,
-        services(signer == null ? Principal.ANONYMOUS : new Principal(signer.did())),
-        new SyncStarter(new SyncedDatabase(engine.database(), events, signer)));
+        services(author),
+        new SyncStarter(engine.database(), events, author, directory));
   }
 
-  private static RequestServices services(Principal principal) {
+  private static RequestServices services(DatabaseIdentity author) {
     HeapLimits heap = HeapLimits.ofProcess();
     var limits = new QueryLimits(heap.queryBytesMax(), heap.answerBytesMax());
     var parser = new GraphqlParser();
     var runner = Dialect.newRequestRunner(limits, new StoredViewQueries(parser));
-    return new RequestServices(
-        new GraphqlExecutor(parser, runner), new CollectionEditor(), principal);
+    return new RequestServices(new GraphqlExecutor(parser, runner), new CollectionEditor(), author);
   }
 }

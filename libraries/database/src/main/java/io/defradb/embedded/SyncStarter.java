@@ -1,11 +1,17 @@
 package io.defradb.embedded;
 
+import io.defradb.db.Database;
+import io.defradb.db.LocalState.Space;
+import io.defradb.db.Transaction;
+import io.defradb.embedded.spi.FleetProvider;
 import io.defradb.embedded.spi.SyncProvider;
 import io.defradb.embedded.spi.SyncedDatabase;
 import io.defradb.embedded.sync.Sync;
 import io.defradb.embedded.sync.SyncSettings;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.event.EventBus;
+import java.nio.file.Path;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
@@ -14,31 +20,83 @@ import org.jspecify.annotations.Nullable;
  * time, because the database has one peer ID. Thread-safe.
  */
 final class SyncStarter implements OpenResources.Resource {
-  private final SyncedDatabase database;
+  private static final int PEERS_MAX = 16;
+
+  private final Database database;
+  private final EventBus events;
+  private final DatabaseIdentity identity;
+  private final @Nullable Path directory;
   private volatile @Nullable Sync running;
 
-  SyncStarter(SyncedDatabase database) {
+  SyncStarter(
+      Database database, EventBus events, DatabaseIdentity identity, @Nullable Path directory) {
     this.database = database;
+    this.events = events;
+    this.identity = identity;
+    this.directory = directory;
   }
 
   synchronized Sync start(SyncSettings settings) {
+    SyncProvider provider =
+        settings.joinToken() != null || isMember()
+            ? fleetProvider(settings)
+            : plainProvider(settings);
     if (running != null) {
       throw new IllegalStateException(
           "the database syncs already; close that sync, or name all peers and collections in one");
     }
-    Sync sync = provider().start(database, settings, () -> running = null);
+    if (settings.joinToken() != null) {
+      identity.generateIfMissing(); // unsigned commits could not be revoked, nor documents owned
+    }
+    var synced = new SyncedDatabase(database, events, identity.current(), directory);
+    Sync sync = provider.start(synced, settings, () -> running = null);
     running = sync;
     return sync;
   }
 
-  private static SyncProvider provider() {
-    return ServiceLoader.load(SyncProvider.class, SyncProvider.class.getClassLoader())
+  /** Returns whether records of a fleet are stored. This needs no library of fleets. */
+  private boolean isMember() {
+    try (Transaction transaction = database.begin(true)) {
+      return !transaction.local().list(Space.FLEET, new byte[0], 1).isEmpty();
+    }
+  }
+
+  private static SyncProvider fleetProvider(SyncSettings settings) {
+    require(
+        !hasPeers(settings) && settings.collections().isEmpty(),
+        "a member of a fleet syncs only with its hubs, as the fleet's description says; start the"
+            + " sync without peers, listen addresses and collections, or use another database");
+    return load(
+        FleetProvider.class, "a member of a fleet needs the library io.defradb:defradb-fleet");
+  }
+
+  private static SyncProvider plainProvider(SyncSettings settings) {
+    require(
+        hasPeers(settings),
+        "a sync needs a peer; call with(), withLocalPeers() or listen(), or join() a fleet");
+    require(
+        settings.peers().size() <= PEERS_MAX, "a sync has at most " + PEERS_MAX + " named peers");
+    require(
+        !settings.collections().isEmpty(),
+        "a sync needs a collection; call pushAndPull(), push() or pull()");
+    return load(SyncProvider.class, "sync needs the library io.defradb:defradb-replication");
+  }
+
+  private static boolean hasPeers(SyncSettings settings) {
+    return !settings.peers().isEmpty() || !settings.listenAddresses().isEmpty();
+  }
+
+  private static SyncProvider load(Class<? extends SyncProvider> service, String need) {
+    return ServiceLoader.load(service, service.getClassLoader())
         .findFirst()
         .orElseThrow(
-            () ->
-                new DefraException(
-                    ErrorCode.UNSUPPORTED,
-                    "sync needs the library io.defradb:defradb-replication; add it to the dependencies"));
+            () -> new DefraException(ErrorCode.UNSUPPORTED, need + "; add it to the dependencies"));
+  }
+
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new DefraException(ErrorCode.INVALID_CONFIG, message);
+    }
   }
 
   @Override

@@ -16,6 +16,7 @@ import java.util.List;
  *     that the member has rejected, since its start
  * @param sentBytes the bytes sent to peers since the member's start
  * @param problems the current problems of replication, a sentence each
+ * @param notes what applying the description has done to existing data, a sentence each
  */
 public record MemberReport(
     String version,
@@ -27,9 +28,11 @@ public record MemberReport(
     long rejectedCommits,
     long sentBytes,
     long receivedBytes,
-    List<String> problems) {
-  /** Copies the list. */
+    List<String> problems,
+    List<String> notes) {
+  /** Copies the lists. */
   public MemberReport {
     problems = List.copyOf(problems);
+    notes = List.copyOf(notes);
   }
 }

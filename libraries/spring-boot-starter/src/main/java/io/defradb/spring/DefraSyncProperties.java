@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -24,6 +26,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param pushFilters GraphQL filters as JSON that select the documents to send, by collection.
  * @param pullFilters GraphQL filters as JSON that select the documents to receive, by collection.
  * @param exchangeKeys Whether the keys of encrypted documents are exchanged with peers.
+ * @param joinToken Token with which the database joins a fleet, instead of peers and collections.
+ *     Later starts ignore the used token, and it may then be empty.
  */
 @ConfigurationProperties(DefraSyncProperties.PREFIX)
 public record DefraSyncProperties(
@@ -36,17 +40,59 @@ public record DefraSyncProperties(
     @DefaultValue List<String> pull,
     @DefaultValue Map<String, String> pushFilters,
     @DefaultValue Map<String, String> pullFilters,
-    boolean exchangeKeys) {
+    boolean exchangeKeys,
+    @Nullable String joinToken) {
   static final String PREFIX = "defradb.sync";
 
+  /** Selects the constructor that Spring binds. */
+  @ConstructorBinding
+  public DefraSyncProperties {}
+
+  /** Creates properties without a token. */
+  public DefraSyncProperties(
+      boolean enabled,
+      List<String> peers,
+      List<String> listen,
+      boolean localPeers,
+      List<String> collections,
+      List<String> push,
+      List<String> pull,
+      Map<String, String> pushFilters,
+      Map<String, String> pullFilters,
+      boolean exchangeKeys) {
+    this(
+        enabled,
+        peers,
+        listen,
+        localPeers,
+        collections,
+        push,
+        pull,
+        pushFilters,
+        pullFilters,
+        exchangeKeys,
+        null);
+  }
+
   SyncBuilder configure(EmbeddedDatabase database) {
-    require(
-        !peers.isEmpty() || !listen.isEmpty() || localPeers,
-        "a sync needs a peer; set defradb.sync.peers, listen or local-peers");
-    require(
-        !collections.isEmpty() || !push.isEmpty() || !pull.isEmpty(),
-        "a sync needs a collection; set defradb.sync.collections, push or pull");
+    boolean hasPeers = !peers.isEmpty() || !listen.isEmpty() || localPeers;
+    boolean hasCollections = !collections.isEmpty() || !push.isEmpty() || !pull.isEmpty();
     SyncBuilder builder = database.sync();
+    if (joinToken == null) {
+      require(
+          hasPeers,
+          "a sync needs a peer; set defradb.sync.peers, listen or local-peers, or join-token for a"
+              + " fleet");
+      require(
+          hasCollections, "a sync needs a collection; set defradb.sync.collections, push or pull");
+    } else {
+      require(
+          !hasPeers && !hasCollections,
+          "a fleet determines the peers and collections; remove them, or defradb.sync.join-token");
+      if (!joinToken.isBlank()) { // a member needs no token
+        builder.join(joinToken);
+      }
+    }
     peers.forEach(builder::with);
     listen.forEach(builder::listen);
     select("push", push, pushFilters, builder::pushWhere);
@@ -72,6 +118,12 @@ public record DefraSyncProperties(
           "defradb.sync.%s-filters.%s must name one of %s".formatted(direction, name, names));
     }
     names.forEach(name -> add.accept(name, filters.getOrDefault(name, "{}")));
+  }
+
+  /** Omits the token and the values in filters. */
+  @Override
+  public String toString() {
+    return "DefraSyncProperties[enabled=" + enabled + ", peers=" + peers + "]";
   }
 
   private static void require(boolean condition, String message) {

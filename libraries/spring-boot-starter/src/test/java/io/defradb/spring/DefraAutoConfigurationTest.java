@@ -3,11 +3,13 @@ package io.defradb.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.defradb.acp.Principal;
 import io.defradb.client.ClientSettings;
 import io.defradb.client.DefraClient;
 import io.defradb.embedded.EmbeddedDatabase;
 import io.defradb.embedded.sync.Sync;
 import io.defradb.embedded.sync.SyncStatus;
+import io.defradb.fleet.Invitation;
 import io.defradb.identity.Identity;
 import io.defradb.node.DefraNode;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -15,6 +17,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -92,6 +95,28 @@ class DefraAutoConfigurationTest {
                               .isEqualTo(1);
                         });
               });
+    }
+  }
+
+  @Test
+  void givenAToken_thenTheApplicationJoinsTheFleetAndLaterStartsWithAnEmptyToken(
+      @TempDir Path data) {
+    try (DefraNode hub = DefraNode.builder().listenForPeers(LOOPBACK).start()) {
+      hub.fleet().apply("{name: lakes, schema: '" + TYPE + "'}", 0, Principal.ANONYMOUS);
+      var request = new Invitation.Request("app", "", Map.of(), 1, Duration.ofHours(1));
+      String token = hub.fleet().invite(request).token();
+      for (String value : List.of(token, "")) {
+        application
+            .withPropertyValues("defradb.directory=" + data, "defradb.sync.join-token=" + value)
+            .run(
+                context -> {
+                  context.getBean(Sync.class).awaitSynced(Duration.ofSeconds(30));
+                  assertThat(context.getBean(EmbeddedDatabase.class).collectionNames())
+                      .contains("Lake");
+                  assertThat(context.getBean(DefraSyncProperties.class).toString())
+                      .doesNotContain(token);
+                });
+      }
     }
   }
 

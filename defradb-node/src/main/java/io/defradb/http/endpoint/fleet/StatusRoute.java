@@ -34,6 +34,7 @@ final class StatusRoute {
       "backlog":{"type":"integer"},"backlogAgeSeconds":{"type":"integer"},
       "freeDiskBytes":{"type":"integer","nullable":true},"rejectedCommits":{"type":"integer"},
       "sentBytes":{"type":"integer"},"receivedBytes":{"type":"integer"},
+      "notes":{"type":"array","items":{"type":"string"}},
       "problems":{"type":"array","items":{"type":"string"}}}}}}}}}\
       """;
 
@@ -103,6 +104,8 @@ final class StatusRoute {
     json.name("receivedBytes").number(report.receivedBytes());
     json.name("problems").beginArray();
     report.problems().forEach(json::string);
+    json.endArray().name("notes").beginArray();
+    report.notes().forEach(json::string);
     json.endArray().endObject();
   }
 

@@ -46,7 +46,6 @@ public final class FeedReader {
 
   private final Database database;
   private final FeedState state;
-  private final Principal principal;
   private final FeedQuery query;
   private final Map<String, DocumentFilter.Test> tests;
   private final EntryJson json;
@@ -54,6 +53,7 @@ public final class FeedReader {
   private final String feedId;
   private final TransactionFold fold = new TransactionFold();
   private final Deque<FoldedEntry> waiting = new ArrayDeque<>();
+  private Principal principal;
   private long readSeq;
   private @Nullable Instant readTime;
   private long lastSeq;
@@ -87,6 +87,11 @@ public final class FeedReader {
     this.readTime = time;
     this.lastSeq = since;
     this.lastTime = time;
+  }
+
+  /** Makes later reads check the rights of another principal. */
+  public void readAs(Principal next) {
+    principal = next;
   }
 
   public String feedId() {

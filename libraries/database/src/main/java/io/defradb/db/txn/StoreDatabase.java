@@ -1,5 +1,6 @@
 package io.defradb.db.txn;
 
+import io.defradb.crypto.Signer;
 import io.defradb.dag.SignatureCheck;
 import io.defradb.db.Catalog;
 import io.defradb.db.Database;
@@ -164,6 +165,11 @@ public final class StoreDatabase implements Database {
   @Override
   public void signWholeCommits(boolean isWhole) {
     settings().blocks().signWholeCommits(isWhole);
+  }
+
+  /** Signs all later commits with a key. */
+  public void signWith(Signer signer) {
+    settings().blocks().signWith(signer);
   }
 
   private Transaction begin(boolean isReadOnly, Origin origin) {

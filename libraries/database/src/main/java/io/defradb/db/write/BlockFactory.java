@@ -22,12 +22,20 @@ public final class BlockFactory {
   /** Minimum number of signatures for which handing over work saves time. */
   private static final int SHARED_FROM = 4;
 
-  private final @Nullable Signer signer;
   private final IdleCoreExecutor idleCoreExecutor;
-  private final @Nullable String did;
-  private final Bytes identity;
-  private final String type;
+  private volatile @Nullable Author author;
   private volatile boolean signsFields = true;
+
+  /** A signer, with the values that its signature blocks and log entries contain. */
+  private record Author(Signer signer, String did, Bytes identity, String type) {
+    Author(Signer signer) {
+      this(
+          signer,
+          PublicIdentity.of(signer.publicKey()).did(),
+          Bytes.utf8(signer.publicKey().text()),
+          signer.publicKey().type().algorithm());
+    }
+  }
 
   /**
    * Prepares the signing of blocks.
@@ -35,11 +43,13 @@ public final class BlockFactory {
    * @param signer {@code null}: blocks are not signed
    */
   public BlockFactory(@Nullable Signer signer, IdleCoreExecutor idleCoreExecutor) {
-    this.signer = signer;
     this.idleCoreExecutor = idleCoreExecutor;
-    this.did = signer == null ? null : PublicIdentity.of(signer.publicKey()).did();
-    this.identity = signer == null ? Bytes.EMPTY : Bytes.utf8(signer.publicKey().text());
-    this.type = signer == null ? "" : signer.publicKey().type().algorithm();
+    this.author = signer == null ? null : new Author(signer);
+  }
+
+  /** Signs all later blocks with a key. */
+  public void signWith(Signer signer) {
+    author = new Author(signer);
   }
 
   /**
@@ -61,7 +71,8 @@ public final class BlockFactory {
 
   /** Returns the signer's DID, or {@code null} if blocks are not signed. */
   @Nullable String did() {
-    return did;
+    Author current = author;
+    return current == null ? null : current.did;
   }
 
   /** An encoded block, and its signature block if it is signed. */
@@ -76,11 +87,14 @@ public final class BlockFactory {
 
   Made make(Block block, boolean isSigned) {
     byte[] unsigned = BlockCodec.encode(block);
-    if (signer == null || !isSigned) {
+    Author current = author;
+    if (current == null || !isSigned) {
       return new Made(BlockCodec.cid(unsigned), unsigned, null);
     }
     byte[] signature =
-        new SignatureBlock(type, identity, Bytes.wrap(signer.sign(unsigned))).encode();
+        new SignatureBlock(
+                current.type, current.identity, Bytes.wrap(current.signer.sign(unsigned)))
+            .encode();
     Cid cid = BlockCodec.cid(signature);
     byte[] bytes = BlockCodec.withSignature(block, unsigned, cid);
     return new Made(BlockCodec.cid(bytes), bytes, new Commit.Encoded(cid, signature));
@@ -92,7 +106,7 @@ public final class BlockFactory {
    * @param signed whether to sign each block
    */
   List<Made> makeAll(List<Block> blocks, List<Boolean> signed) {
-    if (signer != null && Collections.frequency(signed, true) >= SHARED_FROM) {
+    if (author != null && Collections.frequency(signed, true) >= SHARED_FROM) {
       return idleCoreExecutor.share(
           new ParallelTask<>(blocks.size(), i -> make(blocks.get(i), signed.get(i))));
     }

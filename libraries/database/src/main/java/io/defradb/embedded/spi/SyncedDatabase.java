@@ -3,11 +3,19 @@ package io.defradb.embedded.spi;
 import io.defradb.db.Database;
 import io.defradb.event.EventBus;
 import io.defradb.identity.Identity;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of an embedded database that its sync uses.
  *
  * @param identity the identity that signs commits; {@code null} = none
+ * @param directory {@code null} = the database is in memory
  */
-public record SyncedDatabase(Database database, EventBus events, @Nullable Identity identity) {}
+public record SyncedDatabase(
+    Database database, EventBus events, @Nullable Identity identity, @Nullable Path directory) {
+  /** Describes a database in memory. */
+  public SyncedDatabase(Database database, EventBus events, @Nullable Identity identity) {
+    this(database, events, identity, null);
+  }
+}

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -21,9 +22,10 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * Sync sync = database.sync().with("/dns4/hub.example.org/tcp/9171").pushAndPull("Note").start();
  * }</pre>
+ *
+ * <p>A member of a fleet names neither peers nor collections, see {@link #join}.
  */
 public final class SyncBuilder {
-  private static final int PEERS_MAX = 16;
   private static final String ALL = "{}";
 
   private final Function<SyncSettings, Sync> starter;
@@ -35,10 +37,26 @@ public final class SyncBuilder {
   private boolean hasKeyExchange;
   private boolean movesDocuments;
   private @Nullable Bytes peerKey;
+  private @Nullable String joinToken;
 
   /** Creates a builder. Applications call {@code EmbeddedDatabase.sync()} instead. */
   public SyncBuilder(Function<SyncSettings, Sync> starter) {
     this.starter = starter;
+  }
+
+  /**
+   * Joins a fleet, whose description then determines the hubs, the types and what flows. The
+   * database stores its membership and keys. Later syncs need no token, and ignore the used one.
+   * Documents move to the fleet's types as after {@link #moveDocuments}.
+   *
+   * <p>Only {@link #exchangeKeys} and {@link #peerKey} can be combined with a fleet. It needs the
+   * library {@code defradb-fleet}.
+   *
+   * @param token the secret that {@code defradb fleet invite} prints
+   */
+  public SyncBuilder join(String token) {
+    joinToken = Objects.requireNonNull(token);
+    return this;
   }
 
   /**
@@ -171,22 +189,17 @@ public final class SyncBuilder {
   }
 
   /**
-   * Starts the sync and returns without waiting for a peer.
+   * Starts the sync and returns without waiting for a peer. Only a database that joins a fleet
+   * waits, for at most ten seconds, until it has the types. It then continues in the background.
    *
-   * @throws DefraException if an address or a filter is invalid, if no peer or no collection is
-   *     named, or if the library {@code defradb-replication} is missing
+   * @throws DefraException if an address, a filter or the token is invalid, if the hub rejects the
+   *     token, if peers and collections are missing outside a fleet or named within one, or if a
+   *     library is missing
    * @throws IllegalStateException if the database is closed, or has another sync that is not closed
    */
   public Sync start() {
     List<String> listening =
         hasDiscovery && listenAddresses.isEmpty() ? List.of("/ip4/0.0.0.0/tcp/0") : listenAddresses;
-    require(
-        !peers.isEmpty() || !listening.isEmpty(),
-        "a sync needs a peer; call with(), withLocalPeers() or listen()");
-    require(peers.size() <= PEERS_MAX, "a sync has at most " + PEERS_MAX + " named peers");
-    require(
-        !pushed.isEmpty() || !pulled.isEmpty(),
-        "a sync needs a collection; call pushAndPull(), push() or pull()");
     return starter.apply(
         new SyncSettings(
             List.copyOf(peers),
@@ -196,12 +209,7 @@ public final class SyncBuilder {
             pulled,
             hasKeyExchange,
             movesDocuments,
-            peerKey));
-  }
-
-  private static void require(boolean condition, String message) {
-    if (!condition) {
-      throw new DefraException(ErrorCode.INVALID_CONFIG, message);
-    }
+            peerKey,
+            joinToken));
   }
 }

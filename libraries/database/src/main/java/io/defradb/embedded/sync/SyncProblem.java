@@ -3,7 +3,8 @@ package io.defradb.embedded.sync;
 /**
  * A problem or warning of a sync. It contains no values of documents.
  *
- * @param peer the configured address of a named peer, or else the peer's ID
+ * @param peer the configured address of a named peer, the name of a fleet's member, or else the
+ *     peer's ID
  * @param cause a fixed label, such as {@code unreachable} or {@code missing_collection}
  * @param collection empty if the problem concerns the connection
  * @param docId empty if the problem does not concern a single document

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasKeyExchange whether the keys of encrypted documents are requested and sent
  * @param movesDocuments whether any documents may move to a peer's collection of the same name
  * @param peerKey {@code null} = the key that is stored in the database
+ * @param joinToken the secret token of an invitation to a fleet; {@code null} = none
  */
 public record SyncSettings(
     List<String> peers,
@@ -26,12 +27,35 @@ public record SyncSettings(
     Map<String, String> pulled,
     boolean hasKeyExchange,
     boolean movesDocuments,
-    @Nullable Bytes peerKey) {
+    @Nullable Bytes peerKey,
+    @Nullable String joinToken) {
   public SyncSettings {
     peers = List.copyOf(peers);
     listenAddresses = List.copyOf(listenAddresses);
     pushed = Map.copyOf(pushed);
     pulled = Map.copyOf(pulled);
+  }
+
+  /** Creates settings without a token. */
+  public SyncSettings(
+      List<String> peers,
+      List<String> listenAddresses,
+      boolean hasDiscovery,
+      Map<String, String> pushed,
+      Map<String, String> pulled,
+      boolean hasKeyExchange,
+      boolean movesDocuments,
+      @Nullable Bytes peerKey) {
+    this(
+        peers,
+        listenAddresses,
+        hasDiscovery,
+        pushed,
+        pulled,
+        hasKeyExchange,
+        movesDocuments,
+        peerKey,
+        null);
   }
 
   /** Returns the names of all pushed or pulled collections, sorted. */
@@ -41,7 +65,7 @@ public record SyncSettings(
     return List.copyOf(names);
   }
 
-  /** Omits the key and the values in filters. */
+  /** Omits the key, the token and the values in filters. */
   @Override
   public String toString() {
     return "SyncSettings[peers=" + peers + ", collections=" + collections() + "]";

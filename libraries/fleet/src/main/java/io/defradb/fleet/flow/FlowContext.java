@@ -2,6 +2,7 @@ package io.defradb.fleet.flow;
 
 import io.defradb.replication.follow.SerialTasks;
 import io.defradb.replication.service.LinkServices;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -9,6 +10,7 @@ import java.util.function.Supplier;
  *
  * @param tasks runs every step of the links
  * @param plan returns the plan that is in effect
+ * @param round returns the number of the last round of pulls that was requested
  * @param onChange is called when the status may have changed
  */
 record FlowContext(
@@ -16,4 +18,5 @@ record FlowContext(
     SerialTasks tasks,
     HubPushes pushes,
     Supplier<FlowPlan> plan,
+    LongSupplier round,
     Runnable onChange) {}

@@ -1,5 +1,6 @@
 package io.defradb.fleet.flow;
 
+import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.libp2p.peer.PeerId;
 import java.time.Duration;
 import java.util.List;
@@ -12,7 +13,8 @@ import java.util.List;
  * @param backlog the documents with changes that no hub has acknowledged; an estimate above 10,000
  * @param backlogAge how long the oldest of these changes has waited
  * @param rejectedCommits the member's own commits that a hub rejects
- * @param problems the current problems, a sentence each
+ * @param problems the current problems, which name hubs by their peer IDs
+ * @param warnings the results of pushes that their author may not expect
  */
 public record FlowStatus(
     List<PeerId> connected,
@@ -20,10 +22,12 @@ public record FlowStatus(
     long backlog,
     Duration backlogAge,
     long rejectedCommits,
-    List<String> problems) {
+    List<SyncProblem> problems,
+    List<SyncProblem> warnings) {
   /** Copies the lists. */
   public FlowStatus {
     connected = List.copyOf(connected);
     problems = List.copyOf(problems);
+    warnings = List.copyOf(warnings);
   }
 }

@@ -7,7 +7,9 @@ import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.PeerStatus;
 import io.defradb.replication.Problem;
+import io.defradb.replication.follow.PeerProblems;
 import io.defradb.replication.follow.SerialTasks;
+import io.defradb.replication.replicator.Backlog;
 import io.defradb.replication.replicator.PushProgress;
 import io.defradb.replication.service.LinkServices;
 import java.time.Duration;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Keeps a member in sync with its hubs, as a plan describes. It has no thread of its own: all steps
@@ -32,15 +35,28 @@ public final class Flows implements AutoCloseable {
   private final FlowContext context;
   private final EventBus.Subscription subscription;
   private final AtomicBoolean isChangeNoted = new AtomicBoolean();
+  private final AtomicLong round = new AtomicLong();
 
   /** A device has one selector under its own ID, and a hub has one for each other hub. */
   private final Map<PeerId, HubSelector> selectors = new LinkedHashMap<>();
 
   private long generation = -1;
   private volatile FlowPlan plan = FlowPlan.NONE;
-  private volatile Links links = new Links(List.of(), false, List.of());
 
-  private record Links(List<PeerId> connected, boolean isCaughtUp, List<SyncProblem> problems) {}
+  /** The plan of the last update, which may still be queued. */
+  private volatile FlowPlan newest = FlowPlan.NONE;
+
+  private volatile Links links = Links.NONE;
+  private volatile Runnable onChange = () -> {};
+
+  private record Links(
+      FlowPlan plan, List<HubLink> open, boolean isCaughtUp, List<SyncProblem> problems) {
+    static final Links NONE = new Links(FlowPlan.NONE, List.of(), false, List.of());
+
+    List<PeerId> connected() {
+      return open.stream().map(link -> link.connection().remotePeer()).toList();
+    }
+  }
 
   /** Creates no link before the first {@link #update}. */
   public Flows(LinkServices services) {
@@ -51,13 +67,32 @@ public final class Flows implements AutoCloseable {
             new SerialTasks(services),
             new HubPushes(services),
             () -> plan,
+            round::get,
             this::publish);
     this.subscription = services.events().subscribe(advanced -> noteChange());
   }
 
   /** Replaces the plan, and retries what the hubs have rejected. Does not block. */
   public void update(FlowPlan next) {
+    newest = next;
     context.tasks().execute(() -> apply(next));
+  }
+
+  /** Sets the listener that is called when the status may have changed. It must not block. */
+  public void onChange(Runnable listener) {
+    onChange = listener;
+  }
+
+  /** Dials the hubs and retries what has failed, without a backoff. Does not block. */
+  public void retry() {
+    context.tasks().execute(() -> selectors.values().forEach(HubSelector::retry));
+  }
+
+  /** Pulls from the linked hubs now, and returns the number of that round. Does not block. */
+  public long requestRound() {
+    long requested = round.incrementAndGet();
+    context.tasks().execute(() -> sessions().forEach(HubSession::pull));
+    return requested;
   }
 
   private void apply(FlowPlan next) {
@@ -80,7 +115,7 @@ public final class Flows implements AutoCloseable {
             selectors.computeIfAbsent(key, any -> new HubSelector(context)).update(group));
     publish();
     services.sharingChanged();
-    context.pushes().suspendExcept(links.connected);
+    context.pushes().suspendExcept(links.connected());
     if (next.linksAll()) { // a device keeps its progress until another hub takes it over
       context.pushes().forgetRemoved(next);
     }
@@ -108,48 +143,72 @@ public final class Flows implements AutoCloseable {
   private void publish() {
     List<HubSession> sessions = sessions();
     List<PeerId> connected = sessions.stream().map(session -> session.hub.id()).toList();
-    if (!connected.containsAll(links.connected)) {
-      context.tasks().execute(() -> context.pushes().suspendExcept(links.connected));
+    if (!connected.containsAll(links.connected())) {
+      context.tasks().execute(() -> context.pushes().suspendExcept(links.connected()));
     }
     links =
         new Links(
-            connected,
+            plan,
+            sessions.stream().map(HubSession::link).toList(),
             !sessions.isEmpty() && sessions.stream().allMatch(HubSession::isCaughtUp),
             selectors.values().stream().flatMap(selector -> selector.problems().stream()).toList());
+    onChange.run();
+  }
+
+  /** Returns the first link that is up. Does not block. */
+  public Optional<HubLink> link() {
+    return links.open.stream().findFirst();
+  }
+
+  /**
+   * Returns whether a hub has acknowledged all changes up to a sequence number. Reads the store.
+   */
+  public boolean isPushed(PeerId hub, long lastSeq) {
+    try (Transaction transaction = services.database().begin(true)) {
+      return new Backlog(transaction, hub, newest.pushed(), services.filters())
+          .find(lastSeq, 1)
+          .isEmpty();
+    }
   }
 
   /** Returns the first hub to which a link is up. Does not block. */
   public Optional<PeerId> connectedHub() {
-    return links.connected.stream().findFirst();
+    return links.connected().stream().findFirst();
   }
 
   /** Returns the state of the links. Reads the store. */
   public FlowStatus status() {
     Links now = links;
-    BacklogSize backlog = backlog(plan);
-    List<String> problems = new ArrayList<>();
-    now.problems.forEach(problem -> problems.add(problem.toString()));
-    for (PeerId hub : now.connected) {
-      services.pushProblems(hub).stream()
-          .filter(problem -> problem.cause().effect() != Problem.Effect.WARNING)
-          .filter(problem -> problem.cause() != Problem.Cause.UNREACHABLE)
-          .forEach(problem -> problems.add(hub + ": " + problem.text()));
+    FlowPlan current = newest;
+    BacklogSize backlog = backlog(current);
+    List<SyncProblem> problems = new ArrayList<>(now.problems);
+    List<SyncProblem> warnings = new ArrayList<>();
+    for (PeerId hub : now.connected()) {
+      for (Problem problem : services.pushProblems(hub)) {
+        SyncProblem described = new PeerProblems(hub.toString()).of(problem);
+        if (problem.cause().effect() == Problem.Effect.WARNING) {
+          warnings.add(described);
+        } else if (problem.cause() != Problem.Cause.UNREACHABLE) {
+          problems.add(described);
+        }
+      }
     }
     long rejected =
         services.replicators().status().stream()
-            .filter(peer -> now.connected.contains(PeerId.parse(peer.peerId())))
+            .filter(peer -> now.connected().contains(PeerId.parse(peer.peerId())))
             .mapToLong(PeerStatus::refusedDocuments)
             .sum();
     Instant oldest = backlog.oldest();
     Duration age =
         oldest == null ? Duration.ZERO : Duration.between(oldest, services.clock().instant());
     return new FlowStatus(
-        now.connected,
-        now.isCaughtUp,
+        now.connected(),
+        now.isCaughtUp && now.plan.equals(current),
         backlog.documents(),
         age.isNegative() ? Duration.ZERO : age,
         rejected,
-        problems);
+        problems,
+        warnings);
   }
 
   /** Returns the backlog of the hub that has acknowledged most. */
@@ -173,6 +232,6 @@ public final class Flows implements AutoCloseable {
   public void close() {
     subscription.close();
     context.tasks().close();
-    links = new Links(List.of(), false, List.of());
+    links = Links.NONE;
   }
 }

@@ -85,6 +85,16 @@ final class HubSelector {
     session().ifPresent(HubSession::refresh);
   }
 
+  /** Retries what has failed, without waiting for the end of a backoff. */
+  void retry() {
+    if (session == null || session.isStalled()) {
+      rounds.reset();
+      select();
+    } else {
+      session.refresh();
+    }
+  }
+
   private int indexOf(PeerId hub) {
     return hubs.stream().map(PeerAddresses::id).toList().indexOf(hub);
   }

@@ -38,6 +38,7 @@ final class HubSession implements FollowerListener {
   private List<SyncProblem> pushProblems = List.of();
   private List<SyncProblem> problems = List.of();
   private boolean isCaughtUp;
+  private long completedRound;
 
   HubSession(
       FlowContext context,
@@ -68,13 +69,24 @@ final class HubSession implements FollowerListener {
 
   /** Applies the current plan and types, and retries what has failed. */
   void refresh() {
+    isCaughtUp = false;
     scope.execute(
         () -> {
           isCaughtUp = false;
           configure(true);
-          follower.wake(0);
+          follower.wake(context.round().getAsLong());
           context.onChange().run();
         });
+  }
+
+  /** Requests the hub's changes now. */
+  void pull() {
+    scope.execute(() -> follower.wake(context.round().getAsLong()));
+  }
+
+  HubLink link() {
+    return new HubLink(
+        connection, delivery.isComplete() && problems().isEmpty() ? completedRound : 0);
   }
 
   /** Notes that the local log has grown. */
@@ -177,6 +189,9 @@ final class HubSession implements FollowerListener {
     found.addAll(failures);
     problems = found;
     isCaughtUp = !page.isMore() && failures.isEmpty();
+    if (isCaughtUp) {
+      completedRound = round;
+    }
     context.onChange().run();
     return !found.isEmpty();
   }

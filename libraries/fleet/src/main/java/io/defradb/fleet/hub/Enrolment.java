@@ -178,6 +178,9 @@ public final class Enrolment {
     if (records.require().describedHub(hub.name()).isEmpty()) {
       throw rejection("the description no longer lists this hub");
     }
+    if (hub.addresses().isEmpty()) {
+      throw rejection("the token is for a hub, which must be a node that listens for peers");
+    }
     if (!rootKey.isPresent()) {
       throw rejection("a hub can join only while the fleet's key is on the inviting hub");
     }

@@ -26,7 +26,8 @@ public final class ReportCodec {
         .put("x", report.rejectedCommits())
         .put("s", report.sentBytes())
         .put("r", report.receivedBytes())
-        .put("p", truncate(report.problems()));
+        .put("p", truncate(report.problems()))
+        .put("n", report.notes().isEmpty() ? null : truncate(report.notes()));
   }
 
   /** Decodes a report. */
@@ -41,7 +42,8 @@ public final class ReportCodec {
         Math.max(0, fields.number("x")),
         Math.max(0, fields.number("s")),
         Math.max(0, fields.number("r")),
-        truncate(fields.list("p", String.class)));
+        truncate(fields.list("p", String.class)),
+        truncate(fields.list("n", String.class)));
   }
 
   private static List<String> truncate(List<String> problems) {

@@ -13,6 +13,7 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.replication.rpc.SingleMessages;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 
 /**
@@ -72,6 +73,22 @@ public final class RecordExchange implements ConnectionListener {
       session.queue(report);
       update(session);
     }
+  }
+
+  /**
+   * Requests the records of a connection's peer now.
+   *
+   * @return tells whether this node has received the description that the peer has now, or a newer
+   *     one
+   */
+  public BooleanSupplier refresh(Connection connection) {
+    Session session = membership.sessions().of(connection).orElse(null);
+    if (session == null) {
+      return () -> false;
+    }
+    long request = session.needRequest();
+    update(session);
+    return () -> session.isCurrent(request, Inventory.of(membership.records().require()));
   }
 
   private void updateHubs() {

@@ -31,6 +31,9 @@ final class Session {
   private long toldVersion;
   private long pulledVersion;
   private @Nullable MemberReport unsent;
+  private long requestsBegun;
+  private long requestsNeeded;
+  private long lastSuccessful;
   private boolean isBusy;
   private boolean hasFailed;
 
@@ -82,12 +85,28 @@ final class Session {
     unsent = report;
   }
 
+  /** Makes another request necessary, and returns its number. */
+  synchronized long needRequest() {
+    hasFailed = false;
+    requestsNeeded = requestsBegun + 1;
+    return requestsNeeded;
+  }
+
+  /**
+   * Returns whether the peer has responded to a request or a later one, and has no newer
+   * description.
+   */
+  synchronized boolean isCurrent(long request, Inventory own) {
+    return lastSuccessful >= request && !remote.hasNewerDescriptionThan(own);
+  }
+
   /** Returns the next request; {@code null} if none is needed, or if it must wait. */
   synchronized @Nullable Request begin(Inventory own, long version) {
     boolean pulls = remote.mayOffer(own) && !remote.equals(pulled);
     boolean isNeeded =
         pulls
             || unsent != null
+            || lastSuccessful < requestsNeeded
             || !own.equals(told)
             || version > toldVersion
             || remoteVersion > pulledVersion;
@@ -95,6 +114,7 @@ final class Session {
       return null;
     }
     isBusy = true;
+    requestsBegun++;
     return new Request(own, version, pulls ? remote : null, pulledVersion, unsent);
   }
 
@@ -106,6 +126,7 @@ final class Session {
    */
   synchronized void succeed(Request request, boolean isComplete, long version) {
     isBusy = false;
+    lastSuccessful = requestsBegun;
     responded(request.own, request.version);
     pulledVersion = version;
     if (request.pulled != null && isComplete) {

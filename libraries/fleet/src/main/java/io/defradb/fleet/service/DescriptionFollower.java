@@ -14,7 +14,9 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.replication.service.LinkServices;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +42,11 @@ final class DescriptionFollower {
 
   private volatile Progress progress;
   private Bytes attempted = Bytes.EMPTY;
-  private @Nullable FleetState followed;
+  private volatile @Nullable FleetState followed;
+
+  /** The notes of the rollouts since the last description was applied. */
+  private final Set<String> newNotes = new LinkedHashSet<>();
+
   private Duration delay = DELAY_MIN;
   private long retryNanos;
 
@@ -49,8 +55,9 @@ final class DescriptionFollower {
    *
    * @param number the number of the description that was applied last; 0 = none
    * @param error why a later attempt has failed; empty if none has
+   * @param notes what applying that description has done to existing data
    */
-  record Progress(long number, String error) {}
+  record Progress(long number, String error, List<String> notes) {}
 
   DescriptionFollower(
       FleetRecords records, FleetStore store, LinkServices links, Flows flows, Rollout rollout) {
@@ -59,15 +66,20 @@ final class DescriptionFollower {
     this.links = links;
     this.flows = flows;
     this.rollout = rollout;
-    long applied =
+    this.progress =
         store.list(FleetStore.Table.APPLIED).stream()
-            .mapToLong(each -> each.number("number"))
-            .sum();
-    this.progress = new Progress(applied, "");
+            .map(each -> new Progress(each.number("number"), "", each.list("notes", String.class)))
+            .findFirst()
+            .orElse(new Progress(0, "", List.of()));
   }
 
   Progress progress() {
     return progress;
+  }
+
+  /** Returns whether the schema and the flows conform to a state, which must have a description. */
+  boolean hasFollowed(FleetState state) {
+    return state.equals(followed) && state.signedDescription() != null && progress.error.isEmpty();
   }
 
   /** Applies what has changed. Does nothing if another thread is changing the schema. */
@@ -91,8 +103,8 @@ final class DescriptionFollower {
       attempt(description.value());
     }
     if (isRetryDue || !state.equals(followed)) { // rights can change although the plan does not
-      followed = state;
       flows.update(FlowPlans.of(state));
+      followed = state;
     }
   }
 
@@ -100,21 +112,24 @@ final class DescriptionFollower {
     try {
       links.database().signWholeCommits(description.signsWholeCommits());
       apply(description);
+      List<String> notes = progress.notes;
       if (progress.number != description.number()) {
-        Fields applied = new Fields().put("number", description.number());
+        notes = List.copyOf(newNotes);
+        Fields applied = new Fields().put("number", description.number()).put("notes", notes);
         store.write(List.of(new FleetStore.Change(FleetStore.Table.APPLIED, Bytes.EMPTY, applied)));
         LOG.atInfo()
             .addKeyValue("Number", description.number())
             .log("Applied the fleet's description");
       }
-      progress = new Progress(description.number(), "");
+      newNotes.clear();
+      progress = new Progress(description.number(), "", notes);
       delay = DELAY_MIN;
     } catch (RuntimeException failure) {
       String error = "description " + description.number() + ": " + failure.getMessage();
       if (!error.equals(progress.error)) {
         LOG.atError().addKeyValue("Error", error).log("Applying the fleet's description failed");
       }
-      progress = new Progress(progress.number, error);
+      progress = new Progress(progress.number, error, progress.notes);
       retryNanos = links.host().loop().nanoTime() + delay.toNanos();
       delay = Collections.min(List.of(delay.multipliedBy(2), DELAY_MAX));
     }
@@ -122,7 +137,9 @@ final class DescriptionFollower {
 
   /** Changes the schema. Call it in {@link #exclusively}. */
   void apply(Description description) {
-    links.forget(rollout.apply(description, Principal.NODE).droppedIds());
+    Rollout.Result result = rollout.apply(description, Principal.NODE);
+    newNotes.addAll(result.notes());
+    links.forget(result.droppedIds());
   }
 
   /** Runs a task while no description is being applied, and then applies what has changed. */

@@ -39,16 +39,17 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
   final Rollout rollout;
   final Flows flows;
   final DescriptionFollower follower;
+  final Admission admission;
+  final RecordExchange exchange;
+  final Reporter reporter;
   private final LinkServices links;
-  private final Admission admission;
-  private final RecordExchange exchange;
-  private final Reporter reporter;
   private final StatusView view;
   private final HubVisits visits;
   private final AtomicBoolean isActive = new AtomicBoolean();
   private final AtomicBoolean isUpdateQueued = new AtomicBoolean();
   private final CompletableFuture<Void> described = new CompletableFuture<>();
   private volatile @Nullable Joining joining;
+  private volatile Runnable onUpdate = () -> {};
   private volatile boolean isStarted;
   private volatile boolean isClosed;
 
@@ -116,6 +117,11 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
     }
   }
 
+  /** Sets the listener that is called after changes of the records, and periodically. */
+  void onUpdate(Runnable listener) {
+    onUpdate = listener;
+  }
+
   private void recordsChanged() {
     admission.recheck();
     exchange.update();
@@ -150,6 +156,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
     if (progress.number() > 0 || !progress.error().isEmpty()) {
       described.complete(null);
     }
+    onUpdate.run();
     membership.records().state().ifPresent(reporter::report);
   }
 
@@ -195,11 +202,16 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
                 });
   }
 
-  Optional<FleetStatus> status() {
+  /** Returns the attempt to join, unless it has succeeded. */
+  Optional<Joining> unfinishedJoin() {
     return Optional.ofNullable(joining)
         .filter(
             attempt ->
-                !attempt.admitted().isDone() || attempt.admitted().isCompletedExceptionally())
+                !attempt.admitted().isDone() || attempt.admitted().isCompletedExceptionally());
+  }
+
+  Optional<FleetStatus> status() {
+    return unfinishedJoin()
         .map(Joining::status)
         .or(() -> membership.records().state().map(view::read));
   }

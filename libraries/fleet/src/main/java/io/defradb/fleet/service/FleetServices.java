@@ -19,10 +19,14 @@ import io.defradb.fleet.state.FleetStore;
 import io.defradb.logging.Loggers;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.service.LinkServices;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -40,6 +44,9 @@ import org.slf4j.Logger;
  */
 public final class FleetServices implements AutoCloseable {
   private static final Logger LOG = Loggers.get("fleet");
+
+  /** A start waits this long for the hub of a token. The node then joins in the background. */
+  private static final Duration JOIN_WAIT = Duration.ofSeconds(10);
 
   private final LocalNode node;
   private final FleetStore store;
@@ -96,12 +103,28 @@ public final class FleetServices implements AutoCloseable {
           "Fleet",
           state.description().map(Description::name).orElse(state.charter().fleetId().toHex()));
     }
-    if (state != null && state.member().filter(self -> self.did().equals(node.did())).isPresent()) {
+    if (isMember()) {
       LOG.info("This node is a member of the fleet already, so the token is not used");
       return CompletableFuture.completedFuture(null);
     }
     sharing.closeUntilJoined();
     return member().join(parsed);
+  }
+
+  /** Waits a few seconds for the result of {@link #join}, and throws a rejection of the token. */
+  public static void awaitBriefly(CompletionStage<Void> joined) {
+    try {
+      joined.toCompletableFuture().get(JOIN_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException late) {
+      LOG.warn("The node has not joined its fleet yet, and keeps trying in the background");
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException failure) {
+      if (failure.getCause() instanceof DefraException rejection) {
+        throw rejection;
+      }
+      throw new IllegalStateException(failure.getCause());
+    }
   }
 
   /** Starts to dial the hubs. */
@@ -112,6 +135,20 @@ public final class FleetServices implements AutoCloseable {
   /** Returns the operations for the operator. */
   public Fleet fleet() {
     return new HubOperations(member());
+  }
+
+  /** Returns the progress of this member, for an application that waits for it. */
+  public MemberProgress progress() {
+    return new MemberProgress(member());
+  }
+
+  /** Returns whether a stored certificate names the present peer key and identity. */
+  public boolean isMember() {
+    return records
+        .state()
+        .flatMap(FleetState::member)
+        .filter(self -> self.did().equals(node.did()))
+        .isPresent();
   }
 
   /** Returns the links to the hubs. */

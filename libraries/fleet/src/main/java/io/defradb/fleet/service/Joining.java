@@ -48,6 +48,18 @@ final class Joining {
     dial(DELAY_MIN);
   }
 
+  /** Returns why the node is not a member yet. */
+  String problem() {
+    return problem;
+  }
+
+  /**
+   * Dials without waiting for the end of the backoff. The next scheduled dial reports a failure.
+   */
+  void retry() {
+    host.connect(token.hub()).thenRun(() -> dialled(null, DELAY_MIN));
+  }
+
   private void dial(Duration delay) {
     if (!admitted.isDone()) {
       host.connect(token.hub()).whenComplete((connection, failure) -> dialled(failure, delay));
@@ -57,8 +69,9 @@ final class Joining {
   private void dialled(@Nullable Throwable failure, Duration delay) {
     RejectedException rejection = admission.rejection().orElse(null);
     if (failure == null) {
-      LOG.atInfo().addKeyValue("Hub", token.hub().id()).log("Joined the fleet");
-      admitted.complete(null);
+      if (admitted.complete(null)) {
+        LOG.atInfo().addKeyValue("Hub", token.hub().id()).log("Joined the fleet");
+      }
     } else if (rejection != null) {
       problem = rejection.getMessage();
       LOG.atError().addKeyValue("Error", problem).log("Joining the fleet failed");
@@ -80,7 +93,7 @@ final class Joining {
   FleetStatus status() {
     var report =
         new MemberReport(
-            PeerNetwork.VERSION, 0, "", 0, Duration.ZERO, -1, 0, 0, 0, List.of(problem));
+            PeerNetwork.VERSION, 0, "", 0, Duration.ZERO, -1, 0, 0, 0, List.of(problem), List.of());
     var self =
         new MemberStatus(
             "",

@@ -1,10 +1,12 @@
 package io.defradb.fleet.service;
 
+import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.flow.FlowStatus;
 import io.defradb.fleet.flow.Flows;
 import io.defradb.fleet.peer.Membership;
 import io.defradb.fleet.peer.RecordExchange;
+import io.defradb.fleet.signed.Charter;
 import io.defradb.fleet.signed.Member;
 import io.defradb.fleet.state.FleetState;
 import io.defradb.libp2p.host.Connection;
@@ -56,16 +58,8 @@ final class Reporter {
 
   MemberReport current(FleetState state) {
     FlowStatus status = flows.status();
-    List<String> problems = new ArrayList<>();
-    if (!state.isHub()) {
-      state
-          .member()
-          .flatMap(
-              self -> state.description().map(each -> each.problems(self.role(), self.labels())))
-          .ifPresent(problems::addAll);
-    }
-    state.member().ifPresent(self -> addOwnProblems(state, self, problems));
-    problems.addAll(status.problems());
+    List<String> problems = new ArrayList<>(ownProblems(state));
+    status.problems().forEach(problem -> problems.add(withHubName(state, problem).toString()));
     DescriptionFollower.Progress progress = follower.progress();
     return new MemberReport(
         PeerNetwork.VERSION,
@@ -77,7 +71,34 @@ final class Reporter {
         status.rejectedCommits() + links.countRejectedCommits(),
         links.host().traffic().sentBytes(),
         links.host().traffic().receivedBytes(),
-        problems);
+        problems,
+        progress.notes());
+  }
+
+  /** Replaces the peer ID of a problem's hub with its name. */
+  static SyncProblem withHubName(FleetState state, SyncProblem problem) {
+    String name =
+        state.charter().hubs().stream()
+            .filter(hub -> hub.peer().toString().equals(problem.peer()))
+            .map(Charter.CharterHub::name)
+            .findFirst()
+            .orElse(problem.peer());
+    return new SyncProblem(
+        name, problem.cause(), problem.collection(), problem.docId(), problem.message());
+  }
+
+  /** Returns the reasons why the fleet's records do not fit this member. */
+  List<String> ownProblems(FleetState state) {
+    List<String> problems = new ArrayList<>();
+    if (!state.isHub()) {
+      state
+          .member()
+          .flatMap(
+              self -> state.description().map(each -> each.problems(self.role(), self.labels())))
+          .ifPresent(problems::addAll);
+    }
+    state.member().ifPresent(self -> addOwnProblems(state, self, problems));
+    return problems;
   }
 
   private void addOwnProblems(FleetState state, Member self, List<String> problems) {

@@ -13,11 +13,15 @@ public final class TypeText {
   /** The field by which the database lets a deleted ID be used again. */
   static final String GENERATION = "generation";
 
+  /** The field that keeps equal objects of a class without an ID apart. */
+  public static final String GENERATED_ID = "generatedId";
+
   private TypeText() {}
 
   /** Returns the whole type. Without an ID, a generated field keeps equal objects apart. */
   public static String type(ClassMapping<?> mapping) {
-    String own = mapping.ids().isEmpty() ? "generatedId: String @generated" : GENERATION + ": Int";
+    String own =
+        mapping.ids().isEmpty() ? GENERATED_ID + ": String @generated" : GENERATION + ": Int";
     return "type "
         + mapping.name()
         + key(mapping)

@@ -124,6 +124,9 @@ public final class UnshownDocuments {
           .scanUnshownFields(
               collection,
               field -> {
+                if (!problems.isProblem(field)) {
+                  return examined.incrementAndGet() < EXAMINED_MAX;
+                }
                 if (!isOwnOnly
                     || transaction
                         .commits()

@@ -4,6 +4,7 @@ import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.DagLink;
 import io.defradb.db.CommitReader;
+import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.UnshownField;
 import io.defradb.db.log.Conflict;
@@ -11,6 +12,7 @@ import io.defradb.db.log.LogEntry;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.multiformats.Cid;
+import io.defradb.objects.mapping.TypeText;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Problem.Cause;
 import io.defradb.schema.CollectionVersion;
@@ -27,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record CommitProblems(Transaction transaction, CollectionVersion collection) {
   static final String OTHER_MERGE_TYPE =
-      "the field is a counter on one node and not on the other. Give it the same @crdt type on both";
+      "the field is a counter on one node and not on the other. Give it the same @crdt type on"
+          + " both";
 
   /** Number of commits below a pushed one among which the creation of its document is searched. */
   private static final int CREATION_DEPTH = 16;
@@ -55,7 +58,9 @@ public record CommitProblems(Transaction transaction, CollectionVersion collecti
       return List.of();
     }
     List<Problem> problems = new ArrayList<>();
-    transaction.merger().unshownFields(collection, docId).forEach(field -> problems.add(of(field)));
+    transaction.merger().unshownFields(collection, docId).stream()
+        .filter(this::isProblem)
+        .forEach(field -> problems.add(of(field)));
     List<Cid> heads =
         transaction.commits().tip(collection, docId).map(CommitReader.Tip::heads).orElse(List.of());
     if (!heads.equals(List.of(cid))) {
@@ -83,12 +88,23 @@ public record CommitProblems(Transaction transaction, CollectionVersion collecti
         docId,
         field,
         cid,
-        "the receiving node lacks the encryption key, and does not show the change. Start both nodes with --kms pubsub");
+        "the receiving node lacks the encryption key, and does not show the change. Start both"
+            + " nodes with --kms pubsub");
   }
 
   private Optional<Block> pending(Cid cid) {
     return Optional.ofNullable(transaction.commits().raw(cid))
         .map(raw -> transaction.merger().decode(cid, raw));
+  }
+
+  /**
+   * Returns whether an unshown field is reported. A fleet's types need not have the field that a
+   * typed collection adds by itself: it has no value of the application.
+   */
+  public boolean isProblem(UnshownField unshown) {
+    return unshown.reason() != UnshownField.Reason.MISSING
+        || !unshown.field().equals(TypeText.GENERATED_ID)
+        || transaction.local().list(Space.FLEET, new byte[0], 1).isEmpty();
   }
 
   /** Describes a field that this node does not show. */
@@ -129,7 +145,8 @@ public record CommitProblems(Transaction transaction, CollectionVersion collecti
         docId == null ? "" : docId.text(),
         fields,
         "",
-        "the document violates a unique index of the receiving node, which shows it all the same. Change or delete one of the documents with this value");
+        "the document violates a unique index of the receiving node, which shows it all the same."
+            + " Change or delete one of the documents with this value");
   }
 
   /** Adds the results of merging the commit with others that its author may not have seen. */
@@ -143,7 +160,9 @@ public record CommitProblems(Transaction transaction, CollectionVersion collecti
                 docId,
                 "",
                 deletion.get(),
-                "the receiving node has deleted this document, or one that was created with equal values, and does not show the change. Create a document with other values"));
+                "the receiving node has deleted this document, or one that was created with equal"
+                    + " values, and does not show the change. Create a document with other"
+                    + " values"));
       }
       return;
     }
@@ -159,7 +178,8 @@ public record CommitProblems(Transaction transaction, CollectionVersion collecti
                 docId,
                 conflict.field(),
                 conflict.other(),
-                "the write did not win: the receiving node shows the value of a concurrent commit. Fetch the document with `p2p document sync` and write again"));
+                "the write did not win: the receiving node shows the value of a concurrent commit."
+                    + " Fetch the document with `p2p document sync` and write again"));
       }
     }
     if (isCreatedAgain(cid)) {
@@ -170,7 +190,8 @@ public record CommitProblems(Transaction transaction, CollectionVersion collecti
               docId,
               "",
               other,
-              "a document with equal values was created on another node: they are one document, and their counters are added. Give documents a field that tells them apart"));
+              "a document with equal values was created on another node: they are one document, and"
+                  + " their counters are added. Give documents a field that tells them apart"));
     }
   }
 

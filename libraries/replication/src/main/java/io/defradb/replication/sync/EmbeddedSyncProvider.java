@@ -10,7 +10,6 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.libp2p.peer.PeerKeys;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.pull.PullRequest;
@@ -29,21 +28,20 @@ public final class EmbeddedSyncProvider implements SyncProvider {
     List<Multiaddr> listening =
         settings.listenAddresses().stream().map(EmbeddedSyncProvider::address).toList();
     var store = new SyncStore(database.database());
-    Bytes key = settings.peerKey();
     var services =
         new DeviceServices(
             database.database(),
             database.events(),
-            PeerKeys.decodePrivate(key == null ? store.peerKey() : key),
+            store.peerKey(settings),
             new PeerPolicy(database.identity(), true, settings.hasKeyExchange()),
             new NamedCollections(settings));
     try {
       var context = new SyncContext(database.database(), settings, services, store, new Signal());
       checkFilters(context);
       services.start(listening, settings.hasDiscovery());
-      var sync = new RunningSync(context, peers, database.events(), onClose);
-      sync.start();
-      return sync;
+      var driver = new PeerDriver(context, peers);
+      driver.start();
+      return new RunningSync(services, driver, context.changes(), onClose);
     } catch (RuntimeException | Error failure) {
       services.close();
       throw failure;

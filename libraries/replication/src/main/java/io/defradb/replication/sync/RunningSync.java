@@ -3,38 +3,39 @@ package io.defradb.replication.sync;
 import io.defradb.embedded.sync.Sync;
 import io.defradb.embedded.sync.SyncStatus;
 import io.defradb.event.EventBus;
-import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.host.Host;
+import io.defradb.replication.service.DeviceServices;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 
-/** A started sync: its network services, its links to peers and its status. */
-final class RunningSync implements Sync {
-  private final SyncContext context;
-  private final PeerLinks links;
-  private final StatusReader status;
+/** A started sync: its network services, its driver and the listeners of its status. */
+public final class RunningSync implements Sync {
+  private final DeviceServices services;
+  private final SyncDriver driver;
+  private final Signal changes;
   private final StatusListeners listeners;
   private final EventBus.Subscription subscription;
   private final Runnable onClose;
 
-  RunningSync(SyncContext context, List<Multiaddr> peers, EventBus events, Runnable onClose) {
-    this.context = context;
+  /**
+   * Takes over started services and their driver, and closes them with the sync.
+   *
+   * @param changes is raised by the driver when the status may have changed
+   */
+  public RunningSync(DeviceServices services, SyncDriver driver, Signal changes, Runnable onClose) {
+    this.services = services;
+    this.driver = driver;
+    this.changes = changes;
     this.onClose = onClose;
-    this.links = new PeerLinks(context, peers);
-    this.status = new StatusReader(context, links);
-    this.listeners = new StatusListeners(status, context.changes());
-    this.subscription = events.subscribe(advanced -> context.changes().raise());
-  }
-
-  void start() {
-    links.start();
+    this.listeners = new StatusListeners(driver, changes);
+    this.subscription = services.links().events().subscribe(advanced -> changes.raise());
   }
 
   @Override
   public SyncStatus status() {
-    return status.read();
+    return driver.status();
   }
 
   @Override
@@ -45,17 +46,17 @@ final class RunningSync implements Sync {
 
   @Override
   public void awaitSynced(Duration timeout) throws InterruptedException {
-    new SyncWait(links, status, context.changes()).await(timeout);
+    driver.awaitSynced(timeout);
   }
 
   @Override
   public String peerId() {
-    return context.links().host().id().toString();
+    return services.links().host().id().toString();
   }
 
   @Override
   public List<String> addresses() {
-    Host host = context.links().host();
+    Host host = services.links().host();
     return host.addresses().stream().map(address -> host.id().in(address).toString()).toList();
   }
 
@@ -63,11 +64,7 @@ final class RunningSync implements Sync {
   public String digest(String collection) {
     requireOpen();
     try {
-      return context
-          .changes()
-          .join(context.links().reports().digest(List.of(collection)))
-          .get(0)
-          .digest();
+      return changes.join(services.links().reports().digest(List.of(collection))).get(0).digest();
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new CancellationException("the thread was interrupted");
@@ -75,23 +72,22 @@ final class RunningSync implements Sync {
   }
 
   private void requireOpen() {
-    if (context.changes().isClosed()) {
+    if (changes.isClosed()) {
       throw new IllegalStateException("the sync is closed");
     }
   }
 
   @Override
   public synchronized void close() {
-    if (context.changes().isClosed()) {
+    if (changes.isClosed()) {
       return;
     }
     subscription.close();
-    links.close();
     try {
-      status.close();
+      driver.close();
     } finally {
-      context.changes().close();
-      context.services().close();
+      changes.close();
+      services.close();
       onClose.run();
     }
   }

@@ -13,20 +13,20 @@ import java.util.function.BooleanSupplier;
  * Wakes the threads of a sync, and stops them. They are never interrupted, because an interrupt
  * would close the files that they write. Thread-safe.
  */
-final class Signal {
+public final class Signal {
   static final Duration NO_TIMEOUT = ChronoUnit.FOREVER.getDuration();
 
   private long count;
   private boolean isClosed;
 
   /** Lets waiting threads check their conditions again. */
-  synchronized void raise() {
+  public synchronized void raise() {
     count++;
     notifyAll();
   }
 
   /** Returns how often the signal was raised. */
-  synchronized long count() {
+  public synchronized long count() {
     return count;
   }
 
@@ -41,7 +41,7 @@ final class Signal {
   }
 
   /** Waits until a condition holds or the time has passed, and returns whether it holds. */
-  synchronized boolean await(BooleanSupplier condition, Duration timeout)
+  public synchronized boolean await(BooleanSupplier condition, Duration timeout)
       throws InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);
     while (!isClosed) {

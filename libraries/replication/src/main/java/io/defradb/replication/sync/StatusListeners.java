@@ -33,7 +33,7 @@ final class StatusListeners {
 
   private static final Duration IDLE_INTERVAL = Duration.ofSeconds(30);
 
-  private final StatusReader reader;
+  private final SyncDriver driver;
   private final Signal changes;
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
   private final AtomicBoolean isStarted = new AtomicBoolean();
@@ -58,8 +58,8 @@ final class StatusListeners {
     }
   }
 
-  StatusListeners(StatusReader reader, Signal changes) {
-    this.reader = reader;
+  StatusListeners(SyncDriver driver, Signal changes) {
+    this.driver = driver;
     this.changes = changes;
   }
 
@@ -81,7 +81,7 @@ final class StatusListeners {
         // Only closing ends the thread, even if a listener has interrupted it.
       }
     }
-    deliver(reader.read());
+    deliver(driver.status());
   }
 
   private void step() throws InterruptedException {
@@ -90,7 +90,7 @@ final class StatusListeners {
     Duration pause = PAUSE_MIN;
     Duration interval = IDLE_INTERVAL;
     try {
-      SyncStatus status = reader.read();
+      SyncStatus status = driver.status();
       pause = pause.plusNanos(PAUSE_FACTOR * (System.nanoTime() - start));
       if (status.pending() > 0 && !status.peers().isEmpty()) {
         interval = status.problems().isEmpty() ? PUSHING_INTERVAL : PAUSE_MAX;

@@ -1,9 +1,12 @@
 package io.defradb.replication.sync;
 
+import io.defradb.crypto.PrivateKey;
 import io.defradb.db.Database;
+import io.defradb.embedded.sync.SyncSettings;
 import io.defradb.libp2p.Libp2p;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.libp2p.peer.PeerKeys;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.follow.SyncRecords;
 import org.jspecify.annotations.Nullable;
@@ -16,19 +19,23 @@ import org.jspecify.annotations.Nullable;
  * 'a' | address text -> ID of the peer that responded there last
  * </pre>
  */
-final class SyncStore {
+public final class SyncStore {
   private final SyncRecords records;
 
-  SyncStore(Database database) {
+  /** Uses the local state of a database. */
+  public SyncStore(Database database) {
     this.records = new SyncRecords(database);
   }
 
-  /** Returns the peer key, which the first call generates. */
-  Bytes peerKey() {
-    if (records.get("k").isEmpty()) {
+  /**
+   * Returns the peer key of the settings, or else the stored key, which the first call generates.
+   */
+  public PrivateKey peerKey(SyncSettings settings) {
+    Bytes configured = settings.peerKey();
+    if (configured == null && records.get("k").isEmpty()) {
       records.put("k", Bytes.wrap(Libp2p.newKey()));
     }
-    return records.get("k");
+    return PeerKeys.decodePrivate(configured == null ? records.get("k") : configured);
   }
 
   @Nullable PeerId peerAt(Multiaddr address) {

@@ -1,9 +1,5 @@
 package io.defradb.replication.sync;
 
-import io.defradb.embedded.sync.SyncProblem;
-import io.defradb.embedded.sync.SyncStatus;
-import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -42,7 +38,7 @@ final class SyncWait {
         return;
       }
       if (timeout.minusNanos(System.nanoTime() - start).isNegative()) {
-        throw timedOut(status.read());
+        throw SyncDriver.timedOut(status.read());
       }
       changes.await(() -> changes.count() != count, POLL_INTERVAL);
     }
@@ -62,23 +58,5 @@ final class SyncWait {
       rounds.put(link, link.state.requestRound());
     }
     return isPulled;
-  }
-
-  private static DefraException timedOut(SyncStatus last) {
-    String cause =
-        last.problems().stream()
-            .findFirst()
-            .map(SyncProblem::toString)
-            .orElse(
-                last.peers().isEmpty()
-                    ? "no peer is connected"
-                    : "changes are still being transferred");
-    return new DefraException(
-        ErrorCode.PEER_TIMEOUT,
-        "the sync did not complete in time",
-        "Pending",
-        last.pending(),
-        "Cause",
-        cause);
   }
 }

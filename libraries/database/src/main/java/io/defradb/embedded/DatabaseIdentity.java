@@ -1,0 +1,64 @@
+package io.defradb.embedded;
+
+import io.defradb.acp.Principal;
+import io.defradb.crypto.KeyType;
+import io.defradb.db.LocalState.Space;
+import io.defradb.db.Transaction;
+import io.defradb.db.txn.StoreDatabase;
+import io.defradb.identity.Identity;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The identity that signs the commits of an embedded database and owns its protected documents. It
+ * is the application's signing key, or else the key that was generated for joining a fleet.
+ * Thread-safe.
+ */
+final class DatabaseIdentity {
+  private static final byte[] KEY = {'i'};
+
+  private final StoreDatabase database;
+  private final RandomGenerator random;
+  private volatile @Nullable Identity identity;
+
+  /** Loads the stored identity if {@code configured} is {@code null}. */
+  DatabaseIdentity(StoreDatabase database, @Nullable Identity configured, RandomGenerator random) {
+    this.database = database;
+    this.random = random;
+    this.identity = configured;
+    if (configured == null) {
+      try (Transaction transaction = database.begin(true)) {
+        byte[] stored = transaction.local().get(Space.SYNC, KEY);
+        if (stored != null) {
+          use(Identity.fromStored(stored));
+        }
+      }
+    }
+  }
+
+  @Nullable Identity current() {
+    return identity;
+  }
+
+  Principal principal() {
+    Identity current = identity;
+    return current == null ? Principal.ANONYMOUS : new Principal(current.did());
+  }
+
+  /** Generates and stores an identity, unless there is one. */
+  synchronized void generateIfMissing() {
+    if (identity == null) {
+      Identity generated = Identity.generate(KeyType.SECP256K1, random);
+      try (Transaction transaction = database.begin(false)) {
+        transaction.local().put(Space.SYNC, KEY, generated.toStored());
+        transaction.commit();
+      }
+      use(generated);
+    }
+  }
+
+  private void use(Identity next) {
+    database.signWith(next.privateKey());
+    identity = next;
+  }
+}

@@ -1,0 +1,78 @@
+package io.defradb.fleet.embedded;
+
+import io.defradb.crypto.PrivateKey;
+import io.defradb.embedded.spi.FleetProvider;
+import io.defradb.embedded.spi.SyncedDatabase;
+import io.defradb.embedded.sync.Sync;
+import io.defradb.embedded.sync.SyncSettings;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.fleet.hub.FleetKeys;
+import io.defradb.fleet.rollout.Rollout;
+import io.defradb.fleet.service.FleetServices;
+import io.defradb.fleet.service.LocalNode;
+import io.defradb.replication.service.DeviceServices;
+import io.defradb.replication.service.PeerPolicy;
+import io.defradb.replication.sync.RunningSync;
+import io.defradb.replication.sync.Signal;
+import io.defradb.replication.sync.SyncStore;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Starts the sync of an embedded database as a device of a fleet. It only dials, and never listens.
+ */
+public final class EmbeddedFleetProvider implements FleetProvider {
+  @Override
+  public Sync start(SyncedDatabase database, SyncSettings settings, Runnable onClose) {
+    PrivateKey peerKey = new SyncStore(database.database()).peerKey(settings);
+    Path directory = database.directory();
+    var node =
+        new LocalNode(
+            peerKey,
+            database.identity(),
+            true,
+            FleetKeys.inMemory(),
+            () -> directory == null ? -1 : directory.toFile().getUsableSpace());
+    var fleet = new FleetServices(database.database(), node);
+    String token = settings.joinToken();
+    if (token == null && !fleet.isMember()) {
+      throw new DefraException(
+          ErrorCode.INVALID_CONFIG,
+          "the database has joined its fleet with other keys; use the signingKey and peerKey of"
+              + " that time, or join with a new token");
+    }
+    var services =
+        new DeviceServices(
+            database.database(),
+            database.events(),
+            peerKey,
+            new PeerPolicy(database.identity(), true, settings.hasKeyExchange()),
+            fleet.sharing());
+    try {
+      fleet.attach(services.links(), new Rollout(database.database()));
+      var changes = new Signal();
+      fleet.progress().onChange(changes::raise);
+      connect(fleet, services, token);
+      return new RunningSync(
+          services, new FleetDriver(database.database(), fleet, changes), changes, onClose);
+    } catch (RuntimeException | Error failure) {
+      fleet.close();
+      services.close();
+      throw failure;
+    }
+  }
+
+  private static void connect(
+      FleetServices fleet, DeviceServices services, @Nullable String token) {
+    CompletionStage<Void> joined = token == null ? null : fleet.join(token);
+    services.start(List.of(), false);
+    fleet.progress().applyStored(); // so that the first status counts the pending documents
+    fleet.start();
+    if (joined != null) {
+      FleetServices.awaitBriefly(joined);
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package io.defradb.fleet.service;
+
+import io.defradb.embedded.sync.SyncProblem;
+import io.defradb.fleet.flow.FlowStatus;
+import io.defradb.fleet.peer.RejectedException;
+import io.defradb.fleet.signed.Member;
+import io.defradb.fleet.state.FleetState;
+import io.defradb.libp2p.host.Connection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Tells an application how far its database has joined a fleet and applied the description.
+ * Thread-safe.
+ */
+public final class MemberProgress {
+  private final FleetMember member;
+
+  MemberProgress(FleetMember member) {
+    this.member = member;
+  }
+
+  /** Sets the listener that is called when the progress may have changed. It must not block. */
+  public void onChange(Runnable listener) {
+    member.onUpdate(listener);
+    member.flows.onChange(listener);
+  }
+
+  /** Applies the stored description on the calling thread. */
+  public void applyStored() {
+    member.follower.follow();
+  }
+
+  /** Dials the hubs and retries what has failed, without a backoff. Does not block. */
+  public void retry() {
+    member.unfinishedJoin().ifPresent(Joining::retry);
+    member.flows.retry();
+  }
+
+  /** Throws {@code FORBIDDEN} if a hub has rejected the token, or has revoked this member. */
+  public void requireNotRejected() {
+    RejectedException rejection = member.admission.rejection().orElse(null);
+    if (rejection != null && (rejection.isRevocation() || member.unfinishedJoin().isPresent())) {
+      throw rejection;
+    }
+  }
+
+  /** Requests a hub's records, and returns the condition that its description has arrived. */
+  public BooleanSupplier refreshRecords(Connection hub) {
+    return member.exchange.refresh(hub);
+  }
+
+  /** Returns whether the newest known description is in effect, and fits this member. */
+  public boolean isDescribed() {
+    return member.unfinishedJoin().isEmpty()
+        && state()
+            .filter(
+                state ->
+                    member.follower.hasFollowed(state)
+                        && member.reporter.ownProblems(state).isEmpty())
+            .isPresent();
+  }
+
+  /** Returns the problems of the membership, followed by those of the flows. */
+  public List<SyncProblem> problems(FlowStatus flows) {
+    List<SyncProblem> problems = new ArrayList<>();
+    member
+        .unfinishedJoin()
+        .ifPresent(attempt -> problems.add(own("not_joined", attempt.problem())));
+    String error = member.follower.progress().error();
+    if (!error.isEmpty()) {
+      problems.add(own("description_failed", "cannot apply " + error));
+    }
+    state()
+        .map(member.reporter::ownProblems)
+        .orElse(List.of())
+        .forEach(text -> problems.add(own("membership", text)));
+    problems.addAll(withHubNames(flows.problems()));
+    return problems;
+  }
+
+  /** Returns the notes of the applied description, followed by the warnings of the flows. */
+  public List<SyncProblem> warnings(FlowStatus flows) {
+    List<SyncProblem> warnings = new ArrayList<>();
+    member.follower.progress().notes().forEach(note -> warnings.add(own("description_note", note)));
+    warnings.addAll(withHubNames(flows.warnings()));
+    return warnings;
+  }
+
+  private List<SyncProblem> withHubNames(List<SyncProblem> problems) {
+    return state()
+        .map(state -> problems.stream().map(each -> Reporter.withHubName(state, each)).toList())
+        .orElse(problems);
+  }
+
+  private SyncProblem own(String cause, String message) {
+    String name =
+        state()
+            .flatMap(FleetState::member)
+            .map(Member::name)
+            .orElse(member.membership.host().id().toString());
+    return new SyncProblem(name, cause, "", "", message);
+  }
+
+  private Optional<FleetState> state() {
+    return member.membership.records().state();
+  }
+}
