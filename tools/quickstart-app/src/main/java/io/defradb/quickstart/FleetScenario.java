@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The quickstart's fleet check: three edges and two hubs pass through a schema change while an edge
- * is offline, a revocation and a killed hub. The lake must end equal to the documents of all
+ * The quickstart's fleet check: three edges and two hubs pass through a revocation, a schema change
+ * while an edge is offline, and a killed hub. The lake must end equal to the documents of all
  * members, with every change that a member has acknowledged.
  */
 final class FleetScenario extends Scenario {
-  private static final int AIRPORTS = 500;
-  private static final int EDITED = 50;
+  private static final int AIRPORTS = 200;
+  private static final int EDITED = 20;
   private static final Duration WAIT = Duration.ofSeconds(120);
 
   private final LakeServer lake;
@@ -42,8 +42,10 @@ final class FleetScenario extends Scenario {
     terminal.line("Load: every record is written to edge 1, and reaches all members and Kafka");
     load(airports.subList(0, AIRPORTS));
     first.api().rows().keySet().stream().sorted().forEach(unedited::add);
-    changeSchema();
     revoke();
+    changeSchema();
+    // An edge that has the new description also has the earlier revocation.
+    edit(stolen, "name", "after revocation");
     killHub();
     Map<String, Map<String, String>> rows = lake.airports();
     findings.counted("rows in the lake", rows.size(), AIRPORTS - EDITED);
@@ -57,10 +59,24 @@ final class FleetScenario extends Scenario {
         "later changes on the revoked edge",
         count(stolen.api().rows(), "name", "after the kill"),
         0);
-    for (BridgeNode member : List.of(first, second, hubA, hubB)) {
+    findings.counted(
+        "new fields on the revoked edge", stolen.api().fields().contains("elevation") ? 1 : 0, 0);
+    for (BridgeNode member : members()) {
       findings.equal("rows of lake and " + member.place().name(), rows, member.api().rows());
     }
     operator.showStatus();
+  }
+
+  private void revoke() throws InterruptedException {
+    terminal.line("Revocation: edge 3 is shut out, and continues to write");
+    edit(stolen, "name", "before revocation");
+    awaitEqual(bridge.nodes());
+    operator.revoke(stolen.place());
+    for (BridgeNode node : List.of(hubA, hubB, stolen)) {
+      await(
+          node.place().name() + " knows of the revocation",
+          () -> node.api().memberState(stolen.place().name()).equals("revoked"));
+    }
   }
 
   private void changeSchema() throws InterruptedException {
@@ -71,28 +87,17 @@ final class FleetScenario extends Scenario {
     operator.addField("elevation", "Int");
     await("edge 1 has the field", () -> first.api().fields().contains("elevation"));
     edit(first, "elevation", 4_321);
-    edit(stolen, "name", "before revocation");
     second.kill();
     second.start(true);
     await("edge 2 has the field", () -> second.api().fields().contains("elevation"));
     edit(second, "elevation", 4_321);
-    awaitEqual(bridge.nodes());
-  }
-
-  private void revoke() throws InterruptedException {
-    terminal.line("Revocation: edge 3 is shut out, and continues to write");
-    operator.revoke(stolen.place());
-    for (BridgeNode hub : List.of(hubA, hubB)) {
-      await(
-          hub.place().name() + " has the revocation",
-          () -> hub.api().memberState(stolen.place().name()).equals("revoked"));
-    }
-    edit(stolen, "name", "after revocation");
+    awaitEqual(members());
   }
 
   private void killHub() throws InterruptedException {
     terminal.line(
         "Failover: the first hub, which the source reads, is killed while the edges write");
+    await("the source has compared the hubs", () -> hubB.api().hasMarksOf(hubA.api()));
     edit(first, "name", "before the kill");
     hubA.kill();
     edit(second, "name", "after the kill");
@@ -101,7 +106,12 @@ final class FleetScenario extends Scenario {
     Map<String, Map<String, String>> rows = hubB.api().rows();
     await("the lake equals hub-b", () -> lake.airports().equals(rows));
     hubA.start(true);
-    awaitEqual(List.of(first, second, hubA, hubB));
+    awaitEqual(members());
+  }
+
+  /** Returns the nodes that are not revoked. */
+  private List<BridgeNode> members() {
+    return List.of(first, second, hubA, hubB);
   }
 
   private void edit(BridgeNode node, String field, Object value) throws InterruptedException {

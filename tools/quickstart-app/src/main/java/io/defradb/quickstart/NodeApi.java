@@ -82,7 +82,7 @@ final class NodeApi {
     return client.collection("Airport").path("schema").path("Fields").findValuesAsText("Name");
   }
 
-  /** Returns the state of a member of the fleet, as this hub knows it; empty if it is unknown. */
+  /** Returns the state of a member of the fleet, as this node knows it; empty if it is unknown. */
   String memberState(String name) throws InterruptedException {
     for (JsonNode member : client.call("GET", "/fleet/status", null).path("members")) {
       if (member.path("name").asText().equals(name)) {
@@ -90,6 +90,12 @@ final class NodeApi {
       }
     }
     return "";
+  }
+
+  /** Returns whether a source could continue on this hub after it has read another one. */
+  boolean hasMarksOf(NodeApi other) throws InterruptedException {
+    String feedId = DefraClient.encode(other.client.changesInfo().path("feedId").asText());
+    return !client.call("GET", "/changes/marks/" + feedId, null).path("marks").isEmpty();
   }
 
   static Map<String, String> values(JsonNode row) {

@@ -169,21 +169,25 @@ public final class Quickstart implements Callable<Integer> {
           bridge.close();
         });
     lake.start();
+    boolean isRight;
     try (var events = new EventsTopic(settings.kafkaAddress())) {
       var data = new DataRun(settings, bridge, terminal, events);
-      if (isChecked && settings.isFleet()) {
-        return new FleetScenario(data, bridge, terminal, lake).run(Airports.read()) ? 0 : 1;
+      if (!isChecked) {
+        terminal.line(
+            "The lake is in %s; query it:%n  streams-examples/run lake sql --dir %s"
+                + " 'SELECT state, count(*) FROM Airport GROUP BY ALL ORDER BY 2 DESC LIMIT 5'",
+            lake.folder(), lake.folder());
+        new Demo(settings, bridge, data, events, terminal).lead();
+        return 0;
       }
-      if (isChecked) {
-        return checkLake(settings, data, bridge, lake) ? 0 : 1;
-      }
-      terminal.line(
-          "The lake is in %s; query it:%n  streams-examples/run lake sql --dir %s"
-              + " 'SELECT state, count(*) FROM Airport GROUP BY ALL ORDER BY 2 DESC LIMIT 5'",
-          lake.folder(), lake.folder());
-      new Demo(settings, bridge, data, events, terminal).lead();
-      return 0;
+      isRight =
+          settings.isFleet()
+              ? new FleetScenario(data, bridge, terminal, lake).run(Airports.read())
+              : checkLake(settings, data, bridge, lake);
     }
+    lake.kill();
+    bridge.kill();
+    return isRight ? 0 : 1;
   }
 
   /** Checks the tables of the lake, and writes a chart of the run to its folder. */
@@ -211,18 +215,21 @@ public final class Quickstart implements Callable<Integer> {
   private int run(ServerSettings settings) throws Exception {
     var bridge = new QuickstartPipeline(settings, terminal, Map.of());
     start(settings, bridge, bridge::close);
+    boolean isRight;
     try (var events = new EventsTopic(settings.kafkaAddress())) {
       var data = new DataRun(settings, bridge, terminal, events);
-      if (isChecked) {
-        Scenario scenario =
-            hasPeers
-                ? new PartitionScenario(data, bridge, terminal)
-                : new CrashScenario(data, bridge, terminal);
-        return scenario.run(Airports.read()) ? 0 : 1;
+      if (!isChecked) {
+        new Demo(settings, bridge, data, events, terminal).lead();
+        return 0;
       }
-      new Demo(settings, bridge, data, events, terminal).lead();
-      return 0;
+      Scenario scenario =
+          hasPeers
+              ? new PartitionScenario(data, bridge, terminal)
+              : new CrashScenario(data, bridge, terminal);
+      isRight = scenario.run(Airports.read());
     }
+    bridge.kill();
+    return isRight ? 0 : 1;
   }
 
   /** Closes the clients of the servers first, then the servers. */

@@ -222,6 +222,15 @@ final class QuickstartPipeline implements AutoCloseable {
     return process;
   }
 
+  /** Kills all servers, which takes less time than to stop them. */
+  void kill() throws InterruptedException {
+    started(worker).kill();
+    started(broker).kill();
+    for (BridgeNode node : nodes) {
+      node.kill();
+    }
+  }
+
   /** Closes the worker first, then broker and nodes, so that nothing waits for a closed server. */
   @Override
   public void close() {

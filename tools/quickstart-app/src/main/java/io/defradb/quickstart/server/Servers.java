@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +36,10 @@ public final class Servers {
     this(settings, List.of());
   }
 
-  /** Creates the starter. {@code javaOptions} are additional JVM options of broker and worker. */
+  /**
+   * Creates the starter. {@code javaOptions} are additional JVM options of broker, worker and a
+   * fleet's nodes.
+   */
   public Servers(ServerSettings settings, List<String> javaOptions) {
     this.settings = settings;
     this.javaOptions = javaOptions;
@@ -93,8 +97,11 @@ public final class Servers {
       command.add("--no-p2p");
     }
     command.addAll(List.of(options));
-    return new ManagedProcess(
-        node.name(), settings.folder(), command, Map.of("DEFRA_KEYRING_SECRET", "quickstart"));
+    Map<String, String> environment = new HashMap<>(Map.of("DEFRA_KEYRING_SECRET", "quickstart"));
+    if (settings.isFleet()) { // five nodes would spend more time on compiling than on their work
+      environment.put("DEFRADB_JAVA_OPTS", String.join(" ", javaOptions));
+    }
+    return new ManagedProcess(node.name(), settings.folder(), command, environment);
   }
 
   public void startNode(ManagedProcess node) throws InterruptedException {
