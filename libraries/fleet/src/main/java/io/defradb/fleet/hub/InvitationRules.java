@@ -53,7 +53,9 @@ final class InvitationRules {
     require(
         state.describedHub(request.name()).isEmpty(), "the description gives this name to a hub");
     List<String> problems = description.problems(role, request.labels());
-    require(problems.isEmpty(), String.join("; ", problems));
+    require(
+        problems.isEmpty(),
+        String.join(" ", problems) + " Give the invitation its labels by --label NAME=VALUE.");
   }
 
   private static void checkLabels(Map<String, String> labels) {

@@ -162,6 +162,12 @@ public final class Admission implements ConnectionGate, ConnectionListener {
       if (failure == null) {
         rejection = null;
       } else if (cause(failure) instanceof RejectedException reason) {
+        if (rejection == null && !hello.has("join")) {
+          LOG.atError()
+              .addKeyValue("Hub", connection.remotePeer())
+              .addKeyValue("Error", reason.getMessage())
+              .log("A hub has rejected this node, so its changes stay local");
+        }
         rejection = reason;
       }
     }
