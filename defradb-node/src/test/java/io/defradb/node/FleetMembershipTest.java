@@ -246,6 +246,20 @@ class FleetMembershipTest {
   }
 
   @Test
+  void givenAHubThatWasDownForLong_whenItReturns_thenTheOtherHubSendsItsChangesAtOnce() {
+    SimulatedNode other = fleet.joinHub("hub-b");
+    for (int outage = 1; outage <= 3; outage++) {
+      hub.kill();
+      write(other, "north", outage);
+      fleet.run(Duration.ofMinutes(3));
+      hub.start();
+      fleet.run(Duration.ofSeconds(3));
+
+      assertThat(count(hub)).isEqualTo(outage);
+    }
+  }
+
+  @Test
   void givenTheKeyIsOffline_whenOperating_thenOnlyChangesOfHubsNeedIt() {
     String key = hub.fleet().exportKey();
     hub.fleet().removeKey(key);

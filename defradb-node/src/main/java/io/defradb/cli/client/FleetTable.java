@@ -33,6 +33,9 @@ final class FleetTable {
    * notes.
    */
   static List<String> lines(JsonNode status, List<JsonNode> members) {
+    if (status.path("name").asText().isEmpty()) {
+      return joining(status);
+    }
     Instant now = Instant.parse(status.path("time").asText());
     List<List<String>> rows = new ArrayList<>(List.of(HEADS));
     members.forEach(member -> rows.add(row(member, now)));
@@ -42,6 +45,15 @@ final class FleetTable {
     if (!problems.isEmpty()) {
       lines.add("");
       lines.addAll(problems);
+    }
+    return lines;
+  }
+
+  /** Returns the status of a node that has no description yet, with the reasons. */
+  private static List<String> joining(JsonNode status) {
+    List<String> lines = new ArrayList<>(List.of("This node has not joined its fleet yet."));
+    for (JsonNode problem : status.at("/members/0/report/problems")) {
+      lines.add(ControlCharacters.escape(shortened(problem.asText(), PROBLEM_LENGTH_MAX)));
     }
     return lines;
   }

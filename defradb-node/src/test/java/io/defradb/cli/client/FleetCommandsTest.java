@@ -21,6 +21,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,6 +54,7 @@ class FleetCommandsTest {
   @TempDir Path folder;
 
   private final List<String> requests = new CopyOnWriteArrayList<>();
+  private final Map<String, String> responses = new ConcurrentHashMap<>(RESPONSES);
   private HttpServer server;
 
   private record Ran(int exit, String out, String err) {}
@@ -66,7 +68,7 @@ class FleetCommandsTest {
           String target = exchange.getRequestURI().toString().replace("/api/v0/fleet/", "");
           requests.add(target + " " + new String(exchange.getRequestBody().readAllBytes(), UTF_8));
           exchange.sendResponseHeaders(200, 0);
-          exchange.getResponseBody().write(RESPONSES.getOrDefault(target, "").getBytes(UTF_8));
+          exchange.getResponseBody().write(responses.getOrDefault(target, "").getBytes(UTF_8));
           exchange.close();
         });
     server.start();
@@ -154,6 +156,15 @@ class FleetCommandsTest {
     assertThat(ran.exit()).isOne();
     assertThat(ran.err()).contains(error);
     assertThat(requests).isEmpty();
+  }
+
+  @Test
+  void givenANodeThatHasNotJoinedYet_whenShown_thenItSaysSoAndNamesTheCause() {
+    responses.put(
+        "status", "{\"name\":\"\",\"members\":[{\"report\":{\"problems\":[\"no hub\"]}}]}");
+
+    assertThat(run("status").out().lines())
+        .containsExactly("This node has not joined its fleet yet.", "no hub");
   }
 
   @Test

@@ -136,6 +136,9 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
         .filter(state -> state.isHub(connection.remotePeer()))
         .isPresent()) {
       queueUpdate();
+      if (!connection.isOutbound()) { // a hub that is back need not wait for the end of a backoff
+        flows.retry();
+      }
     }
   }
 
