@@ -34,8 +34,9 @@ import org.slf4j.Logger;
 
 /**
  * Keeps the documents that users have read or written last up to date, in the collections for which
- * {@link Sharing#subscribesUsed} holds. It works in rounds on a worker, one at a time; the pause
- * after a round limits the rate of new subscriptions. Thread-safe and non-blocking.
+ * {@link io.defradb.replication.Sharing#subscribesUsed} holds. It works in rounds on a worker, one
+ * at a time; the pause after a round limits the rate of new subscriptions. Thread-safe and
+ * non-blocking.
  */
 public final class UsedDocuments
     implements ReadListener, PubSub.NewPeerListener, ConnectionListener, AutoCloseable {
