@@ -62,6 +62,13 @@ final class MixedFleet implements AutoCloseable {
     return started(peer);
   }
 
+  /** Starts a node of this project that signs each commit once. */
+  Peer signingWholeCommits() throws Exception {
+    var peer = new Peer(false, List.of());
+    peer.signsWholeCommits = true;
+    return started(peer);
+  }
+
   /** Starts a node of either kind with others as its peers. */
   Peer node(boolean isReference, Peer... others) throws Exception {
     return isReference ? reference(others) : startNode(others);
@@ -113,6 +120,7 @@ final class MixedFleet implements AutoCloseable {
     private final int httpPort;
     private final int p2pPort;
     private NodeConfig.Topics topics = NodeConfig.Topics.DEFAULT;
+    private boolean signsWholeCommits;
     private @Nullable Process process;
     private @Nullable DefraNode node;
 
@@ -137,8 +145,22 @@ final class MixedFleet implements AutoCloseable {
       } else {
         NodeConfig config =
             TestNodes.withTopics(TestNodes.networked(folder, httpPort, p2pPort, others), topics);
+        config = signsWholeCommits ? signingWholeCommits(config) : config;
         node = DefraNode.start(isProtecting ? TestNodes.protecting(config) : config);
       }
+    }
+
+    private static NodeConfig signingWholeCommits(NodeConfig other) {
+      return new NodeConfig(
+          other.rootDirectory(),
+          other.api(),
+          other.store(),
+          new NodeConfig.Keys(other.keys().keyring(), true, other.keys().defaultType(), true),
+          other.net(),
+          other.acp(),
+          other.transactionRetriesMax(),
+          other.isDevelopment(),
+          other.nativeDirectory());
     }
 
     private void startProgram() throws IOException {
@@ -239,6 +261,12 @@ final class MixedFleet implements AutoCloseable {
 
     JsonNode info() {
       return json(sendRequest("GET", "/p2p/info", "").body());
+    }
+
+    long countRejectedConnections() {
+      return json(sendRequest("GET", "/fleet/status", "").body())
+          .get("rejectedConnections")
+          .asLong();
     }
 
     /** Returns host and port of the HTTP API. */

@@ -96,6 +96,54 @@ class ReferenceReplicationTest {
     awaitEqual(ours, reference);
   }
 
+  @Test
+  void givenOneSignaturePerCommit_whenReplicatedToTheReference_thenItAcceptsAndExtendsTheCommits()
+      throws Exception {
+    Peer reference = fleet.reference();
+    Peer ours = fleet.signingWholeCommits();
+    String docId = ours.create("{name:\"x\",n:1,points:10}");
+    assertThat(ours.commits()).hasSize(4).filteredOn(it -> it.contains("ES256K")).hasSize(1);
+
+    ours.replicateTo(reference);
+    reference.replicateTo(ours);
+    awaitEqual(ours, reference);
+    reference.update(docId, "{n:2,points:1}");
+    awaitEqual(ours, reference);
+    assertThat(ours.users()).singleElement().asString().contains("\"n\":2", "\"points\":11");
+  }
+
+  @Test
+  void givenAFleet_whenReferenceNodesReplicateWithItsHub_thenOnlyTheListedOneExchangesDocuments()
+      throws Exception {
+    Peer listed = fleet.reference();
+    Peer stranger = fleet.reference();
+    Peer hub = fleet.startNode();
+    hub.post(
+        "/fleet/apply",
+        """
+        name: plants
+        schema: '%s'
+        peers: [{id: %s, name: reference, role: device}]
+        """
+            .formatted(MixedFleet.SDL, listed.info().get("ID").asText()));
+    stranger.create("{name:\"stranger\"}");
+    stranger.post("/p2p/collections", "[\"User\"]");
+    stranger.replicateTo(hub);
+    hub.replicateTo(stranger);
+    hub.replicateTo(listed);
+    listed.replicateTo(hub);
+
+    String docId = hub.create("{name:\"hub\"}");
+    listed.create("{name:\"listed\"}");
+    awaitEqual(hub, listed);
+    listed.update(docId, "{n:2}");
+    awaitEqual(hub, listed);
+
+    await().atMost(PATIENCE).until(() -> hub.countRejectedConnections() > 0);
+    assertThat(hub.users()).hasSize(2).noneMatch(user -> user.contains("stranger"));
+    assertThat(stranger.users()).singleElement().asString().contains("stranger");
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void givenABurstAndALargeValue_whenReplicated_thenNothingIsMissing(boolean isReference)
@@ -447,8 +495,9 @@ class ReferenceReplicationTest {
         "PATCH",
         "/schema",
         """
-    {"SetAsDefaultVersion":true,"Patch":
-     "[{'op':'add','path':'/Article/Fields/-','value':{'Name':'id','Kind':'String'}}]"}"""
+        {"SetAsDefaultVersion":true,"Patch":
+         "[{'op':'add','path':'/Article/Fields/-','value':{'Name':'id','Kind':'String'}}]"}\
+        """
             .replace("'", "\\\""));
     String definitions = reference.sendRequest("GET", "/collections?get_inactive=true", "").body();
     String info = reference.sendRequest("GET", "/p2p/info", "").body();

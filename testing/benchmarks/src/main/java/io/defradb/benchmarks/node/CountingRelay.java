@@ -30,7 +30,9 @@ final class CountingRelay implements AutoCloseable {
   private final List<Socket> sockets = new ArrayList<>();
   private boolean isOpen;
   private long bytes;
+  private long reads;
   private long begin;
+  private long lastConnection;
   private volatile long delayNanos;
 
   /** Data on its way. No data marks the end. */
@@ -69,6 +71,16 @@ final class CountingRelay implements AutoCloseable {
     return bytes;
   }
 
+  /** Returns the number of reads from sockets. On a quiet link, each read is one packet. */
+  synchronized long reads() {
+    return reads;
+  }
+
+  /** Returns the {@code nanoTime} at which the newest connection was forwarded. */
+  synchronized long lastConnectionNanos() {
+    return lastConnection;
+  }
+
   /** Delays each direction by half of a round trip time. */
   void setRoundTrip(Duration roundTrip) {
     delayNanos = roundTrip.toNanos() / 2;
@@ -103,12 +115,14 @@ final class CountingRelay implements AutoCloseable {
     sockets.addAll(List.of(client, node));
     start(() -> forward(client, node));
     start(() -> forward(node, client));
-    begin = begin == 0 ? System.nanoTime() : begin;
+    lastConnection = System.nanoTime();
+    begin = begin == 0 ? lastConnection : begin;
     notifyAll();
   }
 
   private synchronized void count(int more) {
     bytes += more;
+    reads++;
   }
 
   private void forward(Socket from, Socket to) throws IOException, InterruptedException {

@@ -1,210 +1,203 @@
 package io.defradb.benchmarks.node;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
- * A benchmark of the bytes and the speed of a replicator from a device to a hub. A proxy between
- * the nodes counts the TCP payload in both directions, and adds the round trip time. It needs IPv6
- * on loopback.
+ * A benchmark of the bytes and the speed of the link between a fleet's device and its hub. A proxy
+ * counts the TCP payload in both directions, and adds the round trip time. The device creates each
+ * backlog while the proxy interrupts the link. It needs IPv6 on loopback.
  *
  * <pre>
  * --node COMMAND      starts a node, see {@link NodeCommand}, without --p2paddr
  * --documents 20000   in each backlog
+ * --idle 120          seconds for which the idle link is measured
+ * --flows YAML        the flows of the fleet; by default all documents flow both ways
  * --port 19481
  * </pre>
  */
 public final class LinkBenchmark {
   private static final int CREATED_AT_ONCE = 500;
   private static final int SINGLES = 20;
-  private static final long LIMIT_SECONDS = 120;
 
-  private final NodeProcess device;
-  private final NodeProcess hub;
+  /** The pause after a single change, so that all messages that it causes are counted. */
+  private static final long SINGLE_PAUSE_MILLIS = 200;
+
+  /** Longer than the interval at which a device reports news. */
+  private static final long SETTLING_MILLIS = 6_000;
+
+  /** The TCP/IP headers of a packet with timestamps, and of its acknowledgement. */
+  private static final int HEADER_BYTES = 2 * 52;
+
+  private final FleetLink link;
   private final CountingRelay relay;
-  private final String target;
   private final int documents;
+  private long created;
 
-  /** The costs of a backlog. The rate is in documents per second, the rest is per document. */
-  private record Run(double rate, double bytes, double deviceMicros, double hubMicros) {}
+  /** The rate in documents per second, and the CPU time per document. */
+  private record Cost(double rate, double deviceMicros, double hubMicros) {}
 
-  private LinkBenchmark(NodeProcess device, NodeProcess hub, CountingRelay relay, int documents)
-      throws IOException {
-    this.device = device;
-    this.hub = hub;
-    this.relay = relay;
+  /** The costs of creating and of replicating a backlog, and its bytes per document. */
+  private record Backlog(Cost local, Cost replicated, double bytes) {}
+
+  /** Work that is measured. */
+  @FunctionalInterface
+  private interface Work {
+    /** Returns the {@code nanoTime} at which the work began. */
+    long run() throws IOException;
+  }
+
+  private LinkBenchmark(FleetLink link, int documents) {
+    this.link = link;
+    this.relay = link.relay();
     this.documents = documents;
-    try (HttpConnection connection = hub.connect()) {
-      String id = GraphqlText.member(connection.request("GET", "/p2p/info", ""), "ID");
-      target = "{\"ID\":\"%s\",\"Addrs\":[\"/ip4/127.0.0.1/tcp/%d\"]}".formatted(id, relay.port());
-    }
   }
 
   public static void main(String[] arguments) throws IOException {
-    String node =
-        "bin/defradb start --rootdir {rootdir} --url 127.0.0.1:{port} --no-mdns"
-            + " --sign-whole-commits";
+    String node = "bin/defradb start --rootdir {rootdir} --url 127.0.0.1:{port} --no-mdns";
     CommandOptions options =
         CommandOptions.parse(
-            arguments, Map.of("--node", node, "--documents", "20000", "--port", "19481"));
+            arguments,
+            Map.of(
+                "--node", node,
+                "--documents", "20000",
+                "--idle", "120",
+                "--flows", "",
+                "--port", "19481"));
     Path folder = Files.createTempDirectory("link");
     System.out.println("nodes are in " + folder);
-    String command = options.text("--node");
-    int port = options.integer("--port");
-    // The hub listens by IPv6 only, and the device has only IPv4, so it cannot avoid the proxy.
-    NodeProcess hub =
-        NodeProcess.start(command + " --p2paddr /ip6/::1/tcp/{p2p}", folder.resolve("hub"), port);
-    try (var relay = new CountingRelay(new InetSocketAddress("::1", port + 1))) {
-      relay.open();
-      String withoutIpv6 = "env JAVA_TOOL_OPTIONS=-Djava.net.preferIPv4Stack=true " + command;
-      NodeProcess device =
-          NodeProcess.start(withoutIpv6 + " --p2paddr=", folder.resolve("device"), port + 2);
-      try {
-        new LinkBenchmark(device, hub, relay, options.integer("--documents")).run();
-      } finally {
-        device.stop();
-      }
-    } finally {
-      hub.stop();
+    try (FleetLink link =
+        FleetLink.start(
+            options.text("--node"), options.text("--flows"), folder, options.integer("--port"))) {
+      link.awaitAcknowledged();
+      var benchmark = new LinkBenchmark(link, options.integer("--documents"));
+      benchmark.measureBacklogs();
+      benchmark.measureSingles();
+      benchmark.measureIdle(Duration.ofSeconds(options.integer("--idle")));
     }
   }
 
-  private void run() throws IOException {
-    create("Cold");
-    create("Warming");
-    create("Distant");
-    Run local = create("Warm");
-    Run cold = replicate("Cold");
-    replicate("Warming");
-    Run warm = replicate("Warm");
-    relay.setRoundTrip(Duration.ofMillis(200));
-    Run distant = replicate("Distant");
+  private void measureBacklogs() throws IOException {
+    Backlog cold = backlog("after a start", Duration.ZERO);
+    backlog("warming up", Duration.ZERO);
+    Backlog warm = backlog("warm", Duration.ZERO);
+    Backlog distant = backlog("200 ms", Duration.ofMillis(200));
     relay.setRoundTrip(Duration.ZERO);
-    print("bytes per new document, in a backlog: %.0f", warm.bytes);
-    measureSingles();
+    double local = warm.local.rate;
+    print("backlog relative to local batch creates, warm: %.2f", warm.replicated.rate / local);
+    print("the same after a start: %.2f", cold.replicated.rate / local);
     print(
-        "idle MB per hour, with TCP/IP headers, on a simulated clock: %.3f",
-        IdleLink.bytesPerHour() / 1e6);
-    print("backlog relative to local batch creates, warm: %.2f", warm.rate / local.rate);
-    print("backlog relative to local batch creates, after a start: %.2f", cold.rate / local.rate);
-    print("backlog over 200 ms relative to loopback: %.2f", distant.rate / warm.rate);
-    print("local batch creates", local);
-    print("after a start", cold);
-    print("warm", warm);
-    print("200 ms", distant);
+        "backlog over 200 ms relative to loopback: %.2f",
+        distant.replicated.rate / warm.replicated.rate);
+    print("bytes per new document, in a backlog: %.0f", warm.bytes);
   }
 
-  private Run create(String collection) throws IOException {
-    Target.define(device, collection, People.sdl(collection));
-    Target.define(hub, collection, People.sdl(collection));
-    return measure(
-        connection -> {
-          for (int first = 0; first < documents; first += CREATED_AT_ONCE) {
-            String inputs =
-                LongStream.range(first, Math.min(documents, first + CREATED_AT_ONCE))
-                    .mapToObj(People::input)
-                    .collect(Collectors.joining(","));
-            connection.graphql(
-                "mutation { create_%s(input: [%s]) { _docID } }".formatted(collection, inputs));
-          }
-        });
-  }
-
-  private Run replicate(String collection) throws IOException {
-    Run run =
+  /** Measures a backlog. Its time and bytes include the handshakes of the new connection. */
+  private Backlog backlog(String name, Duration roundTrip) throws IOException {
+    relay.interrupt();
+    relay.setRoundTrip(roundTrip);
+    Cost local = measure(this::createBacklog);
+    Cost replicated =
         measure(
-            connection -> {
-              connection.request(
-                  "POST",
-                  "/p2p/replicators",
-                  "{\"Info\":%s,\"Collections\":[\"%s\"]}".formatted(target, collection));
-              awaitAcknowledged(connection);
+            () -> {
+              relay.open();
+              link.awaitAcknowledged();
+              return relay.lastConnectionNanos();
             });
-    try (HttpConnection connection = hub.connect()) {
-      String count = connection.graphql("{ _count(%s: {}) }".formatted(collection));
-      if (!count.contains(":" + documents + "}")) {
-        throw new IOException("the hub lacks documents: " + count);
+    link.requireAtHub("{}", created);
+    print(
+        "%s: created %.0f/s with %.0f us of CPU time each; replicated %.0f/s with %.0f us (device)"
+            + " and %.0f us (hub)",
+        name,
+        local.rate,
+        local.deviceMicros,
+        replicated.rate,
+        replicated.deviceMicros,
+        replicated.hubMicros);
+    return new Backlog(local, replicated, (double) relay.bytes() / documents);
+  }
+
+  private long createBacklog() throws IOException {
+    long begin = System.nanoTime();
+    try (HttpConnection connection = link.device().connect()) {
+      for (long end = created + documents; created < end; ) {
+        create(connection, Math.min(CREATED_AT_ONCE, end - created));
       }
     }
-    return run;
+    return begin;
   }
 
-  private static void awaitAcknowledged(HttpConnection connection) throws IOException {
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(LIMIT_SECONDS);
-    String status = "";
-    while (!status.contains("\"Lag\":0,") || !status.contains("\"OwedDocuments\":0,")) {
-      if (System.nanoTime() - end > 0) {
-        throw new IOException("the replicator is still behind: " + status);
-      }
-      NodeProcess.pause(25);
-      status = connection.request("GET", "/p2p/status", "");
-    }
+  private String create(HttpConnection connection, long count) throws IOException {
+    String inputs =
+        LongStream.range(created, created + count)
+            .mapToObj(People::input)
+            .collect(Collectors.joining(","));
+    created += count;
+    return connection.graphql(
+        "mutation { create_%s(input: [%s]) { _docID } }".formatted(FleetLink.COLLECTION, inputs));
   }
 
-  /** Requests to the device. */
-  @FunctionalInterface
-  private interface Work {
-    void run(HttpConnection connection) throws IOException;
-  }
-
-  private Run measure(Work work) throws IOException {
-    try (HttpConnection connection = device.connect()) {
-      double bytes = relay.bytes();
-      double deviceMicros = device.cpuMicros();
-      double hubMicros = hub.cpuMicros();
-      long begin = System.nanoTime();
-      work.run(connection);
-      return new Run(
-          documents * 1e9 / (System.nanoTime() - begin),
-          (relay.bytes() - bytes) / documents,
-          (device.cpuMicros() - deviceMicros) / documents,
-          (hub.cpuMicros() - hubMicros) / documents);
-    }
+  private Cost measure(Work work) throws IOException {
+    double deviceMicros = link.device().cpuMicros();
+    double hubMicros = link.hub().cpuMicros();
+    long begin = work.run();
+    return new Cost(
+        documents * 1e9 / (System.nanoTime() - begin),
+        (link.device().cpuMicros() - deviceMicros) / documents,
+        (link.hub().cpuMicros() - hubMicros) / documents);
   }
 
   private void measureSingles() throws IOException {
-    try (HttpConnection connection = device.connect()) {
-      long created = 0;
-      long updated = 0;
+    NodeProcess.pause(SETTLING_MILLIS);
+    try (HttpConnection connection = link.device().connect()) {
+      List<String> docIds = new ArrayList<>();
+      double before = relay.bytes();
       for (int i = 0; i < SINGLES; i++) {
-        long before = relay.bytes();
-        String response =
-            connection.graphql(
-                "mutation { create_Warm(input: %s) { _docID } }"
-                    .formatted(People.input((long) documents + i)));
-        awaitAcknowledged(connection);
-        long between = relay.bytes();
-        connection.graphql(
-            "mutation { update_Warm(docID: \"%s\", input: {age: 500}) { _docID } }"
-                .formatted(GraphqlText.member(response, "_docID")));
-        awaitAcknowledged(connection);
-        created += between - before;
-        updated += relay.bytes() - between;
+        docIds.add(GraphqlText.member(create(connection, 1), "_docID"));
+        awaitSingle();
       }
-      print("bytes for a single document: %.0f", (double) created / SINGLES);
-      print("bytes for an update of one field: %.0f", (double) updated / SINGLES);
+      double between = relay.bytes();
+      for (String docId : docIds) {
+        connection.graphql(
+            "mutation { update_%s(docID: \"%s\", input: {age: 500}) { _docID } }"
+                .formatted(FleetLink.COLLECTION, docId));
+        awaitSingle();
+      }
+      link.requireAtHub("{age: {_eq: 500}}", SINGLES);
+      print("bytes for a single document: %.0f", (between - before) / SINGLES);
+      print("bytes for an update of one field: %.0f", (relay.bytes() - between) / SINGLES);
     }
   }
 
-  private static void print(String name, Run run) {
-    System.out.printf(
-        Locale.ROOT,
-        "%s: %.0f documents/s, CPU time per document %.0f us (device) and %.0f us (hub)%n",
-        name,
-        run.rate,
-        run.deviceMicros,
-        run.hubMicros);
+  private void awaitSingle() throws IOException {
+    link.awaitAcknowledged();
+    NodeProcess.pause(SINGLE_PAUSE_MILLIS);
   }
 
-  private static void print(String format, double value) {
-    System.out.printf(Locale.ROOT, format + "%n", value);
+  private void measureIdle(Duration period) {
+    if (!period.isZero()) {
+      NodeProcess.pause(SETTLING_MILLIS);
+      long bytes = relay.bytes();
+      long reads = relay.reads();
+      NodeProcess.pause(period.toMillis());
+      double payload = relay.bytes() - bytes;
+      double headers = HEADER_BYTES * (relay.reads() - reads);
+      double scale = 1e-6 * Duration.ofHours(1).toMillis() / period.toMillis();
+      print(
+          "idle MB per hour: %.3f, and %.3f with estimated TCP/IP headers",
+          payload * scale, (payload + headers) * scale);
+    }
+  }
+
+  private static void print(String format, Object... values) {
+    System.out.println(String.format(Locale.ROOT, format, values));
   }
 }
