@@ -48,10 +48,7 @@ public final class MergeQueue {
   private final String self;
   private final DeliveryCheck deliveries;
 
-  /**
-   * The check of {@link #attemptAll}. A commit that it rejects is submitted again and counted then.
-   */
-  private final DeliveryCheck uncounted;
+  private final DeliveryRules rules;
 
   private final RightsGuard guard;
   private final DocumentQueues queues;
@@ -108,7 +105,7 @@ public final class MergeQueue {
     this.deliveries = new DeliveryCheck(rules);
     this.self = self;
     this.database = database;
-    this.uncounted = new DeliveryCheck(rules);
+    this.rules = rules;
     this.clock = clock;
     this.queues = new DocumentQueues(workers, queuedMax);
   }
@@ -194,6 +191,8 @@ public final class MergeQueue {
   private List<Optional<MergeOutcome>> attemptOnce(
       List<MergeRequest> requests, Function<MergeRequest, RightsGuard.Check> checks) {
     List<Optional<MergeOutcome>> outcomes = new ArrayList<>();
+    // A commit that this check rejects is submitted again, and counted then.
+    var uncounted = new DeliveryCheck(new CachedDeliveryRules(rules));
     cleanupLock.readLock().lock();
     try (Transaction transaction = database.begin(new Origin.Remote(requests.get(0).peerId()))) {
       for (MergeRequest request : requests) {

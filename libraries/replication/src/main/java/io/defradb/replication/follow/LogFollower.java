@@ -31,8 +31,8 @@ public final class LogFollower {
   private boolean isWoken;
   private boolean isCaughtUp;
 
-  /** Whether the current list of the peer's documents was read to its end on this connection. */
-  private boolean hasListed;
+  /** False while a new list of the peer's documents is read that began on this connection. */
+  private boolean hasListed = true;
 
   /** Whether the types are to be updated, and failed documents fetched, when the timer is due. */
   private boolean isRetryNeeded = true;

@@ -13,6 +13,7 @@ import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.digest.HeadSelection;
 import io.defradb.replication.digest.HeadSets;
+import io.defradb.replication.replicator.PushProgress;
 import io.defradb.replication.replicator.ReplicatorTargets;
 import io.defradb.replication.scope.Scopes;
 import io.defradb.replication.topic.SubscribedTopics;
@@ -194,12 +195,24 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
         new FollowedDocuments(
             transaction, followed, subscriptions.documentIds(transaction), documentCollections);
     Set<String> replicated = ReplicatorTargets.collections(transaction, peer, scopes.isEnforced());
+    var progress = new PushProgress(transaction, peer);
     Set<String> withheld = ReplicatorTargets.withheld(transaction, peer);
     return transaction.catalog().active().stream()
         .map(CollectionVersion::collectionId)
         .map(id -> new ExchangedCollection(id, documents.of(id), replicated.contains(id), withheld))
         .filter(collection -> !collection.compared().isEmpty())
+        .filter(collection -> !isPostponed(collection, progress))
         .toList();
+  }
+
+  /**
+   * Returns whether the comparison of a pushed collection waits for its replicator. It would
+   * otherwise list every document of the backlog, which costs more than to push it.
+   */
+  private boolean isPostponed(ExchangedCollection collection, PushProgress progress) {
+    return scopes.isEnforced()
+        && collection.followed().isEmpty()
+        && progress.hasBacklog(collection.collectionId());
   }
 
   /**

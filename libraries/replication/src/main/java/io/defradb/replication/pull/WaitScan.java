@@ -88,7 +88,10 @@ final class WaitScan {
       LogEntry entry,
       CollectionVersion collection,
       Transaction transaction) {
-    Predicate<List<String>> isConcerned = concerned(entry, collection, transaction);
+    Predicate<List<String>> isConcerned =
+        group.size() == 1 && group.containsKey(List.of())
+            ? noFilters -> true
+            : concerned(entry, collection, transaction);
     for (var all = group.entrySet().iterator(); all.hasNext(); ) {
       Map.Entry<List<String>, List<LogWait>> next = all.next();
       if (isConcerned.test(next.getKey())) {

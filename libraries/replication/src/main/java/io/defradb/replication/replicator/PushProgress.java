@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the stored progress of a peer's replicator from one snapshot. Not thread-safe. */
 public final class PushProgress {
   private static final int EXAMINED_MAX = 2048;
+  private static final int BACKLOG_ENTRIES = 256;
 
   private final Transaction transaction;
   private final PeerId peer;
@@ -74,6 +75,14 @@ public final class PushProgress {
         && (state.cursor() < transaction.log().newestSeq()
             || !state.backfill().isEmpty()
             || countUnconfirmed() > 0);
+  }
+
+  /** Returns whether a collection has existing documents or many log entries left to push. */
+  public boolean hasBacklog(String collectionId) {
+    return state != null
+        && state.collectionIds().contains(collectionId)
+        && (state.backfill().containsKey(collectionId)
+            || transaction.log().newestSeq() - state.position(collectionId) > BACKLOG_ENTRIES);
   }
 
   /** Returns the number of documents that have failed, are rejected or are not shown. */

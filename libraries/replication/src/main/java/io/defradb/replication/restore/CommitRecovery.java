@@ -204,9 +204,10 @@ public final class CommitRecovery implements ConnectionListener {
       if (isSearched || !protocols.contains(HeadExchange.PROTOCOL)) {
         return searchHeads();
       }
-      var isComplete = new CompletableFuture<Boolean>();
-      readPages(stored(), true, isComplete);
-      return isComplete
+      // The peer's later entries from this node are of this run, and may be a large backlog.
+      return sentCommits
+          .end(peer)
+          .thenComposeAsync(this::readPages, workers)
           .thenApply(this::passed)
           .exceptionallyComposeAsync(
               failure ->
@@ -216,13 +217,20 @@ public final class CommitRecovery implements ConnectionListener {
               workers);
     }
 
+    private CompletionStage<Boolean> readPages(Bytes end) {
+      var isComplete = new CompletableFuture<Boolean>();
+      readPages(stored(), end, true, isComplete);
+      return isComplete;
+    }
+
     /**
      * Fetches what is lost of all pages after a position. The stored position stays before the
      * first commit that did not return.
      */
-    private void readPages(Bytes position, boolean wasComplete, CompletableFuture<Boolean> result) {
+    private void readPages(
+        Bytes position, Bytes end, boolean wasComplete, CompletableFuture<Boolean> result) {
       sentCommits
-          .after(peer, position)
+          .between(peer, position, end)
           .thenComposeAsync(
               page ->
                   commitReturn
@@ -236,7 +244,7 @@ public final class CommitRecovery implements ConnectionListener {
                             if (page.isMore()
                                 && !page.position().equals(position)
                                 && replicators.peers().contains(peer)) {
-                              readPages(page.position(), isComplete, result);
+                              readPages(page.position(), end, isComplete, result);
                             } else {
                               result.complete(isComplete && !page.isMore());
                             }

@@ -33,6 +33,7 @@ import java.util.concurrent.Executor;
  *
  * <p>A request is a CBOR array. With a position in the log, the response is the next {@link
  * SentPage}; an empty position is the beginning. Without one, it has only the position of the end.
+ * A second position ends the pages there, if the log has it.
  */
 public final class SentCommits {
   public static final String METHOD = "GetSentCommits";
@@ -54,9 +55,9 @@ public final class SentCommits {
     this.workers = workers;
   }
 
-  /** Requests the page after a position. Fails with the errors of a call. */
-  CompletionStage<SentPage> after(PeerId peer, Bytes position) {
-    return call(peer, new CborWriter(32).arrayHeader(1).bytes(position));
+  /** Requests the page after a position, at most up to {@code end}. Fails like a call. */
+  CompletionStage<SentPage> between(PeerId peer, Bytes position, Bytes end) {
+    return call(peer, new CborWriter(48).arrayHeader(2).bytes(position).bytes(end));
   }
 
   /** Requests the position of the end of the peer's log. Fails with the errors of a call. */
@@ -97,8 +98,10 @@ public final class SentCommits {
     var in = new CborReader(request.unsafeArray(), 0, request.length());
     try (Transaction transaction = database.begin(true)) {
       LogReader log = transaction.log();
-      long newest = log.newestSeq();
-      long last = in.arrayHeader() == 0 ? newest : LogPosition.seq(in.bytes(), log);
+      int arguments = in.arrayHeader();
+      long last = arguments == 0 ? log.newestSeq() : LogPosition.seq(in.bytes(), log);
+      long limit = arguments < 2 ? 0 : LogPosition.seq(in.bytes(), log);
+      long newest = limit == 0 ? log.newestSeq() : limit;
       long end = Math.min(newest, last + ENTRIES_MAX);
       var origin = new Origin.Remote(caller.toString());
       Map<Cid, LogEntry> sent = new LinkedHashMap<>();

@@ -77,7 +77,7 @@ public final class LinkBenchmark {
     try (FleetLink link =
         FleetLink.start(
             options.text("--node"), options.text("--flows"), folder, options.integer("--port"))) {
-      link.awaitAcknowledged();
+      NodeProcess.pause(SETTLING_MILLIS);
       var benchmark = new LinkBenchmark(link, options.integer("--documents"));
       benchmark.measureBacklogs();
       benchmark.measureSingles();
