@@ -273,16 +273,21 @@ final class BatchReader {
     int count = 0;
     int changes = 0;
     LogEntry entry;
+    DocId created = null;
     try (LogReader.Entries entries = transaction.log().after(last)) {
-      for (entry = entries.next();
-          entry != null
-              && count < ENTRIES_MAX
-              && documents.size() < DOCUMENTS_MAX
-              && changes < group.changesMax();
-          entry = entries.next()) {
+      for (entry = entries.next(); entry != null; entry = entries.next()) {
+        DocId docId = entry.docId();
+        boolean isFull =
+            count >= ENTRIES_MAX
+                || documents.size() >= DOCUMENTS_MAX
+                || changes >= group.changesMax();
+        // The two commits of a keyed create stay together, so that the peer shows one change.
+        if (isFull && !(docId != null && docId.equals(created))) {
+          break;
+        }
+        created = entry.heads().isEmpty() ? docId : null;
         last = entry.seq();
         count++;
-        DocId docId = entry.docId();
         String flow =
             docId != null && state.docIds().contains(docId.text())
                 ? ReplicatorState.SINGLE_DOCUMENTS
