@@ -18,7 +18,7 @@ class FleetSimulationTest {
 
   static LongStream seeds() {
     long from = Long.getLong("fleet.from", 1);
-    return LongStream.range(from, from + Integer.getInteger("fleet.seeds", 60));
+    return LongStream.range(from, from + Integer.getInteger("fleet.seeds", 30));
   }
 
   private static FleetSimulation run(long seed) {

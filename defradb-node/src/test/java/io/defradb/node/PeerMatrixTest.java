@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Checks what a peer in each role may see and change, by every protocol that a node serves. A
  * protocol, call or topic that is neither in a {@link PeerWay} nor listed here fails the first
- * test.
+ * test. {@link FleetMatrixTest} has the rows of a fleet.
  */
 @Tag("slow")
 class PeerMatrixTest {
@@ -89,6 +89,7 @@ class PeerMatrixTest {
     known.add(DHT);
     LISTING_CALLS.forEach(call -> known.add("call " + call));
     known.add(PullServer.PROTOCOL); // see PullAccessTest
+    known.add("/defradb-jvm/rights/1.0.0"); // see PeerRightsTest
     Stream.of(PeerWay.values()).map(PeerWay::carriers).forEach(known::addAll);
     assertThat(served(pair(PeerRole.STRANGER, Kind.PROTECTED).home)).isEqualTo(known);
   }

@@ -83,6 +83,7 @@ final class SimulatedNode {
   private Duration clockOffset = Duration.ZERO;
   private boolean hasHeadExchange = true;
   private boolean hasKeyExchange = true;
+  private boolean isIgnoringRights;
   private @Nullable ByteArrayOutputStream sent;
   private @Nullable RunningServices running;
   private Sharing sharing = Sharing.ALL;
@@ -185,7 +186,7 @@ final class SimulatedNode {
                 PeerSettings.topics(topics),
                 retries,
                 new PeerPolicy(identity, proof != Proof.NONE, hasKeyExchange)),
-            fleet == null ? sharing : fleet.sharing(),
+            fleet == null || isIgnoringRights ? sharing : fleet.sharing(),
             key,
             replica.database(),
             replica.events(),
@@ -222,6 +223,17 @@ final class SimulatedNode {
   void useFleet(@Nullable String token) {
     fleetKeys = fleetKeys == null ? FleetKeys.inMemory() : fleetKeys;
     joinToken = token;
+  }
+
+  /** Shows no certificate and checks none from the next start on, but keeps its keys and data. */
+  void leaveFleet() {
+    fleetKeys = null;
+    joinToken = null;
+  }
+
+  /** Sends and accepts everything from the next start on, whatever the description allows. */
+  void ignoreOwnRights() {
+    isIgnoringRights = true;
   }
 
   Fleet fleet() {
