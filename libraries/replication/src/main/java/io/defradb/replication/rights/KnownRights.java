@@ -14,6 +14,7 @@ import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
@@ -77,17 +78,24 @@ final class KnownRights {
     return firstEntry(transaction, collection, docId).map(LogEntry::origin);
   }
 
-  /** Returns the log entry of a document's first commit; empty if it is not stored. */
+  /**
+   * Returns the log entry of a document's first commit on this node; empty if it is not stored.
+   * Several nodes can create the same document, so its history can have several roots.
+   */
   static Optional<LogEntry> firstEntry(
       Transaction transaction, CollectionVersion collection, DocId docId) {
     CommitReader commits = transaction.commits();
     List<Cid> parents =
         commits.tip(collection, docId).map(CommitReader.Tip::heads).orElse(List.of());
-    Optional<LogEntry> first = Optional.empty();
-    while (!parents.isEmpty()) {
-      first = commits.entry(parents.get(0));
-      parents = first.map(LogEntry::heads).orElse(List.of());
+    TreeMap<Long, LogEntry> unvisited = new TreeMap<>();
+    LogEntry oldest = null;
+    while (true) {
+      parents.forEach(cid -> commits.entry(cid).ifPresent(it -> unvisited.put(it.seq(), it)));
+      if (unvisited.isEmpty()) {
+        return Optional.ofNullable(oldest);
+      }
+      oldest = unvisited.pollLastEntry().getValue();
+      parents = oldest.heads();
     }
-    return first;
   }
 }
