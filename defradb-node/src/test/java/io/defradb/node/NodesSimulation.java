@@ -66,13 +66,22 @@ final class NodesSimulation {
     this.notes = new ProtectedNotes(new Random(seed + 2));
     this.isSecret = seed % 2 == 1;
     this.network = new MemoryNetwork(new Random(seed + 1));
+    // A trusted copy stays protected, so its changes need signatures to arrive by any route.
+    SimulatedNode.Proof proof = isSecret ? SimulatedNode.Proof.TOLD : SimulatedNode.Proof.SIGNED;
     for (int i = 0; i < size; i++) {
       List<PeerAddresses> peers =
           i == 0 ? List.of() : List.of(nodes.get(random.nextInt(i)).addresses());
       boolean isPlain = random.nextInt(3) == 0;
       nodes.add(
           new SimulatedNode(
-              network, "n" + i, SDL, ProtectedNotes.PROTECTION, peers, isPlain, seed * 1_000 + i));
+              network,
+              "n" + i,
+              SDL,
+              ProtectedNotes.PROTECTION,
+              peers,
+              isPlain,
+              proof,
+              seed * 1_000 + i));
     }
     nodes.forEach(SimulatedNode::start);
     for (SimulatedNode node : nodes) {
@@ -396,7 +405,7 @@ final class NodesSimulation {
       assertThat(state(node)).as(node.name()).isEqualTo(state(one));
       assertThat(blocks(replica)).as(node.name()).isEqualTo(blocks(first));
       assertThat(pendingCommits(node)).as(node.name()).isEmpty();
-      assertThat(node.isCaughtUp()).as(node.name()).isTrue();
+      assertThat(node.isCaughtUp()).as("%s: %s", node.name(), node.replication().status()).isTrue();
       StoreAudit.run(replica.store(), replica.database());
       List<Cid> logged =
           replica.log(0).stream().map(LogEntry::cid).filter(Objects::nonNull).toList();
