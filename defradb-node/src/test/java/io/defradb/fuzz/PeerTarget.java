@@ -33,23 +33,34 @@ final class PeerTarget implements FuzzTarget {
           "replication.keyexchange.KeyRequest",
           "replication.keyexchange.KeyReply",
           "replication.topic.TopicResponse",
-          "replication.subdag.BlockFrames",
           "replication.subdag.SubDagRequest",
           "replication.pushlog.PushLog");
 
-  private final List<Method> decoders = new ArrayList<>();
+  private final List<Decoder> decoders = new ArrayList<>();
+
+  /** A method with its object, which is {@code null} if the method is static. */
+  private record Decoder(Method method, Object receiver) {}
 
   PeerTarget() {
-    for (String name : MESSAGES) {
-      try {
-        Method decode =
-            Class.forName("io.defradb." + name).getDeclaredMethod("decode", Bytes.class);
-        decode.setAccessible(true);
-        decoders.add(decode);
-      } catch (ReflectiveOperationException gone) {
-        throw new IllegalStateException(gone);
+    try {
+      for (String name : MESSAGES) {
+        add(Class.forName("io.defradb." + name), null);
       }
+      Class<?> frames = Class.forName("io.defradb.replication.subdag.BlockFrames");
+      var constructor = frames.getDeclaredConstructor(String.class);
+      constructor.setAccessible(true);
+      for (String version : List.of("1.0.0", "2.0.0")) {
+        add(frames, constructor.newInstance("/defradb-jvm/sub-dag/" + version));
+      }
+    } catch (ReflectiveOperationException gone) {
+      throw new IllegalStateException(gone);
     }
+  }
+
+  private void add(Class<?> type, Object receiver) throws NoSuchMethodException {
+    Method decode = type.getDeclaredMethod("decode", Bytes.class);
+    decode.setAccessible(true);
+    decoders.add(new Decoder(decode, receiver));
   }
 
   @Override
@@ -104,13 +115,14 @@ final class PeerTarget implements FuzzTarget {
   public boolean accepts(byte[] input) throws Exception {
     boolean isAccepted = address(input);
     Bytes message = Bytes.copyOf(input);
-    for (Method decoder : decoders) {
+    for (Decoder decoder : decoders) {
       try {
-        if (decoder.invoke(null, message) == null) {
+        if (decoder.method.invoke(decoder.receiver, message) == null) {
           throw new AssertionError(decoder + " answers null");
         }
         isAccepted |=
-            Math.floorMod(decoder.getDeclaringClass().getName().hashCode(), 5) == input.length % 5;
+            Math.floorMod(decoder.method.getDeclaringClass().getName().hashCode(), 5)
+                == input.length % 5;
       } catch (InvocationTargetException thrown) {
         if (!(thrown.getCause() instanceof DefraException)) {
           throw new AssertionError("" + decoder, thrown.getCause());

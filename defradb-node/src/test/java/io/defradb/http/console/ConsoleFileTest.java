@@ -33,7 +33,7 @@ class ConsoleFileTest {
         }
       }
     }
-    assertThat(found).contains("graphiql.js", "react-dom.js", "history.js", "dom.js").hasSize(15);
+    assertThat(found).contains("graphiql.js", "react-dom.js", "history.js", "fleet.js").hasSize(16);
   }
 
   @Test
