@@ -18,6 +18,11 @@
   </properties>
 
   <dependencies>
+    <!-- Direct, so that an application's exclusions prevail over the path through defradb-junit. -->
+    <dependency>
+      <groupId>io.defradb</groupId>
+      <artifactId>defradb-replication</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.defradb</groupId>
       <artifactId>defradb-fleet</artifactId>
