@@ -120,14 +120,17 @@ public final class ConnectApi {
     }
   }
 
-  /**
-   * Sends a request and repeats it for a while if the worker responds with a conflict, which it
-   * does during a rebalance.
-   */
+  /** Returns whether the worker rebalances. For some requests it reports that with status 500. */
+  private static boolean isRebalancing(HttpResponse<String> answer) {
+    return answer.statusCode() == CONFLICT
+        || (answer.statusCode() >= 500 && answer.body().contains("a rebalance is expected"));
+  }
+
+  /** Sends a request, and repeats it for a while during a rebalance. */
   private HttpResponse<String> send(String method, String path, String body) throws IOException {
     long end = System.nanoTime() + REQUEST_WAIT.toNanos();
     HttpResponse<String> answer = sendOnce(method, path, body);
-    while (answer.statusCode() == CONFLICT && System.nanoTime() < end) {
+    while (isRebalancing(answer) && System.nanoTime() < end) {
       try {
         Thread.sleep(CONFLICT_PAUSE.toMillis());
       } catch (InterruptedException e) {
