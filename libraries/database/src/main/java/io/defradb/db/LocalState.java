@@ -39,7 +39,7 @@ public interface LocalState {
     FLEET(13),
     /** Positions in the rights of peers, and received changes that may be accepted later. */
     RIGHTS(14),
-    /** What connectors store on a hub in order to continue at another hub. */
+    /** The state that connectors store on a hub in order to continue at another hub. */
     HUB(15);
 
     private final int number;

@@ -4,8 +4,8 @@ import io.defradb.replication.Sharing.Pacing;
 import java.util.Optional;
 
 /**
- * What a description allows one member to do with one collection. Filters are JSON, with the
- * member's labels filled in.
+ * The rights and flows of one member for one collection. Filters are JSON, with the member's labels
+ * filled in.
  *
  * @param up the filter of the documents that the member sends to its hub; empty if it sends none
  * @param down the filter of the documents that its hub sends to the member without a request

@@ -8,7 +8,7 @@ import io.defradb.replication.follow.SyncRecords;
 import java.util.List;
 
 /**
- * What a member knows about the commits that a hub has from it. The numbers are positions in the
+ * A member's record of the commits that a hub has from it. The numbers are positions in the
  * member's log.
  *
  * @param instance the hub's run in which the check began; empty = a new check is needed

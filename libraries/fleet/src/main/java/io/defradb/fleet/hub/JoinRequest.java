@@ -15,7 +15,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node sends to a hub in order to join.
+ * The request that a node sends to a hub in order to join.
  *
  * @param identity the node's peer ID, signed by the identity that signs its commits; {@code null}
  *     if it has no identity

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a fleet needs to know about the node on which it runs.
+ * The keys and settings of the node on which a fleet runs.
  *
  * @param peerKey the private key of the node's peer ID
  * @param identity signs the node's commits; {@code null} = none

@@ -16,7 +16,7 @@ import java.util.Locale;
 public record SignedRecord(Bytes payload, PeerId issuer, Bytes signature) {
   private static final int FINGERPRINT_BYTES = 8;
 
-  /** What a record states. */
+  /** The kind of a record's payload. */
   public enum Kind {
     KEY,
     CHARTER,

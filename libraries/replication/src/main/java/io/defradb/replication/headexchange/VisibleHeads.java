@@ -49,7 +49,7 @@ public final class VisibleHeads {
     PULL
   }
 
-  /** What a peer may learn of a collection. */
+  /** The part of a collection that a peer may see. */
   private enum Access {
     NONE,
     OPEN,

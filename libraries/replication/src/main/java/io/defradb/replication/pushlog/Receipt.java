@@ -13,7 +13,7 @@ public record Receipt(Status status, List<Problem> problems) {
   public static final Receipt INCOMPLETE = new Receipt(Status.INCOMPLETE, List.of());
   public static final Receipt DECLINED = new Receipt(Status.DECLINED, List.of());
 
-  /** What became of a commit. The ordinals are sent. */
+  /** The result of a pushed commit. The ordinals are sent. */
   public enum Status {
     /** It is applied, or completely stored and waiting for its key. */
     STORED,
