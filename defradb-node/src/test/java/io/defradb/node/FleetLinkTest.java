@@ -50,6 +50,28 @@ class FleetLinkTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  void givenADeliveredBacklog_whenANodeReturnsLater_thenTheHubDoesNotListItsDocumentsBack(
+      boolean isHub) {
+    var fleet = new SimulatedFleet(1, YAML);
+    SimulatedNode device = fleet.join("device", "", Map.of());
+    fleet.run(Duration.ofSeconds(10));
+    write(device, "Reading", 1_500);
+    fleet.run(Duration.ofSeconds(isHub ? 5 : 30));
+    assertThat(count(fleet.hub, "Reading")).isEqualTo(1_500);
+
+    SimulatedNode returning = isHub ? fleet.hub : device;
+    returning.kill();
+    fleet.run(Duration.ofMinutes(2));
+    returning.start();
+    write(device, "Alarm", 1);
+    fleet.run(Duration.ofMinutes(5));
+
+    assertThat(count(fleet.hub, "Alarm")).isEqualTo(1);
+    assertThat(device.host().traffic().receivedBytes() / 1_500).isLessThan(20);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
   void givenAFlowWithARate_whenItHasABacklog_thenItIsSlowAndAnotherFlowPasses(boolean isUp) {
     String flows =
         """

@@ -319,6 +319,11 @@ public final class Replicators implements AutoCloseable {
     return isClosed ? Set.of() : new TreeSet<>(tasks.keySet());
   }
 
+  /** Returns whether a peer has a replicator, which may be suspended. Reads the store. */
+  public boolean exists(PeerId peer) {
+    return tasks.containsKey(peer) || store.find(peer).isPresent();
+  }
+
   /** Logs a warning about a document, and lists it in the status of a peer's replicator. */
   public void warn(PeerId peer, Problem problem) {
     ReplicatorTask task = tasks.get(peer);

@@ -11,6 +11,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.headexchange.HeadExchange;
+import io.defradb.replication.replicator.PushProgress;
 import io.defradb.replication.replicator.Replicators;
 import io.defradb.replication.rpc.RpcException;
 import java.nio.charset.StandardCharsets;
@@ -45,10 +46,15 @@ public final class CommitRecovery implements ConnectionListener {
   private static final Duration PAUSE_MIN = Duration.ofSeconds(20);
 
   private static final Duration PAUSE_MAX = Duration.ofHours(1);
+
+  /** Longest time for which the position stays after a change of this node. */
   private static final Duration POSITION_PAUSE = Duration.ofMinutes(10);
 
-  /** Number of pauses after which the position advances although this node has not changed. */
-  private static final int IDLE_PAUSES = 12;
+  /** Time after which the position advances although this node has not changed. */
+  private static final Duration IDLE_PAUSE = Duration.ofHours(2);
+
+  /** Number of pushed log entries after which the position advances at the next poll. */
+  private static final int POSITION_ENTRIES = 64;
 
   private final Database database;
   private final Host host;
@@ -83,7 +89,8 @@ public final class CommitRecovery implements ConnectionListener {
   /** Continues with all targets. Call it at the start of the node and then periodically. */
   public void poll() {
     Set<PeerId> peers = replicators.peers();
-    targets.keySet().retainAll(peers);
+    // A suspended replicator keeps its target, which would otherwise list this run's commits.
+    targets.keySet().removeIf(peer -> !replicators.exists(peer));
     peers.forEach(peer -> target(peer).run());
   }
 
@@ -123,7 +130,11 @@ public final class CommitRecovery implements ConnectionListener {
     private long dueNanos = host.loop().nanoTime();
     private Duration pause = PAUSE_MIN;
     private volatile long advancedSeq;
-    private int idlePauses;
+
+    /** The end of the peer's log when this run first reached it; {@code null} = not requested. */
+    private volatile @Nullable Bytes firstEnd;
+
+    private volatile long advancedNanos = host.loop().nanoTime();
 
     Target(PeerId peer) {
       this.peer = peer;
@@ -174,21 +185,27 @@ public final class CommitRecovery implements ConnectionListener {
     private CompletionStage<Duration> advance() {
       return CompletableFuture.completedFuture(peer)
           .thenComposeAsync(any -> advanceIfDue(), workers)
-          .thenApply(stored -> POSITION_PAUSE);
+          .thenApply(stored -> Duration.ZERO);
     }
 
     private CompletionStage<Void> advanceIfDue() {
       long seq;
       try (Transaction transaction = database.begin(true)) {
-        seq = transaction.log().newestSeq();
+        seq = new PushProgress(transaction, peer).cursor();
       }
-      if (seq == advancedSeq && ++idlePauses % IDLE_PAUSES != 0) {
+      long now = host.loop().nanoTime();
+      Duration interval = seq == advancedSeq ? IDLE_PAUSE : POSITION_PAUSE;
+      if (seq - advancedSeq < POSITION_ENTRIES && now - advancedNanos < interval.toNanos()) {
         return CompletableFuture.completedFuture(null);
       }
       return sentCommits
           .end(peer)
           .thenAcceptAsync(this::store, workers)
-          .thenRun(() -> advancedSeq = seq);
+          .thenRun(
+              () -> {
+                advancedSeq = seq;
+                advancedNanos = now;
+              });
     }
 
     private CompletionStage<Duration> recover() {
@@ -205,8 +222,8 @@ public final class CommitRecovery implements ConnectionListener {
         return searchHeads();
       }
       // The peer's later entries from this node are of this run, and may be a large backlog.
-      return sentCommits
-          .end(peer)
+      Bytes end = firstEnd;
+      return (end == null ? sentCommits.end(peer) : CompletableFuture.completedFuture(end))
           .thenComposeAsync(this::readPages, workers)
           .thenApply(this::passed)
           .exceptionallyComposeAsync(
@@ -218,6 +235,7 @@ public final class CommitRecovery implements ConnectionListener {
     }
 
     private CompletionStage<Boolean> readPages(Bytes end) {
+      firstEnd = end;
       var isComplete = new CompletableFuture<Boolean>();
       readPages(stored(), end, true, isComplete);
       return isComplete;
@@ -260,7 +278,7 @@ public final class CommitRecovery implements ConnectionListener {
 
     private synchronized Duration passed(boolean isComplete) {
       isRecovered = isComplete;
-      Duration delay = isComplete ? POSITION_PAUSE : pause;
+      Duration delay = isComplete ? Duration.ZERO : pause;
       pause = pause.multipliedBy(2).compareTo(PAUSE_MAX) < 0 ? pause.multipliedBy(2) : PAUSE_MAX;
       return delay;
     }
