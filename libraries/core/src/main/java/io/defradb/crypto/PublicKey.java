@@ -4,6 +4,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Sha256;
+import java.util.function.BiPredicate;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
 /**
@@ -74,13 +75,24 @@ public record PublicKey(KeyType type, Bytes raw) {
   /** Verifies a signature by {@link Signer#sign}. */
   public boolean verifies(byte[] message, byte[] signature) {
     return switch (type) {
-      case SECP256K1 -> {
-        byte[] compact = DerSignature.decode(signature);
-        yield compact != null && Secp256k1.verifies(compact, Sha256.hash(message), raw);
-      }
+      case SECP256K1 -> verifiesDer(raw, message, signature);
       case ED25519 -> verifiesEd25519(message, signature);
       case SECP256R1 -> throw KeyType.unsupported(type.word());
     };
+  }
+
+  /** Returns {@link #verifies} for repeated use. It decompresses the key's point only once. */
+  public BiPredicate<byte[], byte[]> verifier() {
+    if (type != KeyType.SECP256K1) {
+      return this::verifies;
+    }
+    Bytes point = Bytes.wrap(uncompressed());
+    return (message, signature) -> verifiesDer(point, message, signature);
+  }
+
+  private static boolean verifiesDer(Bytes point, byte[] message, byte[] signature) {
+    byte[] compact = DerSignature.decode(signature);
+    return compact != null && Secp256k1.verifies(compact, Sha256.hash(message), point);
   }
 
   /** Verifies a signature by {@link PrivateKey#signCompact}. */

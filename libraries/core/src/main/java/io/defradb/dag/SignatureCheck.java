@@ -8,6 +8,7 @@ import io.defradb.identity.PublicIdentity;
 import io.defradb.multiformats.Bytes;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 
 /**
  * Verifies the digital signature of a commit block and returns the signer's DID. It caches up to
@@ -17,11 +18,13 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class SignatureCheck {
   private static final int SIGNERS_MAX = 1024;
 
-  private final Map<SignerName, PublicIdentity> identities = new ConcurrentHashMap<>();
+  private final Map<SignerName, KnownSigner> identities = new ConcurrentHashMap<>();
 
   public SignatureCheck() {}
 
   private record SignerName(String type, Bytes identity) {}
+
+  private record KnownSigner(String did, BiPredicate<byte[], byte[]> verifier) {}
 
   /**
    * Verifies the signature and returns the DID of the signer.
@@ -30,20 +33,21 @@ public final class SignatureCheck {
    */
   public String signer(Block block, Bytes signatureBlock) {
     SignatureBlock signature = SignatureBlock.decode(signatureBlock.unsafeArray());
-    PublicIdentity identity = identity(new SignerName(signature.type(), signature.identity()));
+    KnownSigner identity = identity(new SignerName(signature.type(), signature.identity()));
     var signed = new Block(block.delta(), block.heads(), block.links(), block.encryption(), null);
     boolean isValid =
-        identity.publicKey().verifies(BlockCodec.encode(signed), signature.value().unsafeArray());
+        identity.verifier().test(BlockCodec.encode(signed), signature.value().unsafeArray());
     if (!isValid) {
       throw new DefraException(ErrorCode.SIGNATURE_INVALID, "signature verification failed");
     }
     return identity.did();
   }
 
-  private PublicIdentity identity(SignerName name) {
-    PublicIdentity known = identities.get(name);
+  private KnownSigner identity(SignerName name) {
+    KnownSigner known = identities.get(name);
     if (known == null) {
-      known = parse(name);
+      PublicIdentity parsed = parse(name);
+      known = new KnownSigner(parsed.did(), parsed.publicKey().verifier());
       if (identities.size() >= SIGNERS_MAX) {
         identities.clear(); // active signers are cached again soon
       }

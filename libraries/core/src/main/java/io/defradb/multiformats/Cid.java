@@ -67,9 +67,11 @@ public record Cid(int codec, Bytes digest) implements Comparable<Cid> {
     return other instanceof Cid that && codec == that.codec && digest.equals(that.digest);
   }
 
+  /** Uses four bytes only, because the digest is a hash already. */
   @Override
   public int hashCode() {
-    return 31 * codec + digest.hashCode();
+    byte[] bytes = digest.unsafeArray();
+    return bytes[0] << 24 ^ bytes[1] << 16 ^ bytes[DIGEST_BYTES - 2] << 8 ^ bytes[DIGEST_BYTES - 1];
   }
 
   /** Returns the text form. */

@@ -54,6 +54,12 @@ public interface CommitReader {
    */
   Optional<LogEntry> entry(Cid cid);
 
+  /**
+   * Announces that the blocks of a log entry are read next, and only once. They then need no
+   * look-up by CID.
+   */
+  default void prefetch(long seq) {}
+
   /** Returns a decoded commit; empty if it is not stored. */
   Optional<Block> block(Cid cid);
 

@@ -6,11 +6,13 @@ import io.defradb.db.keys.BlockLocation;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.log.CommitPack;
 import io.defradb.db.log.LogKeys;
+import io.defradb.db.log.LogReader;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,9 @@ final class BlockSource {
   private final long lastSeq;
   private final Map<Cid, BlockCache.Stored> near = new LruMap<>(BLOCKS_MAX);
 
+  /** Blocks that are read once, and would only displace others from the shared cache. */
+  private final Map<Cid, Bytes> prefetched = new HashMap<>();
+
   /**
    * Creates the source of one transaction.
    *
@@ -41,8 +46,20 @@ final class BlockSource {
     this.lastSeq = lastSeq;
   }
 
+  /** Reads the blocks of a log entry, which replace those of the previous call. */
+  void prefetch(long seq) {
+    prefetched.clear();
+    CommitPack pack = new LogReader(overlay.snapshot()).pack(seq).orElse(null);
+    for (int i = 0; pack != null && i < pack.size(); i++) {
+      prefetched.put(pack.cid(i), Bytes.wrap(pack.block(i)));
+    }
+  }
+
   @Nullable Bytes raw(Cid cid) {
-    Bytes known = shared.get(cid, lastSeq);
+    Bytes known = prefetched.get(cid);
+    if (known == null) {
+      known = shared.get(cid, lastSeq);
+    }
     if (known != null) {
       return known;
     }

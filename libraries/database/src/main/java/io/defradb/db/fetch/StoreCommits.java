@@ -62,6 +62,11 @@ public final class StoreCommits implements CommitReader {
   }
 
   @Override
+  public void prefetch(long seq) {
+    blocks.prefetch(seq);
+  }
+
+  @Override
   public Optional<LogEntry> entry(Cid cid) {
     byte[] pointer = overlay.getUntracked(ColumnFamilies.CID, BlockLocation.key(cid));
     if (pointer == null) {

@@ -15,7 +15,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -29,14 +31,24 @@ import org.jspecify.annotations.Nullable;
  *   -> heads ({@link HeadList})
  * </pre>
  */
-record DeferredFields(LocalState local) {
+final class DeferredFields {
   private static final int PAGE = 1_000;
+
+  private final LocalState local;
+
+  /** The collections in which this instance has found no chains, and has added none since. */
+  private final Set<Integer> complete = new HashSet<>();
+
+  DeferredFields(LocalState local) {
+    this.local = local;
+  }
 
   /** The heads of the field's chain in one document. */
   record Chain(DocId docId, List<Cid> heads) {}
 
   /** Adds a block of an unknown field. Its parents must have been added before. */
   void note(int collection, String field, DocId docId, Cid cid, Block block) {
+    complete.remove(collection);
     byte[] key = key(collection, field, docId);
     HeadSet heads =
         new HeadSet(HeadList.decode(local.get(Space.LATE_FIELD, key)))
@@ -49,6 +61,7 @@ record DeferredFields(LocalState local) {
    * report a counter, and the highest ones are enough for a register.
    */
   void noteMisfit(int collection, String field, DocId docId, Cid cid, Block block) {
+    complete.remove(collection);
     byte[] key = key(collection, field, docId);
     List<Head> heads = HeadList.decode(local.get(Space.LATE_FIELD, key));
     if (heads.isEmpty() || block.delta() instanceof Delta.Lww) {
@@ -77,9 +90,15 @@ record DeferredFields(LocalState local) {
 
   /** Returns the chains of one document, with two look-ups for each field that has any chains. */
   List<Chain> of(int collection, DocId docId) {
+    if (complete.contains(collection)) {
+      return List.of();
+    }
     List<Chain> chains = new ArrayList<>();
     byte[] prefix = DocumentKey.prefix(collection);
     List<LocalState.Entry> first = local.list(Space.LATE_FIELD, prefix, 1);
+    if (first.isEmpty()) {
+      complete.add(collection);
+    }
     while (!first.isEmpty()) {
       byte[] key = first.get(0).key().clone();
       int fieldEnd = key.length - DocumentKey.UUID_BYTES;

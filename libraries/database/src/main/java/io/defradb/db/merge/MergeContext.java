@@ -70,9 +70,7 @@ record MergeContext(
     Bytes raw = source.requireRaw(signature);
     String known = signers.remove(cid);
     String signer = known == null ? signatures.signer(block, raw) : known;
-    if (!source.isApplied(signature)) {
-      add(signature, raw, blocks);
-    }
+    add(signature, raw, blocks); // it is valid for this block only, so it is new, too
     return signer;
   }
 

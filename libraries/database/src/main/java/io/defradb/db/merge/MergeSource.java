@@ -2,6 +2,7 @@ package io.defradb.db.merge;
 
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
+import io.defradb.dag.BlockCodec;
 import io.defradb.db.Catalog;
 import io.defradb.db.CommitAccess;
 import io.defradb.db.CommitReader;
@@ -20,6 +21,7 @@ import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -45,6 +47,9 @@ final class MergeSource {
 
   private Map<Cid, Bytes> fetched = Map.of();
 
+  /** The document of the current merge, if its collection did not have it before. */
+  private @Nullable DocId newDocument;
+
   MergeSource(
       Overlay overlay,
       Catalog catalog,
@@ -61,9 +66,49 @@ final class MergeSource {
     this.removed = new RemovedCommits(catalog, stored);
   }
 
-  void setFetched(Map<Cid, Bytes> blocks) {
+  /** Begins the merge of a commit, with the blocks that were fetched for it. */
+  void begin(CollectionVersion collection, Cid tip, Map<Cid, Bytes> blocks) {
     fetched = blocks;
     absent.clear();
+    newDocument = null;
+    findAbsent(collection, tip);
+  }
+
+  /**
+   * Finds fetched blocks that the document's record proves to be new: all its commits and field
+   * blocks if the collection lacks the document, and a commit above its heads. This saves their
+   * look-ups by CID, which become slower as the store grows.
+   */
+  private void findAbsent(CollectionVersion collection, Cid tip) {
+    if (!(fetchedDelta(tip) instanceof Delta.Composite delta) || !isKnownAs(collection, delta)) {
+      return;
+    }
+    CommitReader.Tip current = stored.tip(collection, delta.docId()).orElse(null);
+    if (current == null) {
+      newDocument = delta.docId();
+    } else if (delta.priority() > current.height()) {
+      absent.add(tip);
+    }
+  }
+
+  private boolean isKnownAs(CollectionVersion collection, Delta delta) {
+    return catalog
+        .byVersionId(delta.schemaVersionId())
+        .filter(version -> version.collectionId().equals(collection.collectionId()))
+        .isPresent();
+  }
+
+  /** Returns {@code null} if the block was not fetched, or is a signature. */
+  private @Nullable Delta fetchedDelta(Cid cid) {
+    Bytes raw = fetched.get(cid);
+    return raw == null || !BlockCodec.isCommit(raw.unsafeArray())
+        ? null
+        : decoder.decode(cid, raw).delta();
+  }
+
+  private boolean isOfNewDocument(Cid cid) {
+    Delta delta = newDocument == null ? null : fetchedDelta(cid);
+    return delta != null && Objects.equals(CommitAccess.docId(delta), newDocument);
   }
 
   boolean isApplied(Cid cid) {
@@ -73,7 +118,10 @@ final class MergeSource {
     if (absent.contains(cid)) {
       return false;
     }
-    byte[] location = overlay.getUntracked(ColumnFamilies.CID, BlockLocation.key(cid));
+    byte[] location =
+        isOfNewDocument(cid)
+            ? null
+            : overlay.getUntracked(ColumnFamilies.CID, BlockLocation.key(cid));
     if (location == null && fetched.containsKey(cid)) {
       absent.add(cid);
     }

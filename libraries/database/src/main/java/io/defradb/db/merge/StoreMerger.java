@@ -144,7 +144,7 @@ public final class StoreMerger implements BlockMerger {
       Map<Cid, Bytes> fetched,
       int commitsMax,
       BiConsumer<CollectionVersion, Block> check) {
-    source.setFetched(fetched);
+    source.begin(collection, tip, fetched);
     MergePlan plan = MergePlan.of(source, tip);
     MergeOutcome missing = missing(plan, collection, tip);
     if (missing != null) {
@@ -162,7 +162,7 @@ public final class StoreMerger implements BlockMerger {
       Map<Cid, Bytes> fetched,
       int commitsMax,
       CommitAuthorizer authorizer) {
-    source.setFetched(fetched);
+    source.begin(collection, tip, fetched);
     MergePlan plan = MergePlan.of(source, tip);
     MergeOutcome missing = missing(plan, collection, tip);
     if (missing != null) {

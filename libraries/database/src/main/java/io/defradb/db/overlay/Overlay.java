@@ -36,9 +36,7 @@ public final class Overlay implements AutoCloseable {
   private final LongSet reads = new LongSet();
   private final LongSet marks = new LongSet();
   private final List<Runnable> undo = new ArrayList<>();
-  private @Nullable ColumnFamily lastColumn;
-  private byte[] lastKey = new byte[0];
-  private byte @Nullable [] lastValue;
+  private final Map<ColumnFamily, Read> lastReads = new HashMap<>();
   private @Nullable SpilledWrites spilled;
   private Runnable onFull = () -> {};
   private @Nullable Runnable check;
@@ -105,19 +103,21 @@ public final class Overlay implements AutoCloseable {
   }
 
   /**
-   * Reads below the writes in memory. Caches the last result, because a document is usually looked
-   * up again right before it is written.
+   * Reads below the writes in memory. Caches the last result of each column family, because a
+   * document is usually looked up again right before it is written.
    */
-  @SuppressWarnings("ReferenceEquality") // there is one instance per column family
   private byte @Nullable [] below(ColumnFamily columnFamily, byte[] key) {
-    if (columnFamily != lastColumn || !Arrays.equals(key, lastKey)) {
+    Read last = lastReads.get(columnFamily);
+    if (last == null || !Arrays.equals(key, last.key)) {
       Change change = spilled == null ? null : spilled.get(columnFamily, key);
-      lastValue = change == null ? snapshot.get(columnFamily, key) : change.value();
-      lastColumn = columnFamily;
-      lastKey = key;
+      last = new Read(key, change == null ? snapshot.get(columnFamily, key) : change.value());
+      lastReads.put(columnFamily, last);
     }
-    return lastValue;
+    return last.value;
   }
+
+  @SuppressWarnings("ArrayRecordComponent") // it is never compared
+  private record Read(byte[] key, byte @Nullable [] value) {}
 
   public void put(ColumnFamily columnFamily, byte[] key, byte[] value) {
     write(columnFamily, key, value);
@@ -372,7 +372,7 @@ public final class Overlay implements AutoCloseable {
     to.flush();
     writes.clear();
     bytes = 0;
-    lastColumn = null; // the entries below have changed
+    lastReads.clear(); // the entries below have changed
   }
 
   public LongSet reads() {

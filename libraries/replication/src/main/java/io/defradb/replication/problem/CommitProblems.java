@@ -3,6 +3,7 @@ package io.defradb.replication.problem;
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.DagLink;
+import io.defradb.db.BlockMerger;
 import io.defradb.db.CommitReader;
 import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
@@ -26,14 +27,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds out why this node does not show the values of a commit that it has stored. The problems
  * name the nodes by their roles, because both report them.
+ *
+ * @param merger of the transaction; it caches what the commits of a batch have in common
  */
-public record CommitProblems(Transaction transaction, CollectionVersion collection) {
+public record CommitProblems(
+    Transaction transaction, BlockMerger merger, CollectionVersion collection) {
   static final String OTHER_MERGE_TYPE =
       "the field is a counter on one node and not on the other. Give it the same @crdt type on"
           + " both";
 
   /** Number of commits below a pushed one among which the creation of its document is searched. */
   private static final int CREATION_DEPTH = 16;
+
+  public CommitProblems(Transaction transaction, CollectionVersion collection) {
+    this(transaction, transaction.merger(), collection);
+  }
 
   /**
    * Returns the problems of a commit that is applied, or completely stored and waiting for a key.
@@ -42,7 +50,7 @@ public record CommitProblems(Transaction transaction, CollectionVersion collecti
    * @param docId {@code null} for a commit of the collection's own chain
    */
   public List<Problem> of(@Nullable DocId docId, Cid cid) {
-    if (!transaction.merger().isApplied(cid)) {
+    if (!merger.isApplied(cid)) {
       return List.of(missingKey(docId, cid));
     }
     if (transaction.catalog().activeById(collection.collectionId()).isEmpty()) {
@@ -58,7 +66,7 @@ public record CommitProblems(Transaction transaction, CollectionVersion collecti
       return List.of();
     }
     List<Problem> problems = new ArrayList<>();
-    transaction.merger().unshownFields(collection, docId).stream()
+    merger.unshownFields(collection, docId).stream()
         .filter(this::isProblem)
         .forEach(field -> problems.add(of(field)));
     List<Cid> heads =
@@ -78,7 +86,7 @@ public record CommitProblems(Transaction transaction, CollectionVersion collecti
                 link ->
                     pending(link.cid())
                         .map(Block::encryption)
-                        .filter(key -> transaction.merger().key(key) == null)
+                        .filter(key -> merger.key(key) == null)
                         .isPresent())
             .map(DagLink::name)
             .findFirst()
@@ -93,8 +101,7 @@ public record CommitProblems(Transaction transaction, CollectionVersion collecti
   }
 
   private Optional<Block> pending(Cid cid) {
-    return Optional.ofNullable(transaction.commits().raw(cid))
-        .map(raw -> transaction.merger().decode(cid, raw));
+    return Optional.ofNullable(transaction.commits().raw(cid)).map(raw -> merger.decode(cid, raw));
   }
 
   /**

@@ -84,11 +84,13 @@ final class ListedCollection {
   }
 
   /** Adds the document of a log entry in its current state. */
-  void addChanged(LogEntry entry, PageBudget budget) {
+  void addChanged(LogEntry entry, OwnCommits omitted, PageBudget budget) {
     DocId docId = entry.docId();
     if (docId == null) {
       addOwnChain(budget);
-    } else if (!matching.containsKey(docId) && isVisible.test(docId)) {
+    } else if (!matching.containsKey(docId)
+        && !omitted.contains(entry, collection, transaction)
+        && isVisible.test(docId)) {
       if (matches(docId)) {
         add(matching, docId, heads(docId), budget);
       } else if (concernsFormerMatch(entry) && entry.seq() <= scope.lastSharedSeq(docId)) {

@@ -19,15 +19,21 @@ final class PagePlan {
   private final Transaction transaction;
   private final PageSelection selection;
   private final Map<String, Progress> progress;
+  private final OwnCommits omitted;
   private final PageBudget budget = new PageBudget();
   private Duration pause = Duration.ZERO;
   private boolean isMoreReady;
 
   /** Creates a plan that advances {@code progress}, whose keys are the IDs of the collections. */
-  PagePlan(Transaction transaction, PageSelection selection, Map<String, Progress> progress) {
+  PagePlan(
+      Transaction transaction,
+      PageSelection selection,
+      Map<String, Progress> progress,
+      OwnCommits omitted) {
     this.transaction = transaction;
     this.selection = selection;
     this.progress = progress;
+    this.omitted = omitted;
   }
 
   /**
@@ -87,7 +93,7 @@ final class PagePlan {
           if (!budget.hasHeads()) {
             break;
           }
-          list.addChanged(entry, budget);
+          list.addChanged(entry, omitted, budget);
         }
         seq = entry.seq();
       }

@@ -52,7 +52,11 @@ public record PageReader(
   }
 
   Paced changes(
-      PeerId peer, Principal principal, List<PullRequest.Selection> selections, Bytes after) {
+      PeerId peer,
+      Principal principal,
+      List<PullRequest.Selection> selections,
+      Bytes after,
+      OwnCommits omitted) {
     try (Transaction transaction = database.begin(true)) {
       var selection = new PageSelection(this, transaction, peer, principal, selections);
       LogReader log = transaction.log();
@@ -72,7 +76,7 @@ public record PageReader(
           position.progress(ids.size(), LogPosition.seq(position.log(), log));
       Map<String, PullPosition.Progress> progress = new LinkedHashMap<>();
       ids.forEach(id -> progress.put(id, before.get(progress.size())));
-      var plan = new PagePlan(transaction, selection, progress);
+      var plan = new PagePlan(transaction, selection, progress, omitted);
       for (FlowGroup group : pacer.groups(peer, ids, transaction.catalog(), after.hashCode())) {
         pacer.selected(peer, group, plan.add(group));
       }

@@ -43,10 +43,10 @@ final class Poll {
    * @param seq the last entry that was examined
    * @param generation the catalog generation for which this holds
    * @param filters the filters that a document must all match, by the ID of each listed collection
-   * @param omitted the origin of the commits that are not listed; {@code null} = none
+   * @param omitted the commits that are not listed
    */
   record Interest(
-      long seq, long generation, Map<String, List<String>> filters, @Nullable Origin omitted) {}
+      long seq, long generation, Map<String, List<String>> filters, OwnCommits omitted) {}
 
   Poll(PageReader reader, Connection connection, Principal principal, PullRequest.Changes request) {
     this.reader = reader;
@@ -72,7 +72,9 @@ final class Poll {
         position = new PullPosition(last.selection(), log, last.collection(), last.next()).encode();
       }
     }
-    PageReader.Paced paced = reader.changes(peer(), principal, request.selections(), position);
+    var omitted = new OwnCommits(request.omitsOwn() ? client : null);
+    PageReader.Paced paced =
+        reader.changes(peer(), principal, request.selections(), position, omitted);
     PullPage page = paced.page();
     position = page.position();
     List<Boolean> acceptedNow = page.parts().stream().map(PullPage.Part::isAccepted).toList();
@@ -85,7 +87,7 @@ final class Poll {
         return new Result(page, null, paced.pause());
       }
       long seq = LogPosition.seq(decoded().log(), transaction.log());
-      Origin omitted = request.omitsOwn() ? client : null;
+
       return new Result(
           page, new Interest(seq, generation, filters(page, transaction), omitted), Duration.ZERO);
     }

@@ -96,7 +96,8 @@ final class WaitScan {
       Map.Entry<List<String>, List<LogWait>> next = all.next();
       if (isConcerned.test(next.getKey())) {
         for (LogWait wait : next.getValue()) {
-          if (wait.seq < entry.seq() && !isOmitted(wait, entry, collection, transaction)) {
+          if (wait.seq < entry.seq()
+              && !wait.interest.omitted().contains(entry, collection, transaction)) {
             wait.result.complete(entry.seq() - 1);
           }
         }
@@ -143,19 +144,5 @@ final class WaitScan {
     return compiled.computeIfAbsent(
         new Filter(transaction.catalog().generation(), collection.collectionId(), json),
         any -> reader.compiler().compile(collection, json, transaction.catalog()));
-  }
-
-  /** Returns whether the client has sent the commit, and the document has no concurrent one. */
-  private static boolean isOmitted(
-      LogWait wait, LogEntry entry, CollectionVersion collection, Transaction transaction) {
-    DocId docId = entry.docId();
-    return entry.origin().equals(wait.interest.omitted())
-        && entry.kind() == LogEntry.Kind.DOCUMENT
-        && docId != null
-        && transaction
-            .commits()
-            .tip(collection, docId)
-            .filter(tip -> tip.heads().size() == 1)
-            .isPresent();
   }
 }

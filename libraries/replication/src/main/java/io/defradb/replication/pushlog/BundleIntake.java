@@ -1,6 +1,7 @@
 package io.defradb.replication.pushlog;
 
 import io.defradb.acp.Principal;
+import io.defradb.db.BlockMerger;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
 import io.defradb.db.merge.MergeRequest;
@@ -51,13 +52,14 @@ public final class BundleIntake {
     List<Receipt> receipts = new ArrayList<>();
     List<Cid> stored = new ArrayList<>();
     try (Transaction transaction = services.fetching().database().begin(true)) {
+      BlockMerger merger = transaction.merger();
       for (int i = 0; i < requests.size(); i++) {
         MergeRequest request = requests.get(i);
         MergeOutcome outcome = outcomes.get(i).orElse(null);
         if (outcome instanceof MergeOutcome.MissingKeys
             || (outcome instanceof MergeOutcome.Applied applied && applied.isComplete())) {
           stored.addAll(request.fetched().keySet());
-          receipts.add(stored(transaction, from, request, outcome));
+          receipts.add(stored(transaction, merger, from, request, outcome));
         } else {
           boolean isIncomplete = outcome instanceof MergeOutcome.MissingBlocks;
           receipts.add(isIncomplete ? Receipt.INCOMPLETE : Receipt.DECLINED);
@@ -69,11 +71,15 @@ public final class BundleIntake {
   }
 
   private Receipt stored(
-      Transaction transaction, PeerId from, MergeRequest request, MergeOutcome outcome) {
+      Transaction transaction,
+      BlockMerger merger,
+      PeerId from,
+      MergeRequest request,
+      MergeOutcome outcome) {
     var commit =
         new ReportedCommit(
             request.collectionId(), request.docId(), request.cid(), from, request.assumedAuthor());
-    List<Problem> found = services.problems().find(transaction, commit, outcome);
+    List<Problem> found = services.problems().find(transaction, merger, commit, outcome);
     if (outcome instanceof MergeOutcome.MissingKeys missing) {
       services
           .encrypted()

@@ -1,5 +1,6 @@
 package io.defradb.replication.pushlog;
 
+import io.defradb.db.BlockMerger;
 import io.defradb.db.Database;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
@@ -33,14 +34,17 @@ final class ReceivedProblems {
   /** Returns the problems of a commit that is applied or waits for a key. Reads the store. */
   List<Problem> find(ReportedCommit commit, MergeOutcome outcome) {
     try (Transaction transaction = database.begin(true)) {
-      return find(transaction, commit, outcome);
+      return find(transaction, transaction.merger(), commit, outcome);
     }
   }
 
-  List<Problem> find(Transaction transaction, ReportedCommit commit, MergeOutcome outcome) {
+  List<Problem> find(
+      Transaction transaction, BlockMerger merger, ReportedCommit commit, MergeOutcome outcome) {
     var problems =
         new CommitProblems(
-            transaction, MergeQueue.collection(transaction.catalog(), commit.collectionId()));
+            transaction,
+            merger,
+            MergeQueue.collection(transaction.catalog(), commit.collectionId()));
     List<Problem> found = new ArrayList<>(problems.of(commit.docId(), commit.cid()));
     if (outcome instanceof MergeOutcome.Applied applied) {
       applied.violations().forEach(violation -> found.add(problems.of(commit.docId(), violation)));

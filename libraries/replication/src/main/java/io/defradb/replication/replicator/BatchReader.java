@@ -25,6 +25,7 @@ import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -209,6 +210,7 @@ final class BatchReader {
               document(
                   docId,
                   transaction,
+                  any -> false,
                   (all, shared) -> shared.stream().filter(head -> !known.contains(head)).toList(),
                   below -> !known.contains(below)));
         } else {
@@ -310,6 +312,10 @@ final class BatchReader {
     var selection = new DocumentSelection(transaction, peer, state, recipient, matcher);
     List<PushItem> items = new ArrayList<>();
     boolean takesBatches = entry != null && target.takesBatches(peer);
+    Map<String, Boolean> unchecked = new HashMap<>();
+    Predicate<String> isUnchecked =
+        collectionId ->
+            unchecked.computeIfAbsent(collectionId, id -> recipient.mayReadAll(transaction, id));
     documents.forEach(
         (docId, changed) -> {
           boolean isReceived = received.remove(docId);
@@ -317,10 +323,12 @@ final class BatchReader {
           if (selection.selects(docId, isReceived ? Occasion.RECEIVED : Occasion.CHANGED)) {
             // A document that leaves its filter has no later push.
             boolean isStepwise = takesBatches && selection.leaving().size() == leaving;
+            transaction.commits().prefetch(changed.lastSeq());
             items.add(
                 document(
                     docId,
                     transaction,
+                    isUnchecked,
                     (all, shared) ->
                         isStepwise && shared.equals(all)
                             ? changed.headsAtEnd(all, end, transaction.commits())
@@ -381,33 +389,39 @@ final class BatchReader {
     return last != null && (docId == null || docId.text().compareTo(last) > 0);
   }
 
-  /** Reads a document. {@code choice} maps all its heads and the shared ones to those to push. */
+  /**
+   * Reads a document.
+   *
+   * @param isUnchecked tests whether the peer may read all documents of a collection
+   * @param choice maps all heads and the shared heads to the heads to push
+   */
   private PushItem document(
       DocId docId,
       Transaction transaction,
+      Predicate<String> isUnchecked,
       BinaryOperator<List<Cid>> choice,
       Predicate<Cid> isLacking) {
-    return transaction
-        .commits()
-        .heads(docId)
-        .filter(heads -> recipient.mayRead(transaction, heads.collectionId(), docId))
-        .map(
-            heads ->
-                document(
-                    docId,
-                    heads.collectionId(),
-                    choice.apply(
-                        heads.composite(),
-                        recipient.sharedHeads(
-                            transaction, heads.collectionId(), docId, heads.composite())),
-                    transaction.commits(),
-                    isLacking))
-        .orElseGet(() -> new PushItem(docId.text(), List.of()));
+    CommitReader.DocumentHeads heads = transaction.commits().heads(docId).orElse(null);
+    if (heads == null) {
+      return new PushItem(docId.text(), List.of());
+    }
+    String id = heads.collectionId();
+    List<Cid> shared = heads.composite();
+    if (!isUnchecked.test(id)) {
+      if (!recipient.mayRead(transaction, id, docId)) {
+        return new PushItem(docId.text(), List.of());
+      }
+      shared = recipient.sharedHeads(transaction, id, docId, shared);
+    }
+    return document(
+        docId, id, choice.apply(heads.composite(), shared), transaction.commits(), isLacking);
   }
 
   private PushItem document(DocId docId, CollectionVersion collection, Transaction transaction) {
     CommitReader commits = transaction.commits();
-    List<Cid> heads = commits.tip(collection, docId).map(CommitReader.Tip::heads).orElse(List.of());
+    Optional<CommitReader.Tip> tip = commits.tip(collection, docId);
+    tip.ifPresent(found -> commits.prefetch(found.seq()));
+    List<Cid> heads = tip.map(CommitReader.Tip::heads).orElse(List.of());
     return document(
         docId,
         collection.collectionId(),

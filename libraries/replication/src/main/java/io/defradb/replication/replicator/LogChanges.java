@@ -17,12 +17,20 @@ final class LogChanges {
   private final Set<Cid> commits = new LinkedHashSet<>();
   private final Set<Cid> parents = new HashSet<>();
 
+  private long lastSeq;
+
   void add(LogEntry entry) {
     Cid cid = entry.cid();
     if (cid != null) {
       commits.add(cid);
+      lastSeq = entry.seq();
       parents.addAll(entry.heads());
     }
+  }
+
+  /** Returns the sequence number of the newest commit; 0 = none. */
+  long lastSeq() {
+    return lastSeq;
   }
 
   boolean contains(Cid cid) {
@@ -33,14 +41,14 @@ final class LogChanges {
    * Replaces the heads that come later in the log by the newest commits of this part. A backlog
    * then sends each commit once, after its parents, and the peer fetches nothing.
    *
-   * @param lastSeq the end of this part
+   * @param endSeq the end of this part
    */
-  List<Cid> headsAtEnd(List<Cid> current, long lastSeq, CommitReader reader) {
+  List<Cid> headsAtEnd(List<Cid> current, long endSeq, CommitReader reader) {
     if (commits.isEmpty() || commits.size() > STEPWISE_MAX || commits.containsAll(current)) {
       return current;
     }
     Set<Cid> heads = new LinkedHashSet<>(current);
-    if (!heads.removeIf(head -> reader.entry(head).filter(it -> it.seq() > lastSeq).isPresent())) {
+    if (!heads.removeIf(head -> reader.entry(head).filter(it -> it.seq() > endSeq).isPresent())) {
       return current;
     }
     commits.stream().filter(cid -> !parents.contains(cid)).forEach(heads::add);

@@ -140,6 +140,14 @@ final class PushAuthorizer {
         && isPermitted(transaction, collectionId, docId);
   }
 
+  /**
+   * Returns whether the peer receives every document of a collection, so that none needs a check.
+   */
+  boolean mayReadAll(Transaction transaction, String collectionId) {
+    return (!known.hasPolicies || scopes.sharesRights(peer))
+        && scope(transaction, collectionId).isWhole();
+  }
+
   /** Returns the commits to push instead of a document's heads, if it has left the peer's scope. */
   List<Cid> sharedHeads(
       Transaction transaction, String collectionId, DocId docId, List<Cid> heads) {
