@@ -151,11 +151,11 @@ function compare(a, b) {
 }
 
 function matches(member, words) {
-  const all = [member.name, member.peerId, member.role, member.group, member.hub, member.state, labels(member), member.report?.version, ...problems(member)].join(' ').toLowerCase();
+  const all = [member.name, member.peerId, member.role, member.group, member.hub, member.state, labels(member), member.report?.version, ...problems(member), ...notes(member)].join(' ').toLowerCase();
   return words.every((word) => all.includes(word));
 }
 
-/** Returns the row of a member, followed by a row for each of its problems. */
+/** Returns the row of a member, followed by a row for each of its problems and notes. */
 function rowsOf(member, fleet) {
   const cells = COLUMNS.map(({ value, cell = text, isNumber }) => {
     const known = value(member, fleet) ?? null;
@@ -165,11 +165,16 @@ function rowsOf(member, fleet) {
   return [
     element('tr', { class: 'member' }, ...cells),
     ...problems(member).map((problem) => element('tr', {}, element('td', { class: 'problem', colspan: COLUMNS.length }, text(problem)))),
+    ...notes(member).map((note) => element('tr', {}, element('td', { class: 'note faint', colspan: COLUMNS.length }, text(note)))),
   ];
 }
 
 function problems({ report }) {
   return [...(report?.descriptionError ? [`Cannot apply the description: ${report.descriptionError}`] : []), ...(report?.problems ?? [])];
+}
+
+function notes({ report }) {
+  return report?.notes ?? [];
 }
 
 function labels(member) {

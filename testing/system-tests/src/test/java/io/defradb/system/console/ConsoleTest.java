@@ -53,7 +53,8 @@ class ConsoleTest {
             version: '0.2.0', description: state === 'failing' ? 6 : 7,
             descriptionError: state === 'failing' ? arguments[0] : '',
             backlog: state === 'lagging' ? n * 3 : 0, backlogAgeSeconds: n, freeDiskBytes: n * 37e6,
-            rejectedCommits: 0, sentBytes: n * 91e3, receivedBytes: n * 7e3, problems: []}};
+            rejectedCommits: 0, sentBytes: n * 91e3, receivedBytes: n * 7e3, problems: [],
+            notes: n === 500 ? ['The documents of Reading have new DocIDs.'] : []}};
       });
       const fleet = {name: 'farm', self: 'hub-a', description: 7, rejectedConnections: 2, time, members};
       window.there = fetch;
@@ -211,6 +212,7 @@ class ConsoleTest {
       assertThat(texts("button.count")).contains("1,000 members", "1 failing", "3 silent");
       assertThat(firstMember()).isEqualTo("pump-500");
       assertThat(see("td.problem").getText()).endsWith(HOSTILE);
+      assertThat(browser.findElement(By.cssSelector("td.note")).getText()).endsWith("new DocIDs.");
       assertThat(browser.findElements(By.cssSelector("main img"))).isEmpty();
       picture("fleet");
       setColorScheme("dark");
