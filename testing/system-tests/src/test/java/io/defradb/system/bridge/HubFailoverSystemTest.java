@@ -13,12 +13,17 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Both connectors on two hubs, of which one is killed or frozen. */
+/** Both connectors on the two hubs of a fleet, of which one is killed or frozen. */
 @Tag("slow")
 class HubFailoverSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
-  private static final String SDL =
-      "type Visit { id: String name: String visits: Int @crdt(type: pncounter) }";
+  private static final String YAML =
+      """
+      name: visits
+      hubs: [{name: a}, {name: b, group: %s}]
+      groups: {%s}
+      schema: "type Visit { id: String name: String visits: Int @crdt(type: pncounter) }"
+      """;
   private static final int KEYS = 10;
 
   private final Map<String, String> names = new TreeMap<>();
@@ -29,10 +34,9 @@ class HubFailoverSystemTest {
       throws Exception {
     TestCluster cluster = TestCluster.open();
     try (OwnNode a = OwnNode.start(cluster);
-        OwnNode b = OwnNode.start(cluster);
+        OwnNode b = OwnNode.start(cluster, "--join", createFleet(a));
         Topic input = Topic.create(cluster, TestCluster.fresh("visits"), 2)) {
-      a.client.addSchema(SDL);
-      b.client.addSchema(SDL);
+
       Map<String, String> hubs =
           Map.of("defradb.url", a.url + "," + b.url, "defradb.request.timeout.ms", "4000");
       a.replicateTo(b, "Visit");
@@ -40,7 +44,12 @@ class HubFailoverSystemTest {
           .hasMessageContaining(b.url + " does not replicate Visit to " + a.url);
       assertThatThrownBy(() -> cluster.addSink(input.name(), "Visit", hubs))
           .hasMessageContaining(b.url + " does not replicate Visit to " + a.url);
-      b.replicateTo(a, "Visit");
+      a.client.call(
+          "DELETE",
+          "/p2p/replicators",
+          ("{\"Info\":" + b.client.call("GET", "/p2p/info", null) + "}")
+              .getBytes(StandardCharsets.UTF_8));
+      post(a, "/fleet/apply", YAML.formatted("default", ""));
 
       // Both connectors begin with one node, and get the second hub later.
       String sink =
@@ -60,16 +69,13 @@ class HubFailoverSystemTest {
         awaitInStep(a, b, sink);
 
         // A acknowledges records that B does not get, and is killed while the source is stopped.
-        a.client.call(
-            "DELETE",
-            "/p2p/replicators",
-            ("{\"Info\":" + b.client.call("GET", "/p2p/info", null) + "}")
-                .getBytes(StandardCharsets.UTF_8));
+        b.kill();
         write(input, "only on A", 30);
         awaitEqual(a, events);
-        assertThat(documents(b)).isNotEqualTo(expected());
+
         cluster.connect.call("PUT", "/connectors/" + source + "/stop", "");
         a.kill();
+        b.startAgain();
         cluster.connect.call("PUT", "/connectors/" + source + "/resume", "");
         await()
             .atMost(PATIENCE)
@@ -78,7 +84,6 @@ class HubFailoverSystemTest {
         awaitEqual(b, events);
 
         a.startAgain();
-        a.replicateTo(b, "Visit");
         awaitInStep(a, b, sink);
         assertThat(documents(b)).isEqualTo(expected());
 
@@ -105,6 +110,16 @@ class HubFailoverSystemTest {
             .doesNotHaveDuplicates();
       }
     }
+  }
+
+  /** Creates a fleet whose hubs are in different groups, and returns the second hub's token. */
+  private static String createFleet(OwnNode hub) throws InterruptedException {
+    post(hub, "/fleet/apply", YAML.formatted("south", "south: {site: south}"));
+    return post(hub, "/fleet/invite", "{\"name\":\"b\",\"role\":\"hub\"}").path("token").asText();
+  }
+
+  private static JsonNode post(OwnNode hub, String path, String body) throws InterruptedException {
+    return hub.client.call("POST", path, body.getBytes(StandardCharsets.UTF_8));
   }
 
   private void write(Topic topic, String name, int records) {
