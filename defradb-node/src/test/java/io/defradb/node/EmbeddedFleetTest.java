@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.acp.Principal;
 import io.defradb.client.DefraClient;
+import io.defradb.crypto.KeyType;
 import io.defradb.embedded.EmbeddedDatabase;
 import io.defradb.embedded.sync.Sync;
 import io.defradb.embedded.sync.SyncProblem;
@@ -53,8 +55,8 @@ class EmbeddedFleetTest {
           name: diaries
           resources:
             diary:
-              permissions: {read: {expr: owner}, update: {expr: owner}, delete: {expr: owner}}
-              relations: {owner: {types: [actor]}}
+              permissions: {read: {expr: owner + reader}, update: {expr: owner}, delete: {expr: owner}}
+              relations: {owner: {types: [actor]}, reader: {types: [actor]}}
       flows:
         - {collection: Task, direction: both, filter: "site = ${label.site}"}
         - {collection: Diary, direction: both}
@@ -293,5 +295,26 @@ class EmbeddedFleetTest {
     }
     reopen();
     assertThat(device.collection(Diary.class).list()).containsExactly(new Diary("secret"));
+  }
+
+  @Test
+  void givenGrantsAndRevocationsAtTheHub_whenTheSyncIsAwaited_thenEachIsInEffect()
+      throws Exception {
+    Person ann = Person.make(KeyType.SECP256K1);
+    String created = ann.graphql(hub(), "mutation{create_Diary(input:{text:'secret'}){_docID}}");
+    String grant =
+        "{'CollectionName':'Diary','DocID':'%s','Relation':'reader','TargetActor':'*'}"
+            .formatted(new ObjectMapper().readTree(created).findValue("_docID").asText())
+            .replace('\'', '"');
+    try (Sync sync = device.sync().join(token("pump")).start()) {
+      for (int i = 0; i < 20; i++) {
+        boolean isGranted = i % 2 == 0;
+        ann.sendRequest(
+            hub(), isGranted ? "POST" : "DELETE", "/api/v0/acp/document/relationship", grant);
+        sync.awaitSynced(PATIENCE);
+        assertThat(device.execute("{ Diary { text } }").json().contains("secret"))
+            .isEqualTo(isGranted);
+      }
+    }
   }
 }

@@ -11,6 +11,7 @@ import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.document.DocId;
 import io.defradb.identity.Identity;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
+import io.defradb.multiformats.Cid;
 import io.defradb.node.SimulatedNode.Proof;
 import io.defradb.replication.PeerStatus;
 import io.defradb.replication.ReplicatorTarget;
@@ -172,5 +173,27 @@ class PeerRightsTest {
     assertThat(network.schedule().runUntil(() -> text(pair.home).equals("peer"), LIMIT)).isTrue();
     network.schedule().runFor(LIMIT);
     assertThat(pair.peer.replication().status().get(0).refusedDocuments()).isZero();
+  }
+
+  @Test
+  void givenARejectedChange_whenThePeerGetsItByAnotherRoute_thenItLeavesTheStatus() {
+    PeerPair pair = pair(PeerRole.STRANGER, false);
+    pair.copyToPeer();
+    pair.peer.replica().update("Note", pair.docId, text("peer"));
+    pair.peer.replication().setReplicator(pair.home.asTarget(false));
+    network.schedule().runFor(LIMIT);
+    pair.peer.stop();
+    pair.peer.start();
+    pair.connect();
+    assertThat(pair.peer.replication().status().get(0).refusedDocuments()).isEqualTo(1);
+
+    Cid tip = PeerPair.tip(pair.peer);
+    pair.home.replica().merge("Note", tip, pair.peer.replica().below(tip));
+    network.schedule().runFor(LIMIT);
+
+    PeerStatus status = pair.peer.replication().status().get(0);
+    assertThat(status.refusedDocuments()).isZero();
+    assertThat(status.problems()).isEmpty();
+    assertThat(pair.peer.isCaughtUp()).isTrue();
   }
 }

@@ -51,6 +51,9 @@ public interface BlockMerger {
    */
   void guard(CommitGate gate);
 
+  /** Makes further merges of this transaction throw for a commit outside its author's filter. */
+  void restrict(WriteFilters filters);
+
   /** Deletes a pending block. Applied blocks are not deleted. */
   void drop(Cid cid);
 

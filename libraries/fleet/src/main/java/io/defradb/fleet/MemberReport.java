@@ -16,7 +16,8 @@ import java.util.List;
  *     that the member has rejected, since its start
  * @param sentBytes the bytes sent to peers since the member's start
  * @param problems the current problems of replication, a sentence each
- * @param notes what applying the description has done to existing data, a sentence each
+ * @param notes what applying the description has done to existing data, and the last commits of
+ *     others that were outside their filters, a sentence each
  */
 public record MemberReport(
     String version,

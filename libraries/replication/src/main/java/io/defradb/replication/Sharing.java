@@ -66,6 +66,21 @@ public interface Sharing {
     return true;
   }
 
+  /** Returns whether the commits that a peer delivers are subject to {@link #writtenFilter}. */
+  default boolean filtersWrites(PeerId peer) {
+    return false;
+  }
+
+  /**
+   * Returns the filter of the documents that the author of a commit may write; empty for none.
+   *
+   * @param peer the node that has delivered the commit, or this node for its own commits
+   * @param signer the DID of the verified signature; empty if the commit is not signed
+   */
+  default Optional<String> writtenFilter(PeerId peer, CollectionVersion collection, String signer) {
+    return Optional.of(UNFILTERED);
+  }
+
   /**
    * Returns whether the owners and relationships of protected documents are exchanged with a peer.
    * Such a peer enforces the policies itself, so it receives the protected documents that match

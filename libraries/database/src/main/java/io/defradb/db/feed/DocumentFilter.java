@@ -35,7 +35,8 @@ public interface DocumentFilter {
    * @param predicate of values by name, null for an unset field
    */
   record Test(Map<String, FieldKind> kinds, Predicate<Function<String, Value>> predicate) {
-    boolean matches(SortedMap<String, Bytes> image) {
+    /** Tests a document, given its CBOR values by field name. */
+    public boolean matches(SortedMap<String, Bytes> image) {
       return predicate.test(
           name -> {
             Bytes cbor = image.get(name);

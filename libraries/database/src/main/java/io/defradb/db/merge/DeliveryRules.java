@@ -1,6 +1,10 @@
 package io.defradb.db.merge;
 
+import io.defradb.db.Catalog;
+import io.defradb.db.WriteFilter;
+import io.defradb.db.log.Origin;
 import io.defradb.schema.CollectionVersion;
+import java.util.Optional;
 
 /**
  * Decides from which peers commits are accepted, in addition to the policies of documents. The
@@ -27,5 +31,21 @@ public interface DeliveryRules {
    */
   default boolean admitsSigner(String peerId, CollectionVersion collection, String signer) {
     return true;
+  }
+
+  /** Returns whether the commits that a peer delivers are subject to {@link #writeFilter}. */
+  default boolean filtersWrites(String peerId) {
+    return false;
+  }
+
+  /**
+   * Returns the filter of a commit's author; empty if the author may write every document.
+   *
+   * @param origin how the commit has reached this node
+   * @param signer the DID of the verified signature; empty if the commit is not signed
+   */
+  default Optional<WriteFilter> writeFilter(
+      Origin origin, CollectionVersion collection, String signer, Catalog catalog) {
+    return Optional.empty();
   }
 }

@@ -291,7 +291,7 @@ public final class MergeQueue {
     BlockMerger merger = transaction.merger();
     CollectionVersion collection = collection(transaction.catalog(), request.collectionId());
     check.requireReceived(request.peerId(), collection);
-    check.guard(merger, request.peerId());
+    check.guard(merger, request, transaction.catalog());
     return rights == null
         ? merger.merge(collection, tip, request.fetched(), COMMITS_PER_TRANSACTION)
         : merger.merge(collection, tip, request.fetched(), COMMITS_PER_TRANSACTION, rights);

@@ -13,12 +13,14 @@ import io.defradb.db.CommitReader;
 import io.defradb.db.LocalState;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.UnshownField;
+import io.defradb.db.WriteFilters;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.CollectionApplier;
 import io.defradb.db.apply.Commit;
 import io.defradb.db.identity.Generations;
 import io.defradb.db.keys.BlockLocation;
 import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.DocumentRecord;
 import io.defradb.db.log.LogEntry;
 import io.defradb.document.DocId;
@@ -57,6 +59,7 @@ public final class StoreMerger implements BlockMerger {
   private final MergeContext context;
   private final CommitDecoder decoder;
   private @Nullable CommitGate gate;
+  private @Nullable WriteFilters filters;
 
   /** A commit to apply, with its collection. */
   private record Step(Cid cid, Block block, CollectionVersion collection) {}
@@ -114,6 +117,11 @@ public final class StoreMerger implements BlockMerger {
   @Override
   public void guard(CommitGate gate) {
     this.gate = gate;
+  }
+
+  @Override
+  public void restrict(WriteFilters filters) {
+    this.filters = filters;
   }
 
   @Override
@@ -205,6 +213,31 @@ public final class StoreMerger implements BlockMerger {
     }
   }
 
+  private void passFilters(WriteFilters limits, List<Step> steps) {
+    boolean isFiltered = false;
+    for (Step step : steps) {
+      isFiltered |=
+          limits.of(step.collection(), null, context.signer(step.cid(), step.block())).isPresent();
+    }
+    if (!isFiltered) {
+      return;
+    }
+    Map<DocId, List<Step>> documents = new LinkedHashMap<>();
+    for (Step step : steps) {
+      if (step.block().delta() instanceof Delta.Composite delta) {
+        documents.computeIfAbsent(delta.docId(), docId -> new ArrayList<>()).add(step);
+      }
+    }
+    documents.forEach(
+        (docId, own) -> {
+          CollectionVersion collection = own.get(0).collection();
+          byte[] key = DocumentKey.of(target.catalog().shortId(collection.collectionId()), docId);
+          byte[] record = key == null ? null : target.overlay().get(ColumnFamilies.STATE, key);
+          List<Cid> commits = own.stream().map(Step::cid).toList();
+          new WriteFilterCheck(context, limits, collection, docId, record, commits).run();
+        });
+  }
+
   private MergeOutcome apply(MergePlan plan, List<Step> steps, int commitsMax) {
     List<DefraException> violations = apply(steps);
     return new MergeOutcome.Applied(
@@ -241,6 +274,9 @@ public final class StoreMerger implements BlockMerger {
       if (step.block().delta() instanceof Delta.Composite delta) {
         last.put(delta.docId(), step.cid());
       }
+    }
+    if (filters != null) {
+      passFilters(filters, steps);
     }
     Map<DocId, MergedDocument> documents = new LinkedHashMap<>();
     for (Step step : steps) {

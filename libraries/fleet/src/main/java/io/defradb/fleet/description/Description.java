@@ -153,6 +153,30 @@ public final class Description {
         downPacing);
   }
 
+  /** Returns whether any flow has a filter. */
+  public boolean hasFilters() {
+    return layout.flows().stream().anyMatch(flow -> !flow.filter().equals(FilterTemplate.ALL));
+  }
+
+  /**
+   * Returns the filter of the documents that a member may write; empty for none. Its flows up
+   * decide, or else its flows down. Without any flow, the right to write covers the collection.
+   */
+  public Optional<String> writable(
+      String role, String memberName, Map<String, String> labels, String collectionName) {
+    Access access = access(role, memberName, labels, collectionName);
+    List<Flow> own = flows(role, collectionName);
+    if (!access.mayWrite()) {
+      return Optional.empty();
+    }
+    if (own.isEmpty()) {
+      return ALL;
+    }
+    return own.stream().anyMatch(flow -> flow.kind() == Flow.Kind.UP)
+        ? access.up()
+        : access.readable();
+  }
+
   /** Returns whether members with a role subscribe to the documents that they read or write. */
   public boolean subscribesUsed(String role, String collectionName) {
     return flows(role, collectionName).stream().anyMatch(it -> it.kind() == Flow.Kind.USED);

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One call of {@code awaitSynced}. It waits for the hub's description, then for the pushes, and
- * then for a round of pulls. It starts again on a new connection. Not thread-safe.
+ * then for a round of pulls and the rights of protected documents. It starts again on a new
+ * connection. Not thread-safe.
  */
 final class HubWait {
   private final Flows flows;
@@ -17,6 +18,7 @@ final class HubWait {
   private final long lastSeq;
   private @Nullable Connection connection;
   private BooleanSupplier hasRecords = () -> false;
+  private @Nullable BooleanSupplier hasRights;
 
   /** The requested round of pulls; 0 = none yet. */
   private long round;
@@ -38,6 +40,7 @@ final class HubWait {
       connection = link.connection();
       hasRecords = progress.refreshRecords(connection);
       round = 0;
+      hasRights = null;
     }
     if (!hasRecords.getAsBoolean()
         || !progress.isDescribed()
@@ -47,6 +50,9 @@ final class HubWait {
     if (round == 0) {
       round = flows.requestRound();
     }
-    return link.completedRound() >= round;
+    if (hasRights == null) {
+      hasRights = flows.requestRights(link.connection().remotePeer()).orElse(null);
+    }
+    return link.completedRound() >= round && hasRights != null && hasRights.getAsBoolean();
   }
 }

@@ -11,6 +11,7 @@ import io.defradb.replication.follow.PeerProblems;
 import io.defradb.replication.follow.SerialTasks;
 import io.defradb.replication.replicator.Backlog;
 import io.defradb.replication.replicator.PushProgress;
+import io.defradb.replication.rights.RightsExchange;
 import io.defradb.replication.service.LinkServices;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 /**
  * Keeps a member in sync with its hubs, as a plan describes. It has no thread of its own: all steps
@@ -93,6 +95,21 @@ public final class Flows implements AutoCloseable {
     long requested = round.incrementAndGet();
     context.tasks().execute(() -> sessions().forEach(HubSession::pull));
     return requested;
+  }
+
+  /** Requests a hub's rights of protected documents, see {@link RightsExchange#refresh}. */
+  public Optional<BooleanSupplier> requestRights(PeerId hub) {
+    return services.rights().refresh(hub);
+  }
+
+  /**
+   * Returns a sentence for each collection with local changes that a new plan no longer sends. Call
+   * it before {@link #update}. Reads the store.
+   */
+  public List<String> describeWithheld(FlowPlan next) {
+    return next.linksAll()
+        ? List.of()
+        : new WithheldChanges(services, context.pushes().records).describe(next);
   }
 
   private void apply(FlowPlan next) {
@@ -196,7 +213,7 @@ public final class Flows implements AutoCloseable {
     long rejected =
         services.replicators().status().stream()
             .filter(peer -> now.connected().contains(PeerId.parse(peer.peerId())))
-            .mapToLong(PeerStatus::refusedDocuments)
+            .mapToLong(Flows::countRejected)
             .sum();
     Instant oldest = backlog.oldest();
     Duration age =
@@ -209,6 +226,15 @@ public final class Flows implements AutoCloseable {
         rejected,
         problems,
         warnings);
+  }
+
+  /** Counts the rejected documents. Of those that are retried, only the listed ones are known. */
+  private static long countRejected(PeerStatus hub) {
+    return Math.max(
+        hub.refusedDocuments(),
+        hub.problems().stream()
+            .filter(problem -> problem.cause() == Problem.Cause.NOT_AUTHORIZED)
+            .count());
   }
 
   /** Returns the backlog of the hub that has acknowledged most. */

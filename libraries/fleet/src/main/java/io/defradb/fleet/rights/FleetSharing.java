@@ -153,6 +153,31 @@ public final class FleetSharing implements Sharing {
   }
 
   @Override
+  public boolean filtersWrites(PeerId peer) {
+    return isEnforced()
+        && pair(peer)
+            .map(pair -> pair.description.hasFilters() && !pair.isHub(pair.peer))
+            .orElse(true);
+  }
+
+  /** Returns the signer's filter, or the peer's if the signer is not a known member. */
+  @Override
+  public Optional<String> writtenFilter(PeerId peer, CollectionVersion collection, String signer) {
+    FleetState state = records.state().orElse(null);
+    Description description = state == null ? null : state.description().orElse(null);
+    if (state == null || description == null) {
+      return Optional.empty();
+    }
+    return directory
+        .findSigner(state, signer)
+        .or(() -> peer.equals(state.self()) ? state.member() : directory.find(state, peer))
+        .flatMap(
+            author ->
+                description.writable(
+                    author.role(), author.name(), author.labels(), collection.name()));
+  }
+
+  @Override
   public boolean sharesRights(PeerId peer) {
     return pair(peer).filter(pair -> pair.state.listed(peer).isEmpty()).isPresent();
   }

@@ -2,6 +2,7 @@ package io.defradb.fleet.service;
 
 import io.defradb.acp.Principal;
 import io.defradb.fleet.description.Description;
+import io.defradb.fleet.flow.FlowPlan;
 import io.defradb.fleet.flow.Flows;
 import io.defradb.fleet.rollout.Rollout;
 import io.defradb.fleet.signed.Fields;
@@ -100,7 +101,7 @@ final class DescriptionFollower {
         !progress.error.isEmpty() && links.host().loop().nanoTime() - retryNanos >= 0;
     if (description != null && (isRetryDue || !description.fingerprint().equals(attempted))) {
       attempted = description.fingerprint();
-      attempt(description.value());
+      attempt(description.value(), FlowPlans.of(state));
     }
     if (isRetryDue || !state.equals(followed)) { // rights can change although the plan does not
       flows.update(FlowPlans.of(state));
@@ -108,10 +109,14 @@ final class DescriptionFollower {
     }
   }
 
-  private void attempt(Description description) {
+  private void attempt(Description description, FlowPlan plan) {
     try {
       links.database().signWholeCommits(description.signsWholeCommits());
-      apply(description);
+      try {
+        apply(description);
+      } finally { // the flows change even if the schema cannot
+        newNotes.addAll(flows.describeWithheld(plan));
+      }
       List<String> notes = progress.notes;
       if (progress.number != description.number()) {
         notes = List.copyOf(newNotes);

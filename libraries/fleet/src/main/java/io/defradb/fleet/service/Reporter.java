@@ -1,15 +1,18 @@
 package io.defradb.fleet.service;
 
+import io.defradb.db.merge.DeliveryCheck;
 import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.flow.FlowStatus;
 import io.defradb.fleet.flow.Flows;
+import io.defradb.fleet.hub.RegisteredDevice;
 import io.defradb.fleet.peer.Membership;
 import io.defradb.fleet.peer.RecordExchange;
 import io.defradb.fleet.signed.Charter;
 import io.defradb.fleet.signed.Member;
 import io.defradb.fleet.state.FleetState;
 import io.defradb.libp2p.host.Connection;
+import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.service.LinkServices;
 import io.defradb.replication.service.PeerNetwork;
 import java.time.Duration;
@@ -61,6 +64,14 @@ final class Reporter {
     List<String> problems = new ArrayList<>(ownProblems(state));
     status.problems().forEach(problem -> problems.add(withHubName(state, problem).toString()));
     DescriptionFollower.Progress progress = follower.progress();
+    List<String> notes = new ArrayList<>(progress.notes());
+    for (DeliveryCheck.Rejection rejection : links.rejectedWrites()) {
+      notes.add(
+          "Rejected a commit from "
+              + name(state, PeerId.parse(rejection.peerId()))
+              + ": "
+              + rejection.reason());
+    }
     return new MemberReport(
         PeerNetwork.VERSION,
         progress.number(),
@@ -72,7 +83,15 @@ final class Reporter {
         links.host().traffic().sentBytes(),
         links.host().traffic().receivedBytes(),
         problems,
-        progress.notes());
+        notes);
+  }
+
+  private String name(FleetState state, PeerId peer) {
+    return state
+        .listed(peer)
+        .or(() -> membership.registry().find(peer).map(RegisteredDevice::member))
+        .map(Member::name)
+        .orElse(peer.toString());
   }
 
   /** Replaces the peer ID of a problem's hub with its name. */

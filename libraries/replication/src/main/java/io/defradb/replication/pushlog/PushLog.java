@@ -117,10 +117,29 @@ public record PushLog(
     return BlockCodec.decode(block.unsafeArray());
   }
 
+  /** Encodes a message that only asks whether the receiver has applied the commit. */
+  Bytes encodeProbe() {
+    return headOnly().encode(true);
+  }
+
+  /** Returns whether a message is the result of {@link #encodeProbe}. */
+  static boolean isProbe(Bytes message) {
+    var fields = new CborFields(message);
+    return fields.hasNext() && fields.next().equals("probe");
+  }
+
   public Bytes encode() {
+    return encode(false);
+  }
+
+  private Bytes encode(boolean isProbe) {
     int belowBytes = below.stream().mapToInt(Bytes::length).sum();
     var out = new CborWriter(256 + block.length() + belowBytes + 4 * below.size());
-    out.mapHeader(below.isEmpty() ? 5 : 6).text("DocID").text(docId == null ? "" : docId.text());
+    out.mapHeader(below.isEmpty() && !isProbe ? 5 : 6);
+    if (isProbe) {
+      out.text("Probe").bool(true);
+    }
+    out.text("DocID").text(docId == null ? "" : docId.text());
     out.text("CID").bytes(cid.toBytes());
     out.text("CollectionID").text(collectionId);
     out.text("Creator").text(creator.toString());

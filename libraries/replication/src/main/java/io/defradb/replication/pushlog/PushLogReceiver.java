@@ -3,6 +3,7 @@ package io.defradb.replication.pushlog;
 import io.defradb.acp.Principal;
 import io.defradb.dag.BlockCodec;
 import io.defradb.db.Database;
+import io.defradb.db.Transaction;
 import io.defradb.db.merge.MergeQueue;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
@@ -14,6 +15,7 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
 import io.defradb.replication.subdag.SubDags;
+import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -100,6 +102,26 @@ public final class PushLogReceiver {
    */
   public CompletionStage<List<Problem>> receive(PushLog log, PeerId from) {
     return receiveBundle(ReportedCommit.of(log, from), log, from);
+  }
+
+  /**
+   * Responds like {@link #receive} for an applied commit. Otherwise fails with FORBIDDEN, which is
+   * not counted.
+   */
+  CompletionStage<List<Problem>> probe(PushLog log, PeerId from) {
+    return CompletableFuture.runAsync(() -> requireApplied(log, from), fetching.workers())
+        .thenCompose(applied -> receive(log, from));
+  }
+
+  private void requireApplied(PushLog log, PeerId from) {
+    try (Transaction transaction = fetching.database().begin(true)) {
+      CollectionVersion collection =
+          MergeQueue.collection(transaction.catalog(), log.collectionId());
+      if (!merges.deliveries().isReceived(from.toString(), collection)
+          || !transaction.merger().isApplied(log.cid())) {
+        throw new DefraException(ErrorCode.FORBIDDEN, "the commit is not applied");
+      }
+    }
   }
 
   /**

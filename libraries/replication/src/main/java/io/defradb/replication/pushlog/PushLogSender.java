@@ -1,5 +1,6 @@
 package io.defradb.replication.pushlog;
 
+import io.defradb.db.merge.DeliveryCheck;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.ipld.CborReader;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +45,14 @@ public final class PushLogSender {
    */
   public CompletionStage<List<Problem>> send(PeerId peer, PushLog log, Duration limit) {
     return client.call(peer, PUSH_LOG, log.encode(), limit).thenApply(PushLogSender::problems);
+  }
+
+  /** Returns whether a Java node has applied a commit; false if the call fails. */
+  public CompletionStage<Boolean> probe(PeerId peer, PushLog log, Duration limit) {
+    return client
+        .call(peer, PUSH_LOG, log.encodeProbe(), limit)
+        .thenApply(PushLogSender::problems)
+        .handle((problems, failure) -> failure == null);
   }
 
   private static List<Problem> problems(Bytes reply) {
@@ -84,7 +94,8 @@ public final class PushLogSender {
    * Encodes the result of a push. A forbidden change is not reported as a failed call, because the
    * Go node would push it again indefinitely, and nothing that follows it.
    */
-  private static Bytes answer(List<Problem> problems, @Nullable Throwable failure) {
+  private static Bytes answer(
+      List<Problem> problems, @Nullable Throwable failure, boolean isMember) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     if (cause == null && problems.isEmpty()) {
       return EMPTY_MAP;
@@ -94,7 +105,9 @@ public final class PushLogSender {
       ProblemCodec.write(reply, first(problems));
       return Bytes.wrap(reply.toBytes());
     }
-    if (cause instanceof DefraException known && known.code() == ErrorCode.FORBIDDEN) {
+    if (cause instanceof DefraException known
+        && (known.code() == ErrorCode.FORBIDDEN
+            || (!isMember && DeliveryCheck.isOutsideFilter(known)))) {
       var reply = new CborWriter(256).mapHeader(1).text(REFUSED).text(known.getMessage());
       return Bytes.wrap(reply.toBytes());
     }
@@ -103,11 +116,28 @@ public final class PushLogSender {
 
   /** Returns the methods that every node serves. {@code identity} proves this node's identity. */
   public static Map<String, RpcHandler> handlers(PushLogReceiver receiver, RpcHandler identity) {
+    return handlers(receiver, identity, peer -> false);
+  }
+
+  /**
+   * Returns the methods that every node serves.
+   *
+   * @param isMember selects the peers that keep pushing other commits while they retry one outside
+   *     their filter
+   */
+  public static Map<String, RpcHandler> handlers(
+      PushLogReceiver receiver, RpcHandler identity, Predicate<PeerId> isMember) {
     return Map.of(
         PUSH_LOG,
         (caller, request) -> {
           try {
-            return receiver.receive(PushLog.decode(request), caller).handle(PushLogSender::answer);
+            PushLog log = PushLog.decode(request);
+            return (PushLog.isProbe(request)
+                    ? receiver.probe(log, caller)
+                    : receiver.receive(log, caller))
+                .handle(
+                    (problems, failure) ->
+                        answer(problems, failure, failure != null && isMember.test(caller)));
           } catch (RuntimeException malformed) {
             return CompletableFuture.failedFuture(malformed);
           }

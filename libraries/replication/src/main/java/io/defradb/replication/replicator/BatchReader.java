@@ -331,7 +331,8 @@ final class BatchReader {
                     isUnchecked,
                     (all, shared) ->
                         isStepwise && shared.equals(all)
-                            ? changed.headsAtEnd(all, end, transaction.commits())
+                            ? selection.matchingOr(
+                                docId, changed.headsAtEnd(all, end, transaction.commits()), all)
                             : shared,
                     changed::contains));
           }

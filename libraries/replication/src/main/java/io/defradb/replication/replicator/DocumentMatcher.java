@@ -4,8 +4,10 @@ import io.defradb.acp.Principal;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.DocumentFilter;
+import io.defradb.db.log.LogImage;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
+import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
 import java.util.Map;
@@ -67,6 +69,20 @@ public final class DocumentMatcher {
       throw Objects.requireNonNull(usable.misfit);
     }
     return usable.test.predicate().test(name -> document.value(collection.indexOf(name)));
+  }
+
+  /** Returns whether the log shows that a document matched a filter after a commit. */
+  boolean matchedAfter(
+      Transaction transaction, CollectionVersion collection, CollectionFilter filter, Cid commit) {
+    DocumentFilter.Test test = compiled(transaction, collection, filter.json()).test;
+    return test != null
+        && transaction
+            .commits()
+            .entry(commit)
+            .flatMap(entry -> transaction.log().image(entry.seq()))
+            .map(LogImage::after)
+            .filter(test::matches)
+            .isPresent();
   }
 
   /** Returns whether a document exists and matches. A deleted document has its last values. */

@@ -5,6 +5,7 @@ import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,6 +109,26 @@ final class DocumentSelection {
       leaving.add(new SentDocument(collectionId, docId, false));
     }
     return isUpdated || isReceived;
+  }
+
+  /**
+   * Returns earlier heads of a document if it matched its filter then, and otherwise the current
+   * heads. A member of a fleet would reject a version outside the filter.
+   */
+  List<Cid> matchingOr(DocId docId, List<Cid> earlier, List<Cid> current) {
+    if (state.filters().isEmpty() || earlier.equals(current)) {
+      return earlier;
+    }
+    String collectionId = transaction.commits().collectionOf(docId).orElse("");
+    CollectionFilter filter = state.filters().get(collectionId);
+    CollectionVersion collection = transaction.catalog().activeById(collectionId).orElse(null);
+    return filter == null
+            || filter.isRemoved()
+            || collection == null
+            || earlier.stream()
+                .allMatch(head -> matcher.matchedAfter(transaction, collection, filter, head))
+        ? earlier
+        : current;
   }
 
   /** Returns the documents whose changes the peer receives from now on. */

@@ -29,6 +29,11 @@ public interface PushTarget {
    */
   CompletionStage<List<Problem>> push(PeerId peer, PushLog log, Duration limit);
 
+  /** Returns whether a connected peer has applied a commit; false if that is unknown. */
+  default CompletionStage<Boolean> hasApplied(PeerId peer, PushLog log, Duration limit) {
+    return CompletableFuture.completedFuture(false);
+  }
+
   /**
    * Returns the first problems that a connected peer has with this node's commits of a collection.
    * Fails with the error of the call.

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +64,16 @@ final class ReplicatorProblems {
           .sorted(Comparator.comparing(problem -> problem.cause().effect()))
           .toList();
     }
+  }
+
+  /** Returns the listed names that the peer does not allow. Does not block. */
+  Stream<String> unauthorized() {
+    return listed.entrySet().stream()
+        .filter(
+            entry ->
+                entry.getValue().stream()
+                    .anyMatch(problem -> problem.cause() == Cause.NOT_AUTHORIZED))
+        .map(Map.Entry::getKey);
   }
 
   int countUnshown() {

@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -27,9 +30,10 @@ final class ReplicatorProgress implements RetryQueue {
   private final InstantSource clock;
   private final ReplicatorProblems problems;
   private final Runnable onUnshown;
+  private final Runnable onProblem;
 
   /** The stored rejections. */
-  private final Set<String> rejected = new HashSet<>();
+  private final NavigableSet<String> rejected = new TreeSet<>();
 
   private @Nullable Instant lastSuccess;
   private @Nullable String lastFailure;
@@ -37,13 +41,18 @@ final class ReplicatorProgress implements RetryQueue {
   /** The reason why nothing can be pushed, {@code null} = the last attempt reached the peer. */
   private @Nullable Problem connectionProblem;
 
-  /** Creates the record. {@code onUnshown} runs after the peer has not shown a pushed document. */
+  /**
+   * Creates the record. {@code onUnshown} runs after the peer has not shown a pushed document, and
+   * {@code onProblem} after any problem of a push.
+   */
   ReplicatorProgress(
       PeerId peer,
       ReplicatorStore store,
       InstantSource clock,
       ReplicatorProblems problems,
-      Runnable onUnshown) {
+      Runnable onUnshown,
+      Runnable onProblem) {
+    this.onProblem = onProblem;
     this.problems = problems;
     this.onUnshown = onUnshown;
     this.peer = peer;
@@ -80,6 +89,20 @@ final class ReplicatorProgress implements RetryQueue {
     if (problems.report(items, result)) {
       onUnshown.run();
     }
+    if (!result.problems().isEmpty()) {
+      onProblem.run();
+    }
+  }
+
+  /** Returns the next rejected names, including listed ones that are retried. Does not block. */
+  synchronized List<String> rejectedAfter(String last, int max) {
+    return Stream.concat(
+            rejected.tailSet(last, false).stream().limit(max),
+            problems.unauthorized().filter(name -> name.compareTo(last) > 0))
+        .distinct()
+        .sorted()
+        .limit(max)
+        .toList();
   }
 
   synchronized int countRejected() {

@@ -60,6 +60,7 @@ final class ReplicatorTask {
   private final RetryTask retryTask;
   private final ReplicatorProblems problems;
   private final RecheckTask recheckTask;
+  private final RejectionWatch rejectionWatch;
   private final Backoff backoff;
   private final PushWindow window = new PushWindow();
 
@@ -124,8 +125,19 @@ final class ReplicatorTask {
     this.problems = new ReplicatorProblems(problemStore, setting.loop()::nanoTime);
     this.recheckTask = new RecheckTask(peer, store, problems, reader, setting);
     this.progress =
-        new ReplicatorProgress(peer, store, setting.clock(), problems, recheckTask::wake);
+        new ReplicatorProgress(
+            peer, store, setting.clock(), problems, recheckTask::wake, this::watchRejections);
     this.retryTask = new RetryTask(peer, progress, reader, setting, RETRY_PACE);
+    this.rejectionWatch = new RejectionWatch(peer, progress, reader, setting, this::pushAgain);
+  }
+
+  private void watchRejections() {
+    rejectionWatch.wake();
+  }
+
+  private void pushAgain(Set<String> names) {
+    retryTask.addFailed(names, () -> store.change(peer, state -> state, names, Set.of()));
+    retryTask.pushSoon(names);
   }
 
   @Nullable Instant lastSuccess() {
@@ -162,6 +174,7 @@ final class ReplicatorTask {
   /** Resumes from the stored state, without waiting for any delay. */
   void start() {
     retryTask.restart();
+    rejectionWatch.wake();
     recheckTask.connected();
     wake();
   }
@@ -237,6 +250,7 @@ final class ReplicatorTask {
     cancelTimer();
     retryTask.stop();
     recheckTask.stop();
+    rejectionWatch.stop();
   }
 
   /** Returns the delay after a failure, at most the configured interval for pending documents. */

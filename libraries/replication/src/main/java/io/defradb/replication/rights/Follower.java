@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -45,6 +46,12 @@ final class Follower {
   private int failures;
   private int skippedPolls;
 
+  /** The number of requests that were begun. */
+  private long requests;
+
+  /** The number of the last request whose response was the last page. */
+  private volatile long caughtUp;
+
   /** The collections to request. Another hash makes the peer list all documents again. */
   private record Wanted(List<String> collectionIds, Bytes hash) {}
 
@@ -65,6 +72,20 @@ final class Follower {
     follow();
   }
 
+  /** Reads all changes, and returns the condition that those made before this call are stored. */
+  BooleanSupplier refresh() {
+    long begun;
+    synchronized (this) {
+      begun = requests;
+    }
+    follow();
+    return () -> caughtUp > begun;
+  }
+
+  private synchronized void noteCaughtUp() {
+    caughtUp = requests;
+  }
+
   /** Reads all changes, at once or after the running request. */
   void follow() {
     synchronized (this) {
@@ -73,6 +94,7 @@ final class Follower {
         return;
       }
       isRunning = true;
+      requests++;
     }
     context.later(this::request).thenCompose(next -> next).whenComplete(this::ended);
   }
@@ -81,6 +103,7 @@ final class Follower {
     try (Transaction transaction = context.database().begin(true)) {
       Wanted wanted = wanted(transaction);
       if (wanted.collectionIds.isEmpty()) {
+        noteCaughtUp();
         return CompletableFuture.completedFuture(wanted);
       }
       return new RightsRequest.Changes(wanted.collectionIds, position(transaction, wanted))
@@ -99,6 +122,8 @@ final class Follower {
     }
     if (page.isMore()) {
       follow();
+    } else {
+      noteCaughtUp();
     }
     return wanted;
   }

@@ -19,11 +19,13 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
@@ -134,6 +136,14 @@ public final class RightsExchange implements RightsGuard, AutoCloseable {
     return all.isDone()
         ? CompletableFuture.completedFuture(find)
         : all.handleAsync((done, failure) -> find, context.workers());
+  }
+
+  /**
+   * Requests a peer's changed rights, and returns the condition that they are stored. Empty until
+   * the peer is connected and identified.
+   */
+  public Optional<BooleanSupplier> refresh(PeerId peer) {
+    return Optional.ofNullable(followers.get(peer)).map(Follower::refresh);
   }
 
   private void follow(PeerId peer) {

@@ -84,17 +84,20 @@ public final class Scopes {
     if (filter.equals(Sharing.UNFILTERED)) {
       return Scope.WHOLE;
     }
-    Catalog catalog = transaction.catalog();
-    Optional<DocumentFilter.Test> test;
-    synchronized (compiled) {
-      test =
-          compiled.computeIfAbsent(
-              new Key(catalog.generation(), collection.versionId(), filter),
-              key -> compile(collection, filter, catalog));
-    }
+    Optional<DocumentFilter.Test> test = test(collection, filter, transaction.catalog());
     return test.isEmpty()
         ? Scope.EMPTY
         : new FilteredScope(transaction, collection, filter, test.get(), departures);
+  }
+
+  /** Returns a compiled filter; empty if it does not fit the collection. */
+  public Optional<DocumentFilter.Test> test(
+      CollectionVersion collection, String filter, Catalog catalog) {
+    synchronized (compiled) {
+      return compiled.computeIfAbsent(
+          new Key(catalog.generation(), collection.versionId(), filter),
+          key -> compile(collection, filter, catalog));
+    }
   }
 
   private Optional<DocumentFilter.Test> compile(

@@ -59,6 +59,13 @@ record HostPushTarget(
   }
 
   @Override
+  public CompletionStage<Boolean> hasApplied(PeerId peer, PushLog log, Duration limit) {
+    return host.isConnected(peer) && takesBlocks(peer)
+        ? sender.probe(peer, log, limit)
+        : CompletableFuture.completedFuture(false);
+  }
+
+  @Override
   public boolean takesBatches(PeerId peer) {
     return takesBlocks(peer) && batches.reaches(peer);
   }

@@ -1,6 +1,8 @@
 package io.defradb.replication.service;
 
 import io.defradb.db.Database;
+import io.defradb.db.Transaction;
+import io.defradb.db.merge.DeliveryCheck;
 import io.defradb.event.EventBus;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
@@ -12,6 +14,7 @@ import io.defradb.replication.headexchange.HeadReports;
 import io.defradb.replication.pushlog.PushLogReceiver;
 import io.defradb.replication.replicator.FilterCompiler;
 import io.defradb.replication.replicator.Replicators;
+import io.defradb.replication.rights.RightsExchange;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +74,10 @@ public final class LinkServices {
     return receiving::fetch;
   }
 
+  public RightsExchange rights() {
+    return receiving.rights;
+  }
+
   public HeadReports reports() {
     return receiving.reports;
   }
@@ -113,5 +120,14 @@ public final class LinkServices {
    */
   public long countRejectedCommits() {
     return receiving.receiver.countUnauthorizedCommits();
+  }
+
+  /** Returns recent commits that were outside a filter, and are still missing. Reads the store. */
+  public List<DeliveryCheck.Rejection> rejectedWrites() {
+    try (Transaction transaction = database().begin(true)) {
+      return receiving.merges.deliveries().recentOutsideFilters().stream()
+          .filter(rejection -> !transaction.merger().isApplied(rejection.commit()))
+          .toList();
+    }
   }
 }

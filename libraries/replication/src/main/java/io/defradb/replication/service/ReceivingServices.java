@@ -51,7 +51,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
   final UsedDocuments used;
   final Set<String> rpcMethods;
   private final HeadExchange headExchange;
-  private final RightsExchange rights;
+  final RightsExchange rights;
   private final Sharing sharing;
   private volatile boolean isClosed;
 
@@ -79,7 +79,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             context.clock(),
             MERGES_MAX,
             did,
-            new SharedDeliveries(sharing),
+            new SharedDeliveries(sharing, blocks.scopes, host.id()),
             rights);
     receiver =
         new PushLogReceiver(
@@ -95,7 +95,9 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             database, merges, blocks.visibleHeads::readCurrent, blocks.client, workers);
     sentCommits =
         new SentCommits(database, blocks.visibleHeads::readDelivered, blocks.client, workers);
-    var handlers = new HashMap<>(PushLogSender.handlers(receiver, blocks.identities.handler()));
+    var handlers =
+        new HashMap<>(
+            PushLogSender.handlers(receiver, blocks.identities.handler(), sharing::sharesRights));
     if (isSelective) {
       handlers.computeIfPresent(
           PushLogSender.PUSH_LOG, (method, handler) -> new ReceivedCollections(context, handler));

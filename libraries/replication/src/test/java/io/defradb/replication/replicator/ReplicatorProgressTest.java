@@ -37,6 +37,7 @@ class ReplicatorProgressTest {
           InstantSource.system(),
           new ReplicatorProblems(
               new ProblemStore(node.replica().database(), PEER), System::nanoTime),
+          () -> {},
           () -> {});
   private final DocId docId = node.replica().create("User", "{}", EncryptionChoice.NONE);
   private final Logger log = (Logger) LoggerFactory.getLogger("io.defradb.net");
