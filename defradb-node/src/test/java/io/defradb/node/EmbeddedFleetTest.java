@@ -317,4 +317,36 @@ class EmbeddedFleetTest {
       }
     }
   }
+
+  @Test
+  void givenAFlowOfUsedDocuments_whenMissingOnesAreRequested_thenThoseWithinTheFilterArrive()
+      throws Exception {
+    hub()
+        .fleet()
+        .apply(
+            YAML.replace("collection: Task,", "collection: Task, documents: used,"),
+            0,
+            Principal.ANONYMOUS);
+    Task byKey = tasks(hub()).save(new Task("a", "north", "open"));
+    Task byDocId = tasks(hub()).save(new Task("b", "north", "open"));
+    tasks(hub()).save(new Task("c", "south", "open"));
+    tasks(hub()).save(new Task("d", "north", "open"));
+    String docId =
+        DefraClient.connect(hub().url().toString())
+            .graphql("{ Task(filter: {id: {_eq: \"b\"}}) { _docID } }", Map.of())
+            .findValue("_docID")
+            .asText();
+    try (Sync sync = device.sync().join(token("pump")).start()) {
+      sync.awaitSynced(PATIENCE);
+      TypedCollection<Task> local = device.collection(Task.class);
+
+      assertThat(local.get("c")).isEmpty();
+      assertThat(local.get("a")).isEmpty();
+      device.execute("{ Task(docID: [\"malformed\", \"" + docId + "\"]) { id } }");
+
+      await()
+          .atMost(PATIENCE)
+          .untilAsserted(() -> assertThat(local.list()).containsExactlyInAnyOrder(byKey, byDocId));
+    }
+  }
 }

@@ -19,7 +19,7 @@ public interface ReadListener {
   boolean listensTo(CollectionVersion collection);
 
   /**
-   * Receives the documents that one transaction has returned.
+   * Receives the documents that one transaction has returned, or has requested by ID in vain.
    *
    * @param collectionIds the ID of each document's collection, in the order of the reads
    * @param isScan whether these are only the first documents

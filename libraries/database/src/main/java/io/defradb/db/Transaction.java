@@ -5,7 +5,9 @@ import io.defradb.acp.NodeAccess;
 import io.defradb.acp.Principal;
 import io.defradb.acp.RightsStore;
 import io.defradb.db.log.LogReader;
+import io.defradb.document.DocId;
 import io.defradb.lens.Lenses;
+import io.defradb.schema.CollectionVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +52,9 @@ public interface Transaction extends AutoCloseable {
 
   /** Records that a document is returned to a user, see {@link Database#onRead}. */
   default void noteRead(StoredDocument document) {}
+
+  /** Records that a user has requested a document by its ID or key, and has not got it. */
+  default void noteMissed(CollectionVersion collection, DocId docId) {}
 
   /** Returns a writer that makes changes on behalf of {@code principal}. */
   DocumentWriter writer(Principal principal);

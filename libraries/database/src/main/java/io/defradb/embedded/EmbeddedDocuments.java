@@ -93,7 +93,11 @@ record EmbeddedDocuments(DatabaseSession session) implements DocumentStore {
           var finder =
               new KeyFinder(
                   transaction.documents(session.services().principal()), transaction.local());
-          return Optional.ofNullable(finder.find(version, DeclaredKey.require(version, key)).live())
+          KeyFinder.Found found = finder.find(version, DeclaredKey.require(version, key));
+          if (found.live() == null) {
+            transaction.noteMissed(version, found.docId());
+          }
+          return Optional.ofNullable(found.live())
               .map(
                   document -> {
                     transaction.noteRead(document);

@@ -76,10 +76,13 @@ public record JsonDocuments(
    * @throws DefraException INVALID_DOC_ID
    */
   public Optional<JsonWriter> get(String docId, boolean isDeletedShown) {
-    return transaction
-        .documents(principal)
-        .get(collection, DocIds.parse(docId), isDeletedShown)
-        .map(this::print);
+    DocId parsed = DocIds.parse(docId);
+    Optional<StoredDocument> found =
+        transaction.documents(principal).get(collection, parsed, isDeletedShown);
+    if (found.isEmpty()) {
+      transaction.noteMissed(collection, parsed);
+    }
+    return found.map(this::print);
   }
 
   private JsonWriter print(StoredDocument document) {

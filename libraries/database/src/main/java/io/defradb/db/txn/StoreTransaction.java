@@ -40,6 +40,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -141,7 +142,16 @@ final class StoreTransaction implements Transaction {
   }
 
   @Override
+  public void noteMissed(CollectionVersion collection, DocId docId) {
+    note(found -> found.addMissed(collection, docId));
+  }
+
+  @Override
   public void noteRead(StoredDocument document) {
+    note(found -> found.add(document));
+  }
+
+  private void note(Consumer<TransactionReads> read) {
     if (commitCount() > 0) {
       return; // the log has the documents that a mutation returns
     }
@@ -152,7 +162,7 @@ final class StoreTransaction implements Transaction {
       }
       reads = new TransactionReads(listener, catalog);
     }
-    reads.add(document);
+    read.accept(reads);
   }
 
   TransactionCatalog ownCatalog() {

@@ -3,7 +3,9 @@ package io.defradb.db.txn;
 import io.defradb.db.Catalog;
 import io.defradb.db.ReadListener;
 import io.defradb.db.StoredDocument;
+import io.defradb.db.keys.DocumentKey;
 import io.defradb.document.DocId;
+import io.defradb.schema.CollectionVersion;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -29,6 +31,16 @@ final class TransactionReads {
           .flatMap(version -> catalog.activeById(version.collectionId()))
           .filter(listener::listensTo)
           .ifPresent(collection -> collectionIds.put(document.docId(), collection.collectionId()));
+    }
+  }
+
+  /** Adds a document that a peer may have, unless its ID is malformed. */
+  void addMissed(CollectionVersion collection, DocId docId) {
+    if (count <= ReadListener.DOCUMENTS_MAX
+        && count++ < ReadListener.DOCUMENTS_MAX
+        && listener.listensTo(collection)
+        && DocumentKey.of(catalog.shortId(collection.collectionId()), docId) != null) {
+      collectionIds.put(docId, collection.collectionId());
     }
   }
 

@@ -26,7 +26,10 @@ final class Operators {
     return switch (node.kind()) {
       case SCAN -> scan((PlanNode.Scan) node);
       case DOC_ID_LOOKUP ->
-          new DocIdLookupOperator(executionContext.documents(), (PlanNode.DocIdLookup) node);
+          new DocIdLookupOperator(
+              executionContext.transaction(),
+              executionContext.documents(),
+              (PlanNode.DocIdLookup) node);
       case INDEX_LOOKUP ->
           new IndexLookupOperator(executionContext.documents(), (PlanNode.IndexLookup) node);
       case KEY_LOOKUP -> {
