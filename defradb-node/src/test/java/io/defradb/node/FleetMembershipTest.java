@@ -209,6 +209,8 @@ class FleetMembershipTest {
     fleet.awaitState(hub, "north", State.OK);
     write(node, "north", 1);
     fleet.await("the document has arrived", () -> count(hub) == 1);
+    fleet.run(Duration.ofSeconds(10));
+    assertThat(find(hub, "north").orElseThrow().report().problems()).isEmpty();
   }
 
   @Test

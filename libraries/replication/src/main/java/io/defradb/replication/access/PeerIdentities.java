@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,6 +58,7 @@ public final class PeerIdentities implements ConnectionListener {
   private final PeerId self;
   private final @Nullable Identity identity;
   private final InstantSource clock;
+  private final Predicate<PeerId> isMember;
   private final Map<PeerId, Known> known = new LruMap<>(PEERS_MAX);
 
   /** The connected peers whose last token failed because of a clock. Guarded by {@code known}. */
@@ -68,6 +70,20 @@ public final class PeerIdentities implements ConnectionListener {
   /** Creates the service. {@code identity} is this node's own, {@code null} = none. */
   public PeerIdentities(
       RpcClient client, PeerId self, @Nullable Identity identity, InstantSource clock) {
+    this(client, self, identity, clock, peer -> false);
+  }
+
+  /**
+   * Creates the service. {@code isMember} selects the peers that get protected documents without a
+   * token, so that their clocks do not matter.
+   */
+  public PeerIdentities(
+      RpcClient client,
+      PeerId self,
+      @Nullable Identity identity,
+      InstantSource clock,
+      Predicate<PeerId> isMember) {
+    this.isMember = isMember;
     this.client = client;
     this.self = self;
     this.identity = identity;
@@ -146,7 +162,8 @@ public final class PeerIdentities implements ConnectionListener {
       return new Principal(did);
     } catch (DefraException unproved) {
       if (unproved instanceof UnfitTokenException unfit
-          && TIME_ERROR.matcher(unfit.text()).find()) {
+          && TIME_ERROR.matcher(unfit.text()).find()
+          && !isMember.test(peer)) {
         noteWrongClock(peer, unfit);
       }
       return Principal.ANONYMOUS;
@@ -174,7 +191,7 @@ public final class PeerIdentities implements ConnectionListener {
   /** Returns the problem of a connected peer that counts as anonymous because a clock is wrong. */
   public Optional<Problem> problem(PeerId peer) {
     synchronized (known) {
-      return Optional.ofNullable(clockProblems.get(peer));
+      return Optional.ofNullable(clockProblems.get(peer)).filter(problem -> !isMember.test(peer));
     }
   }
 

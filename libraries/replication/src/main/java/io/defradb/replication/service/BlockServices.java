@@ -50,7 +50,9 @@ final class BlockServices implements AutoCloseable {
     scopes = new Scopes(context.sharing(), filters::compile);
     pacer = new FlowPacer(context.sharing(), host.loop()::nanoTime);
     client = new RpcClient(host);
-    identities = new PeerIdentities(client, host.id(), policy.provenIdentity(), context.clock());
+    identities =
+        new PeerIdentities(
+            client, host.id(), policy.provenIdentity(), context.clock(), scopes::sharesRights);
     host.listen(identities);
     visibleHeads = new AccessCheckedHeads(database, scopes, identities::of, workers);
     var guard = new AccessCheckedKeys(database, scopes, identities, workers);
