@@ -67,6 +67,9 @@ final class RightsNode implements Sharing {
   /** The filter of the documents that this node may read; {@code null} = it reads none. */
   @Nullable String readable = UNFILTERED;
 
+  /** The filter of the notes that this member may write. */
+  String writable = UNFILTERED;
+
   final String name;
   final Identity identity;
   final SimulatedDisk disk = new SimulatedDisk();
@@ -249,6 +252,16 @@ final class RightsNode implements Sharing {
   @Override
   public boolean receives(PeerId peer, CollectionVersion collection) {
     return !isMember || node(peer).mayWrite;
+  }
+
+  @Override
+  public boolean filtersWrites(PeerId peer) {
+    return isMember && !node(peer).writable.equals(UNFILTERED);
+  }
+
+  @Override
+  public Optional<String> writtenFilter(PeerId peer, CollectionVersion collection, String signer) {
+    return Optional.of(node(peer).writable);
   }
 
   @Override

@@ -528,4 +528,21 @@ class TravellingRightsTest {
       }
     }
   }
+
+  @Test
+  void givenADocumentThatADeviceMayOnlyRead_whenItGrantsARight_thenTheHubWaitsUntilItMayWrite() {
+    RightsNode hub = hub("hub");
+    RightsNode device = device("device");
+    device.writable = SOUTH;
+    DocId note = hub.create(ANN, "north", "secret");
+    link(device, hub);
+    settle();
+    device.grant(ANN, note, "reader", EVE);
+    settle();
+    assertThat(hub.shows(EVE, note)).isFalse();
+
+    hub.write(ANN, note, "site", "south");
+    settle();
+    assertThat(hub.shows(EVE, note)).isTrue();
+  }
 }

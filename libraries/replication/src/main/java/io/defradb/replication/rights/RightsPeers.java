@@ -91,7 +91,8 @@ record RightsPeers(Scopes scopes, PeerId self) {
   /** Returns whether a peer may change the relationships to a document on behalf of its users. */
   boolean mayChangeRights(
       Transaction transaction, PeerId peer, CollectionVersion collection, DocId docId) {
-    return mayChange(transaction, peer, collection, docId)
+    return (mayChange(transaction, peer, collection, docId)
+            && wasWritable(transaction, peer, collection, docId))
         || (!isFleet()
             && ReplicatorTargets.areTrusted(transaction, peer, collection.collectionId(), docId));
   }
@@ -106,6 +107,19 @@ record RightsPeers(Scopes scopes, PeerId self) {
         && (isAuthority(peer)
             || isCreator(transaction, peer, collection, docId)
             || scopes.of(transaction, peer, collection.collectionId()).lastSharedSeq(docId) > 0);
+  }
+
+  /** Returns whether a document is or was within the filter that limits a peer's writes. */
+  private boolean wasWritable(
+      Transaction transaction, PeerId peer, CollectionVersion collection, DocId docId) {
+    return !scopes.sharing().filtersWrites(peer)
+        || isCreator(transaction, peer, collection, docId)
+        || scopes
+            .sharing()
+            .writtenFilter(peer, collection, "")
+            .filter(
+                filter -> scopes.matching(transaction, collection, filter).lastSharedSeq(docId) > 0)
+            .isPresent();
   }
 
   private static boolean isCreator(
