@@ -319,4 +319,19 @@ class FleetMembershipTest {
     long after = north.host().traffic().sentBytes() + north.host().traffic().receivedBytes();
     assertThat((after - before) / 2).isBetween(1L, 50_000L);
   }
+
+  @Test
+  void givenATokenOfAHubOfAnotherGroup_whenTheDeviceHasJoined_thenTheStatusNamesItsOwnHub() {
+    SimulatedFleet.apply(
+        hub, YAML.replace("name: hub-b", "{name: hub-b, group: n}") + "groups: {n: {site: north}}");
+    fleet.joinHub("hub-b");
+    SimulatedNode north = fleet.join("north", "", NORTH);
+
+    fleet.run(Duration.ofSeconds(20));
+
+    assertThat(find(north, "north").orElseThrow().hub()).isEqualTo("hub-b");
+    assertThat(find(hub, "north").orElseThrow())
+        .returns("hub-b", MemberStatus::hub)
+        .returns(State.OK, MemberStatus::state);
+  }
 }

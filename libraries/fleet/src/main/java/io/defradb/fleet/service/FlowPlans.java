@@ -3,10 +3,12 @@ package io.defradb.fleet.service;
 import io.defradb.fleet.description.Access;
 import io.defradb.fleet.description.Description;
 import io.defradb.fleet.flow.FlowPlan;
+import io.defradb.fleet.signed.Charter;
 import io.defradb.fleet.signed.Member;
 import io.defradb.fleet.signed.SignedRecord;
 import io.defradb.fleet.state.FleetState;
 import io.defradb.libp2p.peer.PeerAddresses;
+import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.Sharing;
 import java.util.Comparator;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Derives a member's links to hubs from the fleet's records. */
@@ -64,9 +67,25 @@ final class FlowPlans {
   static Stream<PeerAddresses> otherHubs(FleetState state) {
     return state.charter().hubs().stream()
         .filter(hub -> !hub.peer().equals(state.self()))
-        .sorted(
-            Comparator.comparing(
-                hub -> SignedRecord.fingerprint(Bytes.utf8(state.self() + "/" + hub.peer()))))
+        .sorted(preference(state.self()))
         .map(state::addresses);
+  }
+
+  /** Returns the name of the hub that a member prefers for its flows, among some hubs. */
+  static Optional<String> preferredHub(
+      FleetState state, Member member, Predicate<Charter.CharterHub> isConnected) {
+    Optional<String> group = state.group(member);
+    return state.charter().hubs().stream()
+        .filter(isConnected)
+        .min(
+            Comparator.comparing(
+                    (Charter.CharterHub hub) -> !group.equals(state.group(hub.toMember())))
+                .thenComparing(preference(member.peer())))
+        .map(Charter.CharterHub::name);
+  }
+
+  private static Comparator<Charter.CharterHub> preference(PeerId member) {
+    return Comparator.comparing(
+        hub -> SignedRecord.fingerprint(Bytes.utf8(member + "/" + hub.peer())));
   }
 }

@@ -13,7 +13,6 @@ import io.defradb.fleet.peer.Membership;
 import io.defradb.fleet.peer.Presence;
 import io.defradb.fleet.peer.RejectedException;
 import io.defradb.fleet.signed.Certificate;
-import io.defradb.fleet.signed.Charter;
 import io.defradb.fleet.signed.Member;
 import io.defradb.fleet.signed.Signed;
 import io.defradb.fleet.state.FleetState;
@@ -62,10 +61,8 @@ record StatusView(Membership membership, Admission admission, RootKey rootKey, R
     String hub =
         state.isHub()
             ? self.name()
-            : state.charter().hubs().stream()
-                .filter(each -> membership.sessions().isConnected(each.peer()))
-                .map(Charter.CharterHub::name)
-                .findFirst()
+            : FlowPlans.preferredHub(
+                    state, self, each -> membership.sessions().isConnected(each.peer()))
                 .orElse("");
     boolean isRevoked =
         state.isRevoked(state.self())
@@ -109,9 +106,10 @@ record StatusView(Membership membership, Admission admission, RootKey rootKey, R
         member.labels(),
         state.group(member).orElse(""),
         summary,
-        presences.stream()
-            .max(Comparator.comparing(Presence::heard))
-            .map(Presence::hub)
+        FlowPlans.preferredHub(
+                state,
+                member,
+                hub -> presences.stream().anyMatch(each -> each.hub().equals(hub.name())))
             .or(() -> contact.map(RegisteredDevice.Contact::hub))
             .orElse(""),
         presences.isEmpty()
