@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
@@ -179,12 +180,26 @@ class ObjectQueriesTest extends ObjectStoreTests {
               .toList();
       assertThat(query.list()).as("query %d: %s", i, condition.filter).isEqualTo(expected);
       assertThat(query.count()).as("count %d: %s", i, condition.filter).isEqualTo(expected.size());
+      if (i % 5 == 0) {
+        requireExtremes(query, expected);
+        requireExtremes(
+            entries.where(condition.filter).orderBy(Entry::id),
+            all.stream().filter(condition.expected).toList());
+      }
     }
+    assertThat(entries.where(gt(Entry::word, "a")).selection().filter())
+        .isEqualTo("{\"word\":{\"_gt\":\"a\"}}");
     assertThatThrownBy(() -> entries.where(eq(Entry::day, "MONDAY")))
         .hasMessageContaining("another type");
     assertThatThrownBy(() -> entries.orderBy(Entry::tags)).hasMessageContaining("no order");
     assertThatThrownBy(() -> entries.where(gt(Entry::cost, BigDecimal.ONE)).selection())
         .hasMessageContaining("runs in Java");
+  }
+
+  private static void requireExtremes(Query<Entry> query, List<Entry> results) {
+    List<Instant> set = results.stream().map(Entry::at).filter(Objects::nonNull).toList();
+    assertThat(query.min(Entry::at)).isEqualTo(set.stream().min(Comparator.naturalOrder()));
+    assertThat(query.max(Entry::at)).isEqualTo(set.stream().max(Comparator.naturalOrder()));
   }
 
   record Box(@Id int id, int weight, Part part) {}

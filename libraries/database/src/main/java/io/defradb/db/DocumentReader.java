@@ -39,6 +39,10 @@ public interface DocumentReader {
    */
   DocumentCursor byIndex(CollectionVersion collection, IndexDescription index, List<Value> values);
 
+  /** Returns whether {@link #byIndex} reads at most {@code max} documents, without reading any. */
+  boolean hasAtMost(
+      CollectionVersion collection, IndexDescription index, List<Value> values, int max);
+
   /**
    * Returns the active documents that have a declared key, sorted by DocID. May also return others.
    */
@@ -59,15 +63,12 @@ public interface DocumentReader {
   List<DocId> referring(CollectionVersion collection, String keyField, DocId target);
 
   /**
-   * Returns all documents whose value of a field lies between {@code low} and {@code high}, both
-   * inclusive, sorted by DocID. May also return documents outside the range.
+   * Returns a reader of a range, or {@code null} if its order is not available at present.
    *
-   * @param fieldIndex a field that is the first one of an index
-   * @param low null value: no lower bound
-   * @param high null value: no upper bound
+   * @param held receives the approximate size in bytes of the entries that the reader collects in
+   *     memory; exceptions from it are passed on
    */
-  DocumentCursor byRange(
-      CollectionVersion collection, int fieldIndex, Value low, Value high, boolean isDeletedShown);
+  @Nullable RangeReader range(ValueRange range, LongConsumer held);
 
   /**
    * Returns documents as they were at commit {@code cid}, sorted by DocID: the document of a

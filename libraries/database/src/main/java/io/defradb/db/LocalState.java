@@ -40,7 +40,9 @@ public interface LocalState {
     /** Positions in the rights of peers, and received changes that may be accepted later. */
     RIGHTS(14),
     /** The state that connectors store on a hub in order to continue at another hub. */
-    HUB(15);
+    HUB(15),
+    /** The sorted entries of indexes. They are written outside of transactions. */
+    INDEX_ORDER(16);
 
     private final int number;
 

@@ -24,11 +24,14 @@ import java.util.concurrent.TimeUnit;
  * database on it, its change feed and their background threads. Thread-safe.
  */
 public final class DatabaseEngine implements AutoCloseable {
+  private static final Duration ORDER_PAUSE = Duration.ofSeconds(1);
+
   private final KeyValueStore store;
   private final FeedState feedState;
   private final LensEngine lenses;
   private final StoreDatabase database;
   private final StoreMaintenance maintenance;
+  private final OrderWorker orders;
   private final ExecutorService signing = WriteSetup.signing();
   private final ScheduledExecutorService lensTimer = lensTimer();
   private final ExecutorService loading = loading();
@@ -53,6 +56,8 @@ public final class DatabaseEngine implements AutoCloseable {
             events);
     this.maintenance =
         StoreMaintenance.begin(store, database, feedState, clock, settings.afterLoad());
+    this.orders = new OrderWorker(database, store);
+    maintenance.every(ORDER_PAUSE, orders::request);
   }
 
   /**
@@ -123,6 +128,7 @@ public final class DatabaseEngine implements AutoCloseable {
     }
     isClosed = true;
     maintenance.close();
+    orders.close();
     database.close();
     signing.shutdown();
     lensTimer.shutdown();

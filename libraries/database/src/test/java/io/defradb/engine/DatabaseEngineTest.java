@@ -2,12 +2,20 @@ package io.defradb.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.defradb.acp.Principal;
+import io.defradb.db.DocumentWriter;
+import io.defradb.db.Transaction;
+import io.defradb.db.ValueRange;
 import io.defradb.db.feed.FeedState;
 import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.order.OrderLimits;
 import io.defradb.db.overlay.MapChanges;
 import io.defradb.db.overlay.Overlay;
+import io.defradb.ddl.CollectionEditor;
+import io.defradb.document.Value;
 import io.defradb.event.EventBus;
 import io.defradb.multiformats.Bytes;
+import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.BulkWrite;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.KeyValueStore.Durability;
@@ -18,10 +26,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -100,6 +112,49 @@ class DatabaseEngineTest {
     try (KeyValueStore store = location().unseal(location().openFiles(), KEY, random)) {
       assertThat(FeedState.open(store, Durability.OS, "another boot", random).feedId())
           .isEqualTo(feedId);
+    }
+  }
+
+  @Test
+  void givenAnIndex_whenItWasSortedInTheBackground_thenARestartKeepsItsOrder()
+      throws InterruptedException {
+    try (DatabaseEngine engine = open();
+        Transaction transaction = engine.database().begin(false)) {
+      CollectionVersion readings =
+          new CollectionEditor().add(transaction, "type Reading { n: Int @index }").get(0);
+      for (int i = 0; i < OrderLimits.DEFAULT.documentsMin(); i++) {
+        transaction
+            .writer(Principal.ANONYMOUS)
+            .create(readings, Map.of("n", new Value.Int(i)), DocumentWriter.EncryptionChoice.NONE);
+      }
+      transaction.commit();
+      var sorted = new CountDownLatch(1);
+      engine.every(
+          Duration.ofMillis(20),
+          () -> {
+            if (hasOrder(engine)) {
+              sorted.countDown();
+            }
+          });
+      assertThat(sorted.await(2, TimeUnit.MINUTES)).isTrue();
+    }
+    try (DatabaseEngine engine = open()) {
+      assertThat(hasOrder(engine)).isTrue();
+    }
+  }
+
+  private static boolean hasOrder(DatabaseEngine engine) {
+    try (Transaction transaction = engine.database().begin(true)) {
+      CollectionVersion readings = transaction.catalog().requireByName("Reading");
+      var all =
+          new ValueRange(
+              readings,
+              List.of(readings.indexOf("n")),
+              List.of(),
+              ValueRange.Bounds.NONE,
+              ValueRange.Bounds.NONE,
+              false);
+      return transaction.documents(Principal.ANONYMOUS).range(all, bytes -> {}) != null;
     }
   }
 

@@ -41,6 +41,7 @@ class ErrorTextsTest {
           "_latestCommits (newer form)",
           "_commits (newer form)",
           "create int overflow",
+          "_gt on String",
           "__typename");
 
   /** Errors with equally good suggestions, which the reference returns in any order. */

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -191,7 +192,34 @@ class IntrospectionTest {
 
   private JsonNode sendRequest(String name) {
     String sdl = Recorded.kept(name + ".sdl");
-    return data(FULL_QUERY, sdl.isBlank() ? SdlCatalog.of() : SdlCatalog.of(sdl));
+    JsonNode data = data(FULL_QUERY, sdl.isBlank() ? SdlCatalog.of() : SdlCatalog.of(sdl));
+    removeAdditions(data.get("__schema").get("types"));
+    return data;
+  }
+
+  /** Removes the comparisons of strings and IDs, and times as fields of aggregates. */
+  private static void removeAdditions(JsonNode types) {
+    Map<String, JsonNode> byName = new HashMap<>();
+    types.forEach(type -> byName.put(type.get("name").asText(), type));
+    byName.forEach(
+        (name, type) -> {
+          if (name.matches("(ID|String|NotNullString)(OperatorBlock|FilterArg)")) {
+            List.of("_gt", "_ge", "_lt", "_le").forEach(it -> remove(type.get("inputFields"), it));
+          }
+          JsonNode aggregated = byName.get(name + "NumericFieldsArg");
+          for (JsonNode field : type.get("fields")) {
+            if (aggregated != null && field.at("/type/name").asText().equals("DateTime")) {
+              remove(aggregated.get("enumValues"), field.get("name").asText());
+            }
+          }
+        });
+  }
+
+  private static void remove(JsonNode members, String name) {
+    List<String> names = new ArrayList<>();
+    members.forEach(member -> names.add(member.get("name").asText()));
+    assertThat(names).contains(name);
+    ((ArrayNode) members).remove(names.indexOf(name));
   }
 
   private JsonNode data(String query, SdlCatalog catalog) {

@@ -12,8 +12,10 @@ import io.defradb.db.DocumentCursor;
 import io.defradb.db.DocumentReader;
 import io.defradb.db.DocumentWriter;
 import io.defradb.db.LocalState;
+import io.defradb.db.RangeReader;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
+import io.defradb.db.ValueRange;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
 import io.defradb.document.DocId;
@@ -27,7 +29,6 @@ import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.query.aggregate.AggregateFunctions;
-import io.defradb.query.filter.ValueOrder;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexDescription;
@@ -282,17 +283,14 @@ public final class FakeStore
   }
 
   @Override
-  public DocumentCursor byRange(
-      CollectionVersion collection, int fieldIndex, Value low, Value high, boolean isDeletedShown) {
-    return cursor(
-        documentsOf(collection).values().stream()
-            .filter(it -> isDeletedShown || !it.isDeleted())
-            .filter(it -> !it.value(fieldIndex).isNull())
-            .filter(it -> low.isNull() || ValueOrder.PLAIN.compare(it.value(fieldIndex), low) >= 0)
-            .filter(
-                it -> high.isNull() || ValueOrder.PLAIN.compare(it.value(fieldIndex), high) <= 0)
-            .toList()
-            .iterator());
+  public boolean hasAtMost(
+      CollectionVersion collection, IndexDescription index, List<Value> values, int max) {
+    return false;
+  }
+
+  @Override
+  public @Nullable RangeReader range(ValueRange range, LongConsumer held) {
+    return null;
   }
 
   @Override
@@ -393,7 +391,7 @@ public final class FakeStore
   }
 
   private static Value sum(Value before, Value change) {
-    var sum = AggregateFunctions.byName("_sum").start();
+    var sum = AggregateFunctions.byName("_sum").start(FieldKind.FLOAT64);
     sum.add(before);
     sum.add(change);
     return sum.result();

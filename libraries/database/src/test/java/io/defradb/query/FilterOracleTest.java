@@ -10,6 +10,8 @@ import io.defradb.acp.Principal;
 import io.defradb.db.StoreFixture;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
+import io.defradb.db.order.OrderLimits;
+import io.defradb.db.order.OrderMaintainer;
 import io.defradb.document.DocId;
 import io.defradb.document.JsonWriter;
 import io.defradb.graphql.GraphqlParser;
@@ -91,10 +93,53 @@ class FilterOracleTest {
         create("Indexed", input);
         docIds.add(create("Plain", input));
       }
+      new OrderMaintainer(node.database(), node.store(), new OrderLimits(1, 1, 1000, 4), () -> {})
+          .update();
+      comparePages(random, filters, sql);
       for (int i = 0; i < FILTERS; i++) {
         RandomFilters.Both both = filters.ofDocument();
         compare(seed, both.filter(), selected(sql, both.sql()));
       }
+    }
+  }
+
+  /** Compares pages that begin or end at a DocID, at a part of a DocID, or at a string. */
+  private void comparePages(Random random, RandomFilters filters, Statement sql)
+      throws SQLException, IOException {
+    sql.execute("ALTER TABLE docs ADD doc_id VARCHAR");
+    for (int id = 0; id < DOCUMENTS; id++) {
+      sql.execute(
+          "UPDATE docs SET doc_id = '%s' WHERE id = %s".formatted(docIds.get(id).text(), id));
+    }
+    for (DocId docId : docIds) {
+      String bound =
+          random.nextBoolean()
+              ? docId.text()
+              : docId.text().substring(0, random.nextInt(41)) + filters.nonNullText();
+      String direction = random.nextBoolean() ? "ASC" : "DESC";
+      comparePage(
+          "Plain", "_docID", "doc_id", filters.onTextOrder("doc_id", bound), direction, sql);
+      comparePage(
+          "Indexed", "s", "s", filters.onTextOrder("s", filters.nonNullText()), direction, sql);
+    }
+  }
+
+  private void comparePage(
+      String collection,
+      String field,
+      String column,
+      RandomFilters.Both bound,
+      String direction,
+      Statement sql)
+      throws SQLException, IOException {
+    String request =
+        "{%s(filter: %s, order: [{%s: %s}, {id: ASC}], limit: 5) {id}}"
+            .formatted(collection, graphql(bound.below(field).filter()), field, direction);
+    String page = " ORDER BY STRINGTOUTF8(%s) %s, id LIMIT 5".formatted(column, direction);
+    try (Transaction transaction = node.database().begin(true)) {
+      assertThat(ids(run(request, Map.of(), transaction)))
+          .as(request)
+          .isEqualTo(selected(sql, bound.sql() + page));
     }
   }
 

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -58,11 +59,13 @@ final class RandomFilters {
   }
 
   private Both onField() {
-    return switch (random.nextInt(7)) {
+    return switch (random.nextInt(9)) {
       case 0, 1 -> onText("d.s").below("s");
       case 2 -> onNumber("d.n").below("n");
       case 3 -> onText("d.s").below("s").below("j");
       case 4 -> quantified("tags", onText("e.v")).below("tags");
+      case 5 -> onTextOrder("d.s", nonNullText()).below("s");
+      case 6 -> quantified("tags", onTextOrder("e.v", nonNullText())).below("tags");
       default -> quantified("lines", combined(1, this::onLine)).below("lines").below("j");
     };
   }
@@ -129,6 +132,19 @@ final class RandomFilters {
                 side.formatted(literal(sqlPattern.toString())),
                 operator.startsWith("_n") ? "NOT" : "");
     return new Both(pattern.toString(), sql).below(operator);
+  }
+
+  String nonNullText() {
+    return Objects.requireNonNullElse(text(), "");
+  }
+
+  /** Compares UTF-8 bytes, because H2 compares strings by UTF-16. */
+  Both onTextOrder(String column, String bound) {
+    String operator = oneOf(List.of("_gt", "_ge", "_lt", "_le"));
+    String sql =
+        "(STRINGTOUTF8(%s) %s STRINGTOUTF8(%s)) IS TRUE"
+            .formatted(column, ORDERS.get(operator), literal(bound));
+    return new Both(bound, sql).below(operator);
   }
 
   private Both onNumber(String column) {

@@ -33,6 +33,12 @@ public interface Query<T> {
   /** Returns the number of results. */
   long count();
 
+  /** Returns the least value of a property among the results. Nulls are ignored. */
+  <V> Optional<V> min(Property<T, V> property);
+
+  /** Returns the greatest value of a property among the results. Nulls are ignored. */
+  <V> Optional<V> max(Property<T, V> property);
+
   /** Deletes the results in one transaction, and returns their number. */
   long deleteAll();
 

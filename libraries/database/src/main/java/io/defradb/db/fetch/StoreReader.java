@@ -4,7 +4,9 @@ import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.Principal;
 import io.defradb.db.DocumentCursor;
 import io.defradb.db.DocumentReader;
+import io.defradb.db.RangeReader;
 import io.defradb.db.StoredDocument;
+import io.defradb.db.ValueRange;
 import io.defradb.db.catalog.TransactionCatalog;
 import io.defradb.db.identity.DeclaredKey;
 import io.defradb.db.index.DocumentIndexes;
@@ -13,6 +15,7 @@ import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.RecordView;
 import io.defradb.db.keys.StoredFields;
 import io.defradb.db.migrate.Migrations;
+import io.defradb.db.order.DocIdRangeReader;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.document.DocId;
 import io.defradb.document.FieldKind;
@@ -25,7 +28,6 @@ import io.defradb.schema.IndexDescription;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyRange;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -95,7 +97,11 @@ public final class StoreReader implements DocumentReader {
         afterDocId == null
             ? DocumentKey.range(shortId)
             : DocumentKey.rangeAfter(shortId, afterDocId);
-    Cursor entries = overlay.cursor(ColumnFamilies.STATE, range);
+    return documents(collection, overlay.cursor(ColumnFamilies.STATE, range), isDeletedShown);
+  }
+
+  private DocumentCursor documents(
+      CollectionVersion collection, Cursor entries, boolean isDeletedShown) {
     return new DocumentCursor() {
       @Override
       public @Nullable StoredDocument next() {
@@ -204,13 +210,7 @@ public final class StoreReader implements DocumentReader {
     if (migrations.areFor(collection)) {
       return new EqualityFilterCursor(scan(collection, null, false), collection, index, values);
     }
-    Cursor entries =
-        indexes.find(
-            range -> overlay.cursor(ColumnFamilies.INDEX, range),
-            catalog.shortId(collection.collectionId()),
-            collection,
-            index,
-            values);
+    Cursor entries = indexEntries(collection, index, values);
     return new DocumentCursor() {
       @Override
       public @Nullable StoredDocument next() {
@@ -229,6 +229,28 @@ public final class StoreReader implements DocumentReader {
         entries.close();
       }
     };
+  }
+
+  private Cursor indexEntries(
+      CollectionVersion collection, IndexDescription index, List<Value> values) {
+    return indexes.find(
+        range -> overlay.cursor(ColumnFamilies.INDEX, range),
+        catalog.shortId(collection.collectionId()),
+        collection,
+        index,
+        values);
+  }
+
+  @Override
+  public boolean hasAtMost(
+      CollectionVersion collection, IndexDescription index, List<Value> values, int max) {
+    int count = 0;
+    try (Cursor entries = indexEntries(collection, index, values)) {
+      while (count <= max && entries.next()) {
+        count++;
+      }
+    }
+    return count <= max && !migrations.areFor(collection);
   }
 
   @Override
@@ -267,18 +289,20 @@ public final class StoreReader implements DocumentReader {
   }
 
   @Override
-  public DocumentCursor byRange(
-      CollectionVersion collection, int fieldIndex, Value low, Value high, boolean isDeletedShown) {
-    if (migrations.areFor(collection)) {
-      return scan(collection, null, isDeletedShown);
+  public @Nullable RangeReader range(ValueRange range, LongConsumer held) {
+    CollectionVersion collection = range.collection();
+    if (range.fields().isEmpty()) {
+      return new DocIdRangeReader(
+          overlay,
+          catalog.shortId(collection.collectionId()),
+          range.docIds(),
+          entries -> documents(collection, entries, range.isDeletedShown()));
     }
-    Collection<DocId> found =
-        indexes.between(
-            overlay, catalog.shortId(collection.collectionId()), collection, fieldIndex, low, high);
-    if (found == null) {
-      return scan(collection, null, isDeletedShown);
-    }
-    return byDocIds(collection, found.iterator(), isDeletedShown);
+    return range.isDeletedShown() || migrations.areFor(collection)
+        ? null
+        : indexes
+            .orders()
+            .reader(overlay, catalog, range, held, docId -> get(collection, docId, false));
   }
 
   private DocumentCursor byDocIds(

@@ -3,6 +3,8 @@ package io.defradb.db.index;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.StoredFields;
+import io.defradb.db.order.IndexOrders;
+import io.defradb.db.order.OrderLimits;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.document.DocId;
 import io.defradb.document.FieldKind;
@@ -16,7 +18,6 @@ import io.defradb.schema.IndexDescription;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyRange;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,9 +39,14 @@ public final class DocumentIndexes {
   private final IndexKeys keys;
   private final SystemIndexes hidden;
   private final KeyIndex declaredKeys;
-  private final SortedFieldIndexes orders = new SortedFieldIndexes();
+  private final IndexOrders orders;
 
   public DocumentIndexes(IndexKeys keys) {
+    this(keys, OrderLimits.DEFAULT);
+  }
+
+  public DocumentIndexes(IndexKeys keys, OrderLimits limits) {
+    this.orders = new IndexOrders(limits);
     this.keys = keys;
     this.hidden = new SystemIndexes(keys);
     this.declaredKeys = new KeyIndex(keys);
@@ -229,28 +235,9 @@ public final class DocumentIndexes {
     return open.apply(keys.equal(collection, index.id(), components));
   }
 
-  /**
-   * Returns all documents whose value of a field can lie between the bounds, both inclusive, by
-   * DocID; may include others.
-   *
-   * @param field index of the field in the version's fields
-   * @param low null value: no lower bound
-   * @param high null value: no upper bound
-   * @return {@code null}: scan the collection instead
-   */
-  public @Nullable Collection<DocId> between(
-      Overlay overlay,
-      int collection,
-      CollectionVersion version,
-      int field,
-      Value low,
-      Value high) {
-    FieldKind kind = kind(version, version.fields().get(field).name());
-    return orders.between(
-        overlay,
-        new SortedFieldIndex.Subject(collection, version.fieldNumber(field), kind),
-        low,
-        high);
+  /** Returns the sorted entries of the indexes, which serve ranges and sorts. */
+  public IndexOrders orders() {
+    return orders;
   }
 
   IndexKeys keys() {

@@ -199,6 +199,13 @@ public final class Overlay implements AutoCloseable {
     return check == null ? entries : new CheckedCursor(entries, check);
   }
 
+  /** Returns a cursor in descending key order, or {@code null} in a write transaction. */
+  public @Nullable Cursor reverseCursor(ColumnFamily columnFamily, KeyRange range) {
+    return isReadOnly
+        ? new CheckedCursor(snapshot.cursor(columnFamily, range, true), this::check)
+        : null;
+  }
+
   private Cursor entries(ColumnFamily columnFamily, KeyRange range) {
     TreeMap<byte[], Change> own = writes.get(columnFamily);
     SpilledWrites older = spilled;

@@ -229,7 +229,8 @@ final class CollectionTypes {
     var numeric = new TreeMap<String, String>();
     for (Member member : members) {
       own.put(member.name(), "");
-      if (member instanceof Member.Scalar scalar && Members.isNumeric(scalar.kind())) {
+      if (member instanceof Member.Scalar scalar
+          && (Members.isNumeric(scalar.kind()) || scalar.kind() == FieldKind.DATE_TIME)) {
         numeric.put(member.name(), "");
       }
     }

@@ -12,6 +12,7 @@ import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.SchemaFieldKind;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +50,7 @@ record ViewFields(Catalog catalog, Consumer<String> errors) {
                 + ", Selected: "
                 + select.selections().stream().map(Selection::responseName).toList());
       } else {
-        check(place, type, field, source, selection);
+        check(place, type, field, source, selection, select.selections());
       }
     }
   }
@@ -59,7 +60,8 @@ record ViewFields(Catalog catalog, Consumer<String> errors) {
       CollectionVersion type,
       CollectionField field,
       CollectionVersion source,
-      Selection selection) {
+      Selection selection,
+      List<Selection> siblings) {
     SchemaFieldKind declared = field.kind();
     if (declared.equals(new SchemaFieldKind.Scalar(FieldKind.JSON))) {
       return;
@@ -80,7 +82,7 @@ record ViewFields(Catalog catalog, Consumer<String> errors) {
       }
       return;
     }
-    FieldKind returned = kind(source, selection);
+    FieldKind returned = kind(source, selection, siblings);
     if (!(declared instanceof SchemaFieldKind.Scalar scalar && fits(returned, scalar.kind()))) {
       mismatch(place, shown, returned.sdl());
     }
@@ -114,11 +116,14 @@ record ViewFields(Catalog catalog, Consumer<String> errors) {
     return kind == FieldKind.FLOAT64 || kind == FieldKind.FLOAT32;
   }
 
-  private FieldKind kind(CollectionVersion source, Selection selection) {
+  private FieldKind kind(CollectionVersion source, Selection selection, List<Selection> siblings) {
     if (selection instanceof Selection.Field field) {
       return kind(source, field.name()).orElse(FieldKind.BOOLEAN); // Only _deleted is no field.
     }
     if (selection instanceof Aggregate aggregate) {
+      if (hasTimes(source, aggregate, siblings)) {
+        return FieldKind.DATE_TIME;
+      }
       boolean isFraction =
           switch (aggregate.function()) {
             case "_count" -> false;
@@ -130,15 +135,35 @@ record ViewFields(Catalog catalog, Consumer<String> errors) {
     return selection instanceof Similarity ? FieldKind.FLOAT64 : FieldKind.STRING;
   }
 
+  /** Checks the first target, because the planner rejects times together with numbers. */
+  private boolean hasTimes(
+      CollectionVersion source, Aggregate aggregate, List<Selection> siblings) {
+    Aggregate.Target target = aggregate.targets().get(0);
+    String field = target.field();
+    CollectionVersion rows = rows(source, target);
+    for (Selection sibling : siblings) {
+      if (sibling instanceof Select select && select.name().equals(target.host())) {
+        for (Selection selection : select.selections()) {
+          if (selection instanceof Aggregate inner && inner.function().equals(field)) {
+            return hasTimes(rows, inner, select.selections());
+          }
+        }
+      }
+    }
+    return field != null && kind(rows, field).orElse(null) == FieldKind.DATE_TIME;
+  }
+
   private boolean hasFloats(CollectionVersion source, Aggregate.Target target) {
     String field = target.field();
     if (field == null) {
       return isFloat(kind(source, target.host()).map(FieldKind::element).orElse(null));
     }
+    return field.equals("_avg") || isFloat(kind(rows(source, target), field).orElse(null));
+  }
+
+  private CollectionVersion rows(CollectionVersion source, Aggregate.Target target) {
     // The members of a group are documents of the source itself.
-    CollectionVersion rows =
-        source.field(target.host()).flatMap(it -> target(source, it)).orElse(source);
-    return field.equals("_avg") || isFloat(kind(rows, field).orElse(null));
+    return source.field(target.host()).flatMap(it -> target(source, it)).orElse(source);
   }
 
   private static Optional<FieldKind> kind(CollectionVersion collection, String fieldName) {

@@ -1,5 +1,7 @@
 package io.defradb.query.aggregate;
 
+import io.defradb.document.FieldKind;
+
 /**
  * An aggregate function of the query language, such as {@code _sum} or {@code _count}, which
  * creates an accumulator for each computation. Immutable.
@@ -8,5 +10,11 @@ public interface AggregateFunction {
   /** Returns the name in requests, such as {@code _sum}. */
   String name();
 
-  Accumulator start();
+  /** Returns whether the function applies to DateTimes, and then returns a DateTime. */
+  default boolean isForTimes() {
+    return false;
+  }
+
+  /** Begins to aggregate values of a kind. */
+  Accumulator start(FieldKind kind);
 }

@@ -1,7 +1,10 @@
 package io.defradb.query.aggregate;
 
+import io.defradb.document.FieldKind;
+import io.defradb.document.Value;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.query.filter.Numbers;
 import java.util.List;
 
 /**
@@ -31,5 +34,10 @@ public final class AggregateFunctions {
       }
     }
     throw new DefraException(ErrorCode.INVALID_REQUEST, "field or alias not found", "Name", name);
+  }
+
+  /** Returns whether an aggregate over numbers or times uses a value. */
+  public static boolean isInput(FieldKind kind, Value value) {
+    return kind == FieldKind.DATE_TIME ? value instanceof Value.Text : Numbers.isNumber(value);
   }
 }

@@ -1,5 +1,6 @@
 package io.defradb.query.aggregate;
 
+import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 
 /**
@@ -13,7 +14,7 @@ final class CountFunction implements AggregateFunction {
   }
 
   @Override
-  public Accumulator start() {
+  public Accumulator start(FieldKind kind) {
     return new Accumulator() {
       private long count;
 

@@ -1,12 +1,12 @@
 package io.defradb.query.aggregate;
 
+import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
-import io.defradb.query.filter.Numbers;
 import io.defradb.query.filter.ValueOrder;
 
 /**
  * Implements the query aggregates {@code _min} and {@code _max}: the smallest or largest non-null
- * number, or null if there is none.
+ * number or time, or null if there is none.
  */
 final class ExtremeFunction implements AggregateFunction {
   private final String name;
@@ -23,16 +23,21 @@ final class ExtremeFunction implements AggregateFunction {
   }
 
   @Override
-  public Accumulator start() {
+  public boolean isForTimes() {
+    return true;
+  }
+
+  @Override
+  public Accumulator start(FieldKind kind) {
     return new Accumulator() {
       private Value best = Value.NULL;
 
       @Override
       public void add(Value value) {
-        if (!Numbers.isNumber(value)) {
+        if (!AggregateFunctions.isInput(kind, value)) {
           return;
         }
-        if (best.isNull() || (ValueOrder.PLAIN.compare(value, best) > 0) == isGreatest) {
+        if (best.isNull() || (ValueOrder.of(kind).compare(value, best) > 0) == isGreatest) {
           best = value;
         }
       }

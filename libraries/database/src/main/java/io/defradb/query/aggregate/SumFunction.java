@@ -1,5 +1,6 @@
 package io.defradb.query.aggregate;
 
+import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 
 /**
@@ -13,7 +14,7 @@ final class SumFunction implements AggregateFunction {
   }
 
   @Override
-  public Accumulator start() {
+  public Accumulator start(FieldKind kind) {
     var sum = new Sum();
     return new Accumulator() {
       @Override

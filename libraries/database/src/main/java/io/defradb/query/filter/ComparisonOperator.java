@@ -19,14 +19,18 @@ abstract class ComparisonOperator implements FilterOperator {
   @Override
   public boolean isFor(FieldKind kind) {
     return switch (kind) {
-      case INT, FLOAT64, FLOAT32, DATE_TIME, JSON -> true;
+      case INT, FLOAT64, FLOAT32, DATE_TIME, STRING, ID, JSON -> true;
       default -> false;
     };
   }
 
   @Override
   public boolean isComparable(FieldKind kind, Value operand) {
-    return kind == FieldKind.DATE_TIME || operand.isNull() || Numbers.isNumber(operand);
+    boolean isString = kind == FieldKind.STRING || kind == FieldKind.ID;
+    return kind == FieldKind.DATE_TIME
+        || (isString && operand instanceof Value.Text)
+        || operand.isNull()
+        || Numbers.isNumber(operand);
   }
 
   @Override

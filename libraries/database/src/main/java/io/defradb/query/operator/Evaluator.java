@@ -147,7 +147,8 @@ final class Evaluator {
     if (known != null) {
       return known;
     }
-    Accumulator accumulator = AggregateFunctions.byName(expression.function()).start();
+    Accumulator accumulator =
+        AggregateFunctions.byName(expression.function()).start(expression.valueKind());
     for (AggregateTarget target : expression.targets()) {
       add(target, row, accumulator);
     }

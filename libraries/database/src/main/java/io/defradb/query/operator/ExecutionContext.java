@@ -5,8 +5,10 @@ import io.defradb.dag.SignatureBlock;
 import io.defradb.db.CommitAccess;
 import io.defradb.db.DocIdList;
 import io.defradb.db.DocumentReader;
+import io.defradb.db.RangeReader;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
+import io.defradb.db.ValueRange;
 import io.defradb.document.JsonWriter;
 import io.defradb.document.Value;
 import io.defradb.lens.Lenses;
@@ -147,6 +149,10 @@ public final class ExecutionContext {
 
   DocumentReader documents() {
     return documents;
+  }
+
+  @Nullable RangeReader range(ValueRange range) {
+    return documents.range(range, budget::take);
   }
 
   MemoryBudget budget() {

@@ -122,7 +122,8 @@ final class GroupOperator implements Operator {
   private List<Accumulator> start() {
     var accumulators = new ArrayList<Accumulator>(plan.running().size());
     for (PlanNode.RunningAggregate running : plan.running()) {
-      accumulators.add(AggregateFunctions.byName(running.function()).start());
+      FieldKind kind = running.value() == null ? FieldKind.INT : running.value().valueKind();
+      accumulators.add(AggregateFunctions.byName(running.function()).start(kind));
     }
     return accumulators;
   }

@@ -1,8 +1,13 @@
 package io.defradb.query.operator;
 
+import io.defradb.db.DocumentCursor;
+import io.defradb.db.RangeReader;
 import io.defradb.db.StoredDocument;
+import io.defradb.db.ValueRange;
 import io.defradb.multiformats.Cid;
 import io.defradb.query.plan.PlanNode;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 
@@ -11,6 +16,8 @@ import java.util.List;
  * scans, filters and sorts.
  */
 final class Operators {
+  private static final int SMALL_LOOKUP = 64;
+
   private final ExecutionContext executionContext;
 
   Operators(ExecutionContext executionContext) {
@@ -37,7 +44,8 @@ final class Operators {
         yield new DocumentOperator(
             executionContext.documents().byKey(lookup.collection(), lookup.key()));
       }
-      case INDEX_RANGE -> range((PlanNode.IndexRange) node);
+      case INDEX_RANGE -> range((PlanNode.IndexRange) node, above);
+      case ORDERED_RANGE -> ordered((PlanNode.OrderedRange) node, above);
       case AS_OF -> asOf((PlanNode.AsOf) node);
       case VIEW -> new ViewOperator(executionContext, (PlanNode.View) node);
       case KEPT_VIEW ->
@@ -63,16 +71,41 @@ final class Operators {
         executionContext.documents().scan(node.collection(), null, node.isDeletedShown()));
   }
 
-  private Operator range(PlanNode.IndexRange node) {
-    return new DocumentOperator(
-        executionContext
+  private Operator ordered(PlanNode.OrderedRange node, Row above) {
+    return node.sort().source() instanceof PlanNode.Filter filter && isSmallLookup(filter.source())
+        ? sort(node.sort(), above)
+        : OrderedRangeOperator.open(node, executionContext);
+  }
+
+  /** Returns whether an equality finds so few documents that opening a range would cost more. */
+  private boolean isSmallLookup(PlanNode leaf) {
+    PlanNode plain = leaf instanceof PlanNode.IndexRange range ? range.fallback() : leaf;
+    return plain instanceof PlanNode.IndexLookup lookup
+        && lookup.values().size() == 1
+        && executionContext
             .documents()
-            .byRange(
-                node.collection(),
-                node.fieldIndex(),
-                node.low(),
-                node.high(),
-                node.isDeletedShown()));
+            .hasAtMost(lookup.collection(), lookup.index(), lookup.values(), SMALL_LOOKUP);
+  }
+
+  private Operator range(PlanNode.IndexRange node, Row above) {
+    if (isSmallLookup(node)) {
+      return open(node.fallback(), above);
+    }
+    List<RangeReader> readers = new ArrayList<>();
+    for (ValueRange range : node.ranges()) {
+      RangeReader reader = executionContext.range(range);
+      if (reader != null) {
+        readers.add(reader);
+      }
+    }
+    readers.sort(Comparator.comparingLong(RangeReader::size));
+    for (RangeReader reader : readers) {
+      DocumentCursor documents = reader.byDocId();
+      if (documents != null) {
+        return new DocumentOperator(documents);
+      }
+    }
+    return open(node.fallback(), above);
   }
 
   private Operator asOf(PlanNode.AsOf node) {

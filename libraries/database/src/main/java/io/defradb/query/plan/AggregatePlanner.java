@@ -1,8 +1,10 @@
 package io.defradb.query.plan;
 
+import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.query.aggregate.AggregateFunctions;
 import io.defradb.query.filter.FieldTests;
 import io.defradb.query.filter.ValueTest;
 import io.defradb.request.Aggregate;
@@ -50,7 +52,7 @@ final class AggregatePlanner {
         targets.add(rows(aggregate, target, selects.leaf(collection, null, false), collection));
       }
     }
-    return new Expression.Aggregated(context.nextSlot(), aggregate.function(), targets);
+    return aggregated(aggregate, targets);
   }
 
   /**
@@ -64,7 +66,7 @@ final class AggregatePlanner {
     for (Aggregate.Target target : aggregate.targets()) {
       targets.add(target(collection, aggregate, target, siblings));
     }
-    return new Expression.Aggregated(context.nextSlot(), aggregate.function(), targets);
+    return aggregated(aggregate, targets);
   }
 
   /** Plans an aggregate over a commit or a group of commits. */
@@ -79,6 +81,23 @@ final class AggregatePlanner {
       } else {
         throw FieldResolver.notFound(target.host());
       }
+    }
+    return aggregated(aggregate, targets);
+  }
+
+  private Expression.Aggregated aggregated(Aggregate aggregate, List<AggregateTarget> targets) {
+    int times = 0;
+    for (AggregateTarget target : targets) {
+      times += target.hasTimes() ? 1 : 0;
+    }
+    if (times > 0
+        && (times < targets.size()
+            || !AggregateFunctions.byName(aggregate.function()).isForTimes())) {
+      throw new DefraException(
+          ErrorCode.INVALID_REQUEST,
+          "only _min and _max apply to times, and not together with numbers",
+          "Name",
+          aggregate.responseName());
     }
     return new Expression.Aggregated(context.nextSlot(), aggregate.function(), targets);
   }
@@ -150,8 +169,41 @@ final class AggregatePlanner {
       Aggregate aggregate, Aggregate.Target target, PlanNode leaf, CollectionVersion collection) {
     Expression value =
         target.field() == null ? null : selects.fields().of(collection, target.field());
+    boolean isMax = aggregate.function().equals("_max");
+    if ((isMax || aggregate.function().equals("_min"))
+        && leaf instanceof PlanNode.Scan
+        && value instanceof Expression.Field field
+        && target.order().isEmpty()
+        && !target.page().isGiven()) {
+      PlanNode first = extremeRow(selects.taken(leaf, collection, target).rows(), field, isMax);
+      if (first instanceof PlanNode.Limit limit
+          && limit.source() instanceof PlanNode.OrderedRange) {
+        return new AggregateTarget.Rows(first, value);
+      }
+    }
     return new AggregateTarget.Rows(
         selects.rows(leaf, collection, overSet(aggregate, target)), value);
+  }
+
+  /**
+   * Plans the row with the greatest or least value, which an index can find. Equal values can
+   * differ in their time zones: {@code _max} returns the first by DocID, and {@code _min} the last.
+   */
+  private PlanNode extremeRow(PlanNode rows, Expression.Field field, boolean isMax) {
+    var isSet =
+        new RowCondition.OnValue(
+            field,
+            List.of(),
+            value -> AggregateFunctions.isInput(field.valueKind(), value),
+            IS_SET);
+    PlanNode candidates =
+        rows instanceof PlanNode.Filter filter
+            ? new PlanNode.Filter(
+                filter.source(), new RowCondition.All(List.of(filter.condition(), isSet)))
+            : new PlanNode.Filter(rows, isSet);
+    var docId = new Expression.Field(Expression.Field.DOC_ID, FieldKind.ID);
+    var keys = List.of(new PlanNode.SortKey(field, isMax), new PlanNode.SortKey(docId, !isMax));
+    return context.rewrite(new Pipeline(candidates).sort(keys).limit(new RowRange(0, 1)).rows());
   }
 
   /**

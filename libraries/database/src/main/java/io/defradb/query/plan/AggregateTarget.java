@@ -1,5 +1,6 @@
 package io.defradb.query.plan;
 
+import io.defradb.document.FieldKind;
 import io.defradb.query.filter.ValueTest;
 import io.defradb.schema.CollectionVersion;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,13 @@ public sealed interface AggregateTarget {
   }
 
   Kind kind();
+
+  /** Returns whether the aggregated values are DateTimes. */
+  default boolean hasTimes() {
+    return this instanceof Rows rows
+        && rows.value() != null
+        && rows.value().valueKind() == FieldKind.DATE_TIME;
+  }
 
   /**
    * Rows of a plan.

@@ -174,7 +174,9 @@ public sealed interface Expression {
 
     @Override
     public FieldKind valueKind() {
-      return FieldKind.FLOAT64;
+      return !targets.isEmpty() && targets.get(0).hasTimes()
+          ? FieldKind.DATE_TIME
+          : FieldKind.FLOAT64;
     }
   }
 

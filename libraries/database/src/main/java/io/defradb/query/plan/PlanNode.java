@@ -1,10 +1,13 @@
 package io.defradb.query.plan;
 
 import io.defradb.db.DocIdList;
+import io.defradb.db.ValueRange;
 import io.defradb.document.DocId;
+import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexDescription;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +25,7 @@ public sealed interface PlanNode {
     INDEX_LOOKUP,
     KEY_LOOKUP,
     INDEX_RANGE,
+    ORDERED_RANGE,
     AS_OF,
     VIEW,
     KEPT_VIEW,
@@ -84,18 +88,44 @@ public sealed interface PlanNode {
   }
 
   /**
-   * Documents by DocID whose indexed field lies in a range. The result may contain others, too.
+   * The documents of the smallest of several ranges, by DocID. The result may contain others, too.
    *
-   * @param fieldIndex as in {@link Expression.Field}
-   * @param low inclusive; the null value: no bound
-   * @param high inclusive; the null value: no bound
+   * @param fallback the leaf to read if no range is available and faster
    */
-  record IndexRange(
-      CollectionVersion collection, int fieldIndex, Value low, Value high, boolean isDeletedShown)
-      implements PlanNode {
+  record IndexRange(List<ValueRange> ranges, PlanNode fallback) implements PlanNode {
+    public IndexRange {
+      ranges = List.copyOf(ranges);
+    }
+
     @Override
     public Kind kind() {
       return Kind.INDEX_RANGE;
+    }
+  }
+
+  /**
+   * The rows of a sort, read from a range that has the order of its first keys.
+   *
+   * @param descending the directions in which the range is read
+   * @param condition the filter below the sort
+   * @param alternatives ranges of other indexes that contain all rows, and can be smaller
+   * @param sort returns the same rows without the range
+   */
+  record OrderedRange(
+      ValueRange range,
+      List<Boolean> descending,
+      RowCondition condition,
+      List<ValueRange> alternatives,
+      Sort sort)
+      implements PlanNode {
+    public OrderedRange {
+      descending = List.copyOf(descending);
+      alternatives = List.copyOf(alternatives);
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.ORDERED_RANGE;
     }
   }
 
@@ -195,6 +225,13 @@ public sealed interface PlanNode {
   record Sort(PlanNode source, List<SortKey> keys, long rowsWanted) implements PlanNode {
     public Sort {
       keys = List.copyOf(keys);
+    }
+
+    /** Returns keys without ties, for a source of documents that is sorted by DocID. */
+    public List<SortKey> keysWithDocId() {
+      var all = new ArrayList<>(keys);
+      all.add(new SortKey(new Expression.Field(Expression.Field.DOC_ID, FieldKind.ID), false));
+      return all;
     }
 
     @Override

@@ -14,6 +14,7 @@ public final class PlanRules {
           new KeyRule(),
           new IndexEqualityRule(),
           new IndexRangeRule(),
+          new IndexOrderRule(),
           new TopRowsRule());
 
   private PlanRules() {}
@@ -33,6 +34,7 @@ public final class PlanRules {
           INDEX_LOOKUP,
           KEY_LOOKUP,
           INDEX_RANGE,
+          ORDERED_RANGE,
           AS_OF,
           VIEW,
           KEPT_VIEW,

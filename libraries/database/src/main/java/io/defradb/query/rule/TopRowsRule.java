@@ -11,12 +11,26 @@ final class TopRowsRule implements PlanRule {
   public PlanNode apply(PlanNode node) {
     if (node instanceof PlanNode.Limit limit
         && limit.limit() > 0
-        && limit.offset() <= Long.MAX_VALUE - limit.limit()
-        && limit.source() instanceof PlanNode.Sort sort) {
-      long wanted = limit.offset() + limit.limit();
+        && limit.offset() <= Long.MAX_VALUE - limit.limit()) {
       return new PlanNode.Limit(
-          new PlanNode.Sort(sort.source(), sort.keys(), wanted), limit.offset(), limit.limit());
+          first(limit.offset() + limit.limit(), limit.source()), limit.offset(), limit.limit());
     }
     return node;
+  }
+
+  private static PlanNode first(long wanted, PlanNode rows) {
+    if (rows instanceof PlanNode.OrderedRange ordered) {
+      return new PlanNode.OrderedRange(
+          ordered.range(),
+          ordered.descending(),
+          ordered.condition(),
+          ordered.alternatives(),
+          top(wanted, ordered.sort()));
+    }
+    return rows instanceof PlanNode.Sort sort ? top(wanted, sort) : rows;
+  }
+
+  private static PlanNode.Sort top(long wanted, PlanNode.Sort sort) {
+    return new PlanNode.Sort(sort.source(), sort.keys(), wanted);
   }
 }

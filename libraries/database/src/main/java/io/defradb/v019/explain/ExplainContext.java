@@ -187,6 +187,8 @@ final class ExplainContext implements AutoCloseable {
         rows = limit.source();
       } else if (rows instanceof PlanNode.Sort sort) {
         rows = sort.source();
+      } else if (rows instanceof PlanNode.OrderedRange ordered) {
+        rows = ordered.sort();
       } else {
         return rows;
       }

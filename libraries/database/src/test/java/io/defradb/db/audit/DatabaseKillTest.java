@@ -2,18 +2,29 @@ package io.defradb.db.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.defradb.acp.Principal;
 import io.defradb.db.Database;
+import io.defradb.db.DocumentReader;
+import io.defradb.db.RangeReader;
+import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
+import io.defradb.db.ValueRange;
 import io.defradb.document.DocId;
+import io.defradb.query.filter.ValueOrder;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.IndexDescription;
 import io.defradb.storage.KeyValueStore;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +48,7 @@ class DatabaseKillTest {
     var random = new Random(SEED);
     Map<DocId, Acknowledged> acknowledged = new HashMap<>();
     long entries = 0;
+    int ordersChecked = 0;
     for (int round = 0; round < ROUNDS; round++) {
       Process child =
           new ProcessBuilder(
@@ -56,8 +68,50 @@ class DatabaseKillTest {
         assertThat(findings.entries()).as("seed %d, round %d", SEED, round).isGreaterThan(entries);
         entries = findings.entries();
         requireAll(acknowledged, database);
+        ordersChecked += checkOrders(database);
       }
     }
+    assertThat(ordersChecked).isPositive();
+  }
+
+  /** Requires that each usable order has every active document once, and returns their number. */
+  private static int checkOrders(Database database) {
+    int checked = 0;
+    try (Transaction transaction = database.begin(true)) {
+      CollectionVersion users = transaction.catalog().requireByName("User");
+      DocumentReader documents = transaction.documents(Principal.ANONYMOUS);
+      for (IndexDescription index : users.indexes()) {
+        var all =
+            new ValueRange(
+                users,
+                ValueRange.fieldsOf(users, index),
+                List.of(),
+                ValueRange.Bounds.NONE,
+                ValueRange.Bounds.NONE,
+                false);
+        RangeReader reader = documents.range(all, bytes -> {});
+        if (reader != null) {
+          List<StoredDocument> found = inOrder(reader);
+          assertThat(found.stream().map(StoredDocument::docId))
+              .doesNotHaveDuplicates()
+              .hasSize((int) documents.count(users, false));
+          assertThat(found.stream().map(it -> it.value(all.fields().get(0))))
+              .isSortedAccordingTo(ValueOrder.PLAIN);
+          checked++;
+        }
+      }
+    }
+    return checked;
+  }
+
+  private static List<StoredDocument> inOrder(RangeReader reader) {
+    List<StoredDocument> found = new ArrayList<>();
+    try (RangeReader.Groups groups = Objects.requireNonNull(reader.inOrder(List.of(false)))) {
+      while (groups.nextGroup()) {
+        Stream.generate(groups::next).takeWhile(Objects::nonNull).forEach(found::add);
+      }
+    }
+    return found;
   }
 
   private static void requireAll(Map<DocId, Acknowledged> acknowledged, Database database) {

@@ -10,6 +10,8 @@ import io.defradb.db.Transaction;
 import io.defradb.db.index.DocumentIndexes;
 import io.defradb.db.index.IndexKeys;
 import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.order.OrderLimits;
+import io.defradb.db.order.OrderMaintainer;
 import io.defradb.db.txn.DatabaseOptions;
 import io.defradb.db.txn.StoreDatabase;
 import io.defradb.db.txn.TransactionLimits;
@@ -67,6 +69,11 @@ final class KilledWriter {
     for (int i = 0; i < THREADS; i++) {
       var writer = new KilledWriterThread(database, seed * THREADS + i);
       new Thread(writer::run).start();
+    }
+    var orders = new OrderMaintainer(database, store, new OrderLimits(1, 16, 2000, 8), () -> {});
+    while (true) {
+      orders.update();
+      Thread.yield();
     }
   }
 

@@ -66,11 +66,15 @@ final class JavaComparison {
     }
   }
 
-  /** Returns whether the stored values are numbers or times, in the order of the Java values. */
+  /**
+   * Returns whether the stored values are numbers, times or strings, in the order of the Java
+   * values.
+   */
   static boolean isStoredInOrder(MappedField field) {
     FieldKind kind = field.kind();
     return !field.isCustomized()
         && (kind == FieldKind.DATE_TIME
+            || field.valueClass() == String.class && kind == FieldKind.STRING
             || Number.class.isAssignableFrom(field.valueClass())
                 && kind != FieldKind.STRING
                 && kind != FieldKind.JSON);

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.objects.Filter;
+import io.defradb.objects.Filters;
 import io.defradb.objects.Property;
 import io.defradb.objects.Query;
 import io.defradb.objects.Watch;
@@ -100,6 +101,27 @@ class MappedQuery<T> implements Query<T> {
   @Override
   public Optional<T> first() {
     return limit(Math.min(limit, 1)).list().stream().findFirst();
+  }
+
+  @Override
+  public <V> Optional<V> min(Property<T, V> property) {
+    return firstValue(property, false);
+  }
+
+  @Override
+  public <V> Optional<V> max(Property<T, V> property) {
+    return firstValue(property, true);
+  }
+
+  private <V> Optional<V> firstValue(Property<T, V> property, boolean isDescending) {
+    var key = new SortKey<>(property, mapping.field(property), isDescending);
+    Optional<T> first =
+        offset > 0 || limit != UNLIMITED
+            ? list().stream().filter(it -> key.field().valueIn(it) != null).min(key)
+            : new MappedQuery<>(store, mapping, conditions, List.of(key), 0, 1)
+                .where(Filters.ne(property, null))
+                .first();
+    return first.map(property::get);
   }
 
   List<Result<T>> results() {

@@ -13,11 +13,7 @@ record SortKey<T>(Property<T, ?> property, MappedField field, boolean isDescendi
 
   /** Returns whether the database sorts the stored values as Java sorts the objects. */
   boolean isStoredInOrder() {
-    if (field.isNested()) {
-      return false;
-    }
-    return JavaComparison.isStoredInOrder(field)
-        || field.valueClass() == String.class && !field.isCustomized();
+    return !field.isNested() && JavaComparison.isStoredInOrder(field);
   }
 
   String toGraphql() {

@@ -1,0 +1,197 @@
+package io.defradb.db.order;
+
+import io.defradb.db.DocumentCursor;
+import io.defradb.db.RangeReader;
+import io.defradb.db.StoredDocument;
+import io.defradb.db.ValueRange;
+import io.defradb.db.keys.DocumentKey;
+import io.defradb.document.DocId;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a range of an order. Entries can be outdated, so an entry decides the position of its
+ * document only if the document still has its values.
+ */
+final class IndexRangeReader implements RangeReader {
+  /** A scan reads this many documents in the time of one look-up. */
+  private static final int LOOKUP_COST = 4;
+
+  /** A pass reads this many entries in the time in which a scan reads one document. */
+  private static final int DOCUMENT_COST = 8;
+
+  private final OrderDefinition definition;
+  private final List<SortedEntries> lists;
+  private final ValueRange range;
+  private final Function<DocId, Optional<StoredDocument>> documents;
+  private final int passSize;
+  private final LongConsumer held;
+  private final byte[] from;
+  private final byte[] to;
+  private long size;
+  private long collectionSize;
+
+  IndexRangeReader(
+      OrderDefinition definition,
+      List<SortedEntries> lists,
+      ValueRange range,
+      Function<DocId, Optional<StoredDocument>> documents,
+      int passSize,
+      LongConsumer held) {
+    this.definition = definition;
+    this.lists = lists;
+    this.range = range;
+    this.documents = documents;
+    this.passSize = passSize;
+    this.held = held;
+    byte[] prefix = Entries.EMPTY;
+    for (int i = 0; i < range.equal().size(); i++) {
+      prefix = Entries.concat(prefix, Entries.component(definition.kind(i), range.equal().get(i)));
+    }
+    if (isSortedByDocId()) {
+      this.from = DocIdBounds.from(Entries.concat(prefix, Entries.SET), range.docIds());
+      this.to = DocIdBounds.to(Entries.concat(prefix, Entries.SET), range.docIds());
+    } else {
+      this.from = bound(prefix, range.next().low(), false);
+      this.to = bound(prefix, range.next().high(), true);
+    }
+    for (SortedEntries list : lists) {
+      size += Math.max(0, list.rank(to) - list.rank(from));
+      collectionSize += list.size();
+    }
+  }
+
+  private boolean isSortedByDocId() {
+    return range.equal().size() == range.fields().size();
+  }
+
+  private byte[] bound(byte[] prefix, ValueRange.@Nullable Bound bound, boolean isHigh) {
+    if (bound == null) {
+      return isHigh ? Entries.after(prefix) : prefix;
+    }
+    byte[] component = Entries.component(definition.kind(range.equal().size()), bound.value());
+    boolean isInclusive =
+        bound.isInclusive() || Entries.isTruncated(component, 0, component.length);
+    byte[] before = Entries.concat(prefix, component);
+    return isInclusive == isHigh ? Entries.after(before) : before;
+  }
+
+  @Override
+  public long size() {
+    return size;
+  }
+
+  @Override
+  public long collectionSize() {
+    return collectionSize;
+  }
+
+  @Override
+  public @Nullable DocumentCursor byDocId() {
+    long morePasses = isSortedByDocId() ? 0 : size / passSize;
+    boolean isPage = isSortedByDocId() && range.docIds().isBounded();
+    if (!isPage && size * (LOOKUP_COST + morePasses / DOCUMENT_COST) > collectionSize) {
+      return null;
+    }
+    if (!isSortedByDocId()) {
+      held.accept(Math.min(size, passSize) * SortedUuids.ELEMENT_BYTES);
+      return cursor(new SortedUuids(this::ascending, range.docIds(), passSize)::next);
+    }
+    MergedEntries entries = ascending();
+    return cursor(
+        () -> {
+          byte[] entry = entries.next();
+          return entry == null ? null : Entries.uuid(entry);
+        });
+  }
+
+  private MergedEntries ascending() {
+    return new MergedEntries(lists, from, to, false);
+  }
+
+  private interface Uuids {
+    byte @Nullable [] next();
+  }
+
+  private DocumentCursor cursor(Uuids uuids) {
+    return new DocumentCursor() {
+      @Override
+      public @Nullable StoredDocument next() {
+        for (byte[] uuid = uuids.next(); uuid != null; uuid = uuids.next()) {
+          StoredDocument document = find(uuid);
+          if (document != null) {
+            return document;
+          }
+        }
+        return null;
+      }
+
+      @Override
+      public void close() {}
+    };
+  }
+
+  private @Nullable StoredDocument find(byte[] uuid) {
+    return documents.apply(DocumentKey.docId(uuid)).orElse(null);
+  }
+
+  @Override
+  public Groups inOrder(List<Boolean> descending) {
+    var entries =
+        new DirectedEntries(definition, lists, from, to, range.equal().size(), descending);
+    return new Groups() {
+      private byte @Nullable [] ahead = entries.next();
+      private byte[] group = Entries.EMPTY;
+      private long lookups;
+
+      @Override
+      public boolean nextGroup() {
+        if (ahead == null) {
+          return false;
+        }
+        group = groupPrefix(ahead, descending.size());
+        return true;
+      }
+
+      @Override
+      public @Nullable StoredDocument next() {
+        while (ahead != null && Entries.startsWith(ahead, group)) {
+          byte[] entry = ahead;
+          ahead = entries.next();
+          lookups++;
+          StoredDocument document = find(Entries.uuid(entry));
+          if (document != null && definition.isCurrent(entry, document)) {
+            return document;
+          }
+        }
+        return null;
+      }
+
+      @Override
+      public long lookups() {
+        return lookups;
+      }
+
+      @Override
+      public void close() {}
+    };
+  }
+
+  /** Returns the components that a group shares. The order after a truncated string is unknown. */
+  private byte[] groupPrefix(byte[] entry, int directions) {
+    int first = range.equal().size();
+    int end = definition.length(entry, first);
+    for (int i = 1; i <= directions; i++) {
+      int start = end;
+      end = definition.length(entry, first + i);
+      if (Entries.isTruncated(entry, start, end)) {
+        break;
+      }
+    }
+    return Arrays.copyOf(entry, end);
+  }
+}

@@ -1,0 +1,145 @@
+package io.defradb.db.order;
+
+import io.defradb.db.Catalog;
+import io.defradb.db.StoredDocument;
+import io.defradb.db.ValueRange;
+import io.defradb.db.keys.DocumentKey;
+import io.defradb.db.keys.RecordView;
+import io.defradb.db.keys.StoredFields;
+import io.defradb.db.log.LogEntry;
+import io.defradb.document.DocId;
+import io.defradb.document.FieldKind;
+import io.defradb.document.Value;
+import io.defradb.document.ValueCbor;
+import io.defradb.multiformats.Bytes;
+import io.defradb.schema.CollectionField;
+import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.IndexDescription;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The fields by which an order sorts a collection. Its {@link #id} consists of all that its entries
+ * depend on, so an order stays valid across any change of indexes or schema versions.
+ */
+final class OrderDefinition {
+  private record Field(String name, int position, int number, FieldKind kind) {}
+
+  private final int collection;
+  private final String collectionId;
+  private final List<Field> fields = new ArrayList<>();
+  private final String id;
+
+  OrderDefinition(Catalog catalog, CollectionVersion version, List<Integer> positions) {
+    this.collectionId = version.collectionId();
+    this.collection = catalog.shortId(collectionId);
+    var text = new StringBuilder().append(collection);
+    for (int position : positions) {
+      CollectionField declared = version.fields().get(position);
+      var field =
+          new Field(
+              declared.name(),
+              position,
+              version.fieldNumber(position),
+              StoredFields.kind(declared));
+      fields.add(field);
+      text.append(' ').append(field.number).append(':').append(field.kind.sdl());
+    }
+    this.id = text.toString();
+  }
+
+  /** Returns the orders of all indexes of the active collections, by ID. */
+  static Map<String, OrderDefinition> all(Catalog catalog) {
+    Map<String, OrderDefinition> all = new TreeMap<>();
+    for (CollectionVersion version : catalog.active()) {
+      for (IndexDescription index : version.indexes()) {
+        List<Integer> positions = ValueRange.fieldsOf(version, index);
+        if (!positions.isEmpty()) {
+          var definition = new OrderDefinition(catalog, version, positions);
+          all.put(definition.id, definition);
+        }
+      }
+    }
+    return all;
+  }
+
+  String id() {
+    return id;
+  }
+
+  /** Returns the short ID of the collection. */
+  int collection() {
+    return collection;
+  }
+
+  FieldKind kind(int component) {
+    return fields.get(component).kind;
+  }
+
+  /**
+   * Returns the key of the document that a log entry may have changed in this collection, or {@code
+   * null}. A peer's schema version can be unknown.
+   */
+  byte @Nullable [] changedKey(LogEntry entry, Catalog catalog) {
+    DocId docId = entry.docId();
+    if (docId == null || entry.kind() != LogEntry.Kind.DOCUMENT) {
+      return null;
+    }
+    CollectionVersion version = catalog.byVersionId(entry.schemaVersionId()).orElse(null);
+    return version == null || version.collectionId().equals(collectionId)
+        ? DocumentKey.of(collection, docId)
+        : null;
+  }
+
+  /** Returns the entry of a stored document, or {@code null} if it is missing or deleted. */
+  byte @Nullable [] entry(byte[] key, byte @Nullable [] record) {
+    if (record == null || RecordView.isDeleted(record)) {
+      return null;
+    }
+    var view = new RecordView(record);
+    return Entries.of(
+        components(field -> ValueCbor.decode(field.kind, view.value(field.number))), key, false);
+  }
+
+  /** Returns the removal of the entry that a document had with these values. */
+  byte[] removal(byte[] key, Map<String, Bytes> values) {
+    return Entries.of(
+        components(
+            field -> ValueCbor.decode(field.kind, values.getOrDefault(field.name, ValueCbor.NULL))),
+        key,
+        true);
+  }
+
+  /** Returns whether a document still has the values of its entry. */
+  boolean isCurrent(byte[] entry, StoredDocument document) {
+    return Entries.startsWith(entry, components(field -> document.value(field.position)));
+  }
+
+  private byte[] components(Function<Field, Value> values) {
+    byte[] components = Entries.EMPTY;
+    for (Field field : fields) {
+      Value value = values.apply(field);
+      if (!ValueRange.isSortable(field.kind, value)) {
+        return Entries.UNSORTABLE;
+      }
+      components = Entries.concat(components, Entries.component(field.kind, value));
+    }
+    return components;
+  }
+
+  /** Returns the length of an entry's first components. The DocID is the last component. */
+  int length(byte[] entry, int components) {
+    if (components > fields.size()) {
+      return entry.length - 1;
+    }
+    int end = 0;
+    for (int i = 0; i < components; i++) {
+      end = Entries.end(kind(i), entry, end);
+    }
+    return end;
+  }
+}

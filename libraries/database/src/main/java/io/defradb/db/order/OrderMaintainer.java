@@ -1,0 +1,124 @@
+package io.defradb.db.order;
+
+import io.defradb.db.Catalog;
+import io.defradb.db.Database;
+import io.defradb.db.Transaction;
+import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.keys.DocumentKey;
+import io.defradb.db.log.LogReader;
+import io.defradb.storage.Cursor;
+import io.defradb.storage.KeyValueStore;
+import io.defradb.storage.Snapshot;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds, updates and deletes the orders of a database's indexes. It writes outside of
+ * transactions, so it causes no conflicts. Query results do not depend on when it runs. Use one
+ * instance per store, on one thread at a time.
+ */
+public final class OrderMaintainer {
+  /** The number of calls after which a short tail is stored, too, long before its images expire. */
+  private static final int DELAY_CALLS = 60;
+
+  private final Database database;
+  private final KeyValueStore store;
+  private final OrderLimits limits;
+  private final Runnable check;
+  private @Nullable RunStore runs;
+  private long generation;
+  private long seq;
+  private int delayedCalls;
+
+  /**
+   * Creates a maintainer, without reading the store.
+   *
+   * @param check runs often during an update, and throws to cancel it
+   */
+  public OrderMaintainer(
+      Database database, KeyValueStore store, OrderLimits limits, Runnable check) {
+    this.database = database;
+    this.store = store;
+    this.limits = limits;
+    this.check = check;
+  }
+
+  /** Updates the orders if enough has changed. Call it periodically, also after it has failed. */
+  public void update() {
+    try (Transaction transaction = database.begin(true);
+        Snapshot snapshot = store.snapshot()) {
+      Catalog catalog = transaction.catalog();
+      long now = new LogReader(snapshot).newestSeq();
+      if (runs == null
+          || catalog.generation() != generation
+          || now - seq >= limits.lagMin()
+          || (now != seq && ++delayedCalls >= DELAY_CALLS)) {
+        RunStore open = runs == null ? new RunStore(store) : runs;
+        runs = null; // a failure leaves pages that the next instance deletes
+        update(open, catalog, snapshot, now);
+        runs = open;
+        generation = catalog.generation();
+        seq = now;
+        delayedCalls = 0;
+      }
+    }
+  }
+
+  private void update(RunStore open, Catalog catalog, Snapshot snapshot, long now) {
+    Map<String, OrderDefinition> wanted = OrderDefinition.all(catalog);
+    open.retain(wanted.keySet());
+    Map<Long, List<OrderUpdate>> bySeq = new TreeMap<>();
+    List<OrderDefinition> missing = new ArrayList<>();
+    for (OrderDefinition definition : wanted.values()) {
+      Manifest manifest = open.manifest(definition.id());
+      if (manifest == null) {
+        if (isLarge(snapshot, definition.collection())) {
+          missing.add(definition);
+        }
+      } else if (manifest.seq() > now
+          || now - manifest.seq() > Math.max(manifest.size(), limits.rebuildLag())) {
+        missing.add(definition); // the documents are read faster than the log
+      } else if (manifest.seq() < now) {
+        bySeq
+            .computeIfAbsent(manifest.seq(), any -> new ArrayList<>())
+            .add(new OrderUpdate(open, definition, manifest.runs(), check));
+      }
+    }
+    bySeq.forEach(
+        (since, updates) -> {
+          if (collector(snapshot, updates).addChanges(since, catalog)) {
+            updates.forEach(update -> update.publish(now));
+          } else {
+            updates.forEach(OrderUpdate::discard);
+            updates.forEach(update -> missing.add(update.definition()));
+          }
+        });
+    missing.stream()
+        .map(definition -> new OrderUpdate(open, definition, List.of(), check))
+        .collect(Collectors.groupingBy(update -> update.definition().collection()))
+        .forEach(
+            (collection, updates) -> {
+              collector(snapshot, updates).addDocuments(collection);
+              updates.forEach(update -> update.publish(now));
+            });
+  }
+
+  private EntryCollector collector(Snapshot snapshot, List<OrderUpdate> updates) {
+    return new EntryCollector(snapshot, updates, limits.bufferBytes(), check);
+  }
+
+  private boolean isLarge(Snapshot snapshot, int collection) {
+    int count = 0;
+    try (Cursor keys =
+        snapshot.cursor(ColumnFamilies.STATE, DocumentKey.range(collection), false)) {
+      while (count < limits.documentsMin() && keys.next()) {
+        count++;
+      }
+    }
+    return count == limits.documentsMin();
+  }
+}

@@ -1,0 +1,159 @@
+package io.defradb.query;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.defradb.acp.Principal;
+import io.defradb.db.DocumentWriter;
+import io.defradb.db.Transaction;
+import io.defradb.db.log.LogKeys;
+import io.defradb.db.order.OrderLimits;
+import io.defradb.ddl.CollectionEditor;
+import io.defradb.document.Value;
+import io.defradb.schema.CollectionVersion;
+import java.time.Instant;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Checks how many documents queries read, and how much the orders of indexes store. */
+class IndexOrderTest {
+  private static final int DOCUMENTS = 1000;
+  private static final String NEWEST = "{Reading(order: {at: DESC}, limit: 10) {n}}";
+
+  private final OrderedNode node = new OrderedNode(OrderLimits.DEFAULT);
+  private final CollectionEditor editor = new CollectionEditor();
+
+  @BeforeEach
+  void fill() {
+    node.addSchema(
+        """
+        type Reading @index(includes: [{field: "device"}, {field: "at"}]) {
+          device: String  at: DateTime @index  n: Int @index  level: Int @index
+        }
+        """);
+    node.write(
+        transaction -> {
+          for (int i = 0; i < DOCUMENTS; i++) {
+            Map<String, Value> values =
+                Map.of(
+                    "device",
+                    new Value.Text("d" + i % 10),
+                    "at",
+                    new Value.Text(Instant.ofEpochSecond(i).toString()),
+                    "n",
+                    new Value.Int(i),
+                    "level",
+                    i % 3 == 0 ? Value.NULL : new Value.Int(i % 3));
+            transaction
+                .writer(Principal.ANONYMOUS)
+                .create(readings(transaction), values, DocumentWriter.EncryptionChoice.NONE);
+          }
+        });
+    node.updateOrders();
+  }
+
+  private static CollectionVersion readings(Transaction transaction) {
+    return transaction.catalog().requireByName("Reading");
+  }
+
+  @AfterEach
+  void close() {
+    node.close();
+  }
+
+  @Test
+  void givenARestart_whenQueried_thenOnlyTheResultsAreRead() {
+    node.restart();
+    """
+    Reading(order: {at: DESC}, limit: 10) {n}
+    Reading(order: {at: ASC}, offset: 6, limit: 4) {n}
+    Reading(filter: {at: {_gt: "1970-01-01T00:01:00Z", _le: "1970-01-01T00:01:10Z"}}) {n}
+    Reading(filter: {device: {_eq: "d3"}}, order: {at: DESC}, limit: 10) {n}
+    Reading(filter: {device: {_eq: "d3"}, at: {_lt: "1970-01-01T00:01:40Z"}}) {n}
+    Reading(filter: {device: {_gt: "d3"}}, order: [{device: ASC}, {at: DESC}], limit: 10) {n}
+    Reading(filter: {n: {_lt: 10}}, order: {at: DESC}, limit: 5) {n}
+    Reading(filter: {level: {_eq: 1}}, order: {at: DESC}, limit: 3) {n} _max(Reading: {field: n})
+    Reading(order: {level: ASC}, limit: 10) {n}
+    Reading(order: [{level: DESC}, {_docID: ASC}], limit: 10) {n}
+    Reading(filter: {_not: {level: {_eq: null}}}, order: {level: ASC}, limit: 10) {n}
+    Reading(filter: {_docID: {_gt: "bae-8"}}, order: {_docID: ASC}, limit: 10) {n}
+    Reading(filter: {_docID: {_lt: "bae-8"}}, order: {_docID: DESC}, limit: 10) {n}
+    Reading(filter: {_docID: {_gt: "bae-8"}, level: {_eq: 1}}, limit: 10) {n}
+    _count(Reading: {filter: {_and: [{n: {_ge: 500}}, {n: {_lt: 510}}]}})
+    _min(Reading: {field: level}) Reading(limit: 9) {n}
+    """
+        .lines()
+        .forEach(query -> assertThat(node.check("{" + query + "}")).as(query).isEqualTo(10));
+  }
+
+  @Test
+  void givenAFilterThatFewPass_whenSorted_thenAScanTakesOver() {
+    assertThat(
+            node.check("{Reading(filter: {n: {_in: [999, 5]}}, order: {at: DESC}, limit: 5) {n}}"))
+        .isBetween(DOCUMENTS + 10L, DOCUMENTS + 100L);
+  }
+
+  @Test
+  void givenChangesAfterTheRuns_whenQueried_thenTheFirstQueryReadsThem() {
+    node.mutate("update_Reading(filter: {n: {_lt: 5}}, input: {at: \"2026-01-01T00:00:00Z\"}) {n}");
+    assertThat(node.check("{Reading(filter: {n: {_eq: 7}}, order: {at: ASC}) {n}}")).isOne();
+    assertThat(node.check(NEWEST)).isEqualTo(15);
+    assertThat(node.check(NEWEST)).isEqualTo(10);
+  }
+
+  @Test
+  void givenAGapInTheLog_whenQueried_thenAScanIsUsedUntilTheOrderIsRebuilt() {
+    node.mutate(
+        "update_Reading(filter: {n: {_lt: 300}}, input: {at: \"2026-01-01T00:00:00Z\"}) {n}");
+    node.expire(LogKeys.ENTRIES);
+    assertThat(node.check(NEWEST)).isGreaterThan(DOCUMENTS);
+    node.updateOrders();
+    assertThat(node.check(NEWEST)).isEqualTo(10);
+  }
+
+  @Test
+  void givenUpdatesAndDeletes_thenTheStoredSizeFollowsTheDocuments() {
+    long first = node.orderBytes();
+    for (int level = 5; level < 15; level++) {
+      node.mutate("update_Reading(filter: {n: {_lt: 300}}, input: {level: " + level + "}) {n}");
+      node.updateOrders();
+      assertThat(node.orderBytes()).isLessThan(2 * first);
+    }
+    node.mutate("delete_Reading(filter: {n: {_ge: 10}}) {n}");
+    node.updateOrders();
+    assertThat(node.orderBytes()).isLessThan(first / 80);
+    assertThat(node.check(NEWEST)).isEqualTo(10);
+  }
+
+  @Test
+  void givenAnInterruptedUpdate_whenTheIndexesAreDropped_thenNothingStays() {
+    node.mutate("delete_Reading(filter: {n: {_lt: 300}}) {n}");
+    node.interruptUpdate(1);
+    node.write(
+        it ->
+            readings(it)
+                .indexes()
+                .forEach(index -> editor.dropIndex(it, readings(it), index.name())));
+    node.restart();
+    node.updateOrders();
+    assertThat(node.orderBytes()).isZero();
+  }
+
+  @Test
+  void givenAValueOfAnotherKind_whenSorted_thenTheResultIsThatOfAScan() {
+    String greatest = "{Reading(order: {n: DESC}, limit: 2) {at}}";
+    node.write(
+        it ->
+            it.writer(Principal.ANONYMOUS)
+                .create(
+                    readings(it),
+                    Map.of("n", new Value.Float64(0.5)),
+                    DocumentWriter.EncryptionChoice.NONE));
+    assertThat(node.check(greatest)).isGreaterThan(DOCUMENTS);
+    node.restart();
+    node.updateOrders();
+    assertThat(node.check(greatest)).isGreaterThan(DOCUMENTS);
+    assertThat(node.check(NEWEST)).isEqualTo(10);
+  }
+}
