@@ -21,9 +21,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates a fleet in which devices write and join, and hubs revoke and roll out descriptions,
- * while nodes are killed and separated. In half of the runs, one hub fails for good. The seed
- * determines everything.
+ * Simulates a fleet in which devices write, move documents and join, and hubs revoke and roll out
+ * descriptions, while nodes are killed and separated. In half of the runs, one hub fails for good.
+ * The seed determines everything.
  */
 final class FleetSimulation {
   private static final List<String> SITES = List.of("north", "south");
@@ -202,14 +202,19 @@ final class FleetSimulation {
     String fields =
         "\"count\":" + increment + (description > 1 ? ",\"f" + (description - 1) + "\":1" : "");
     List<DocId> known =
-        writes.stream().filter(write -> has(node, write.cid)).map(Write::docId).distinct().toList();
+        readings(node, site).stream()
+            .map(reading -> reading.get("_docID").asText())
+            .sorted()
+            .map(DocId::new)
+            .toList();
     DocId docId;
     if (known.isEmpty() || random.nextInt(3) == 0) {
       String json = "{\"site\":\"%s\",\"serial\":%d,%s}".formatted(site, writes.size(), fields);
       docId = node.replica().create(READING, json, EncryptionChoice.NONE);
     } else {
       docId = any(known);
-      node.replica().update(READING, docId, "{" + fields + "}");
+      String move = random.nextInt(3) == 0 ? ",\"site\":\"" + any(SITES) + "\"" : "";
+      node.replica().update(READING, docId, "{" + fields + move + "}");
     }
     try (Transaction transaction = node.replica().database().begin(true)) {
       Cid cid = transaction.commits().heads(docId).orElseThrow().composite().get(0);
@@ -261,9 +266,8 @@ final class FleetSimulation {
       }
     }
     for (Device device : devices) {
-      Set<JsonNode> wanted = new HashSet<>(readings(first));
-      wanted.removeIf(reading -> !reading.get("site").asText().equals(device.site));
-      if (!revoked.contains(device.node) && !readings(device.node).equals(wanted)) {
+      Set<JsonNode> wanted = readings(first, device.site);
+      if (!revoked.contains(device.node) && !readings(device.node, device.site).equals(wanted)) {
         return Optional.of(
             device.node.name() + " has " + readings(device.node) + ", not " + wanted);
       }
@@ -287,6 +291,12 @@ final class FleetSimulation {
 
   private static Set<JsonNode> readings(SimulatedNode node) {
     return node.replica().state().getOrDefault(READING, Set.of());
+  }
+
+  private static Set<JsonNode> readings(SimulatedNode node, String site) {
+    return readings(node).stream()
+        .filter(reading -> reading.get("site").asText().equals(site))
+        .collect(Collectors.toSet());
   }
 
   /** Checks that each counter is the sum of the commits that the node has, each counted once. */

@@ -325,4 +325,17 @@ class FleetWriteFilterTest {
     SimulatedFleet.apply(hub, YAML);
     fleet.await("the hub has the pump", () -> !hub.replica().state().get("Pump").isEmpty());
   }
+
+  @Test
+  void givenANoteThatIsCreatedAndMovedOutOffline_thenTheHubGetsItUpToTheMove() {
+    offline(
+        () -> {
+          DocId docId = create(north, "Note", "{'site':'north','text':'handed over'}");
+          update(north, "Note", docId, "{'site':'south'}");
+          update(north, "Note", docId, "{'text':'local'}");
+        });
+
+    fleet.await("the hub has the note", () -> !hub.replica().state().get("Note").isEmpty());
+    assertThat(hub.replica().state().get("Note").toString()).contains("south", "handed over");
+  }
 }

@@ -105,10 +105,16 @@ final class DocumentSelection {
       }
       return true;
     }
-    if (isUpdated || isReceived || wasSentBefore) {
+    long pushedSeq = occasion == Occasion.EXISTING ? 0 : state.position(collectionId);
+    boolean hasLeft =
+        isUpdated
+            || isReceived
+            || recipient.hasLeftFlow(
+                transaction, collectionId, filter.json(), document.docId(), pushedSeq);
+    if (hasLeft || wasSentBefore) {
       leaving.add(new SentDocument(collectionId, docId, false));
     }
-    return isUpdated || isReceived;
+    return hasLeft;
   }
 
   /**

@@ -154,6 +154,18 @@ final class PushAuthorizer {
     return scope(transaction, collectionId).sharedHeads(docId, heads);
   }
 
+  /**
+   * Returns whether a document has left a filter after a log position, if that filter is the flow
+   * to a hub. The hub then gets the changes that were made within the flow.
+   */
+  boolean hasLeftFlow(
+      Transaction transaction, String collectionId, String filter, DocId docId, long afterSeq) {
+    Scope scope = scope(transaction, collectionId);
+    return scope.filter().equals(filter)
+        && scopes.sharing().isAuthority(peer)
+        && scope.lastSharedSeq(docId) > afterSeq;
+  }
+
   private Scope scope(Transaction transaction, String collectionId) {
     Scope scope = scopes.of(transaction, peer, collectionId);
     if (pushedScopes != null
