@@ -333,9 +333,15 @@ class FleetWriteFilterTest {
           DocId docId = create(north, "Note", "{'site':'north','text':'handed over'}");
           update(north, "Note", docId, "{'site':'south'}");
           update(north, "Note", docId, "{'text':'local'}");
+          assertThat(backlog(north)).isEqualTo(1);
         });
 
     fleet.await("the hub has the note", () -> !hub.replica().state().get("Note").isEmpty());
     assertThat(hub.replica().state().get("Note").toString()).contains("south", "handed over");
+    fleet.await("nothing is left", () -> backlog(north) == 0);
+  }
+
+  private static long backlog(SimulatedNode node) {
+    return SimulatedFleet.find(node, node.name()).orElseThrow().report().backlog();
   }
 }

@@ -7,7 +7,6 @@ import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.PeerStatus;
 import io.defradb.replication.Problem;
-import io.defradb.replication.Sharing;
 import io.defradb.replication.follow.PeerProblems;
 import io.defradb.replication.follow.SerialTasks;
 import io.defradb.replication.replicator.Backlog;
@@ -183,19 +182,9 @@ public final class Flows implements AutoCloseable {
    */
   public boolean isPushed(PeerId hub, long lastSeq) {
     try (Transaction transaction = services.database().begin(true)) {
-      // The backlog omits a document that has entered and left a filter since the last push.
-      var progress = new PushProgress(transaction, hub);
-      boolean isRead =
-          progress.filters().entrySet().stream()
-              .filter(flow -> !flow.getValue().equals(Sharing.UNFILTERED))
-              .allMatch(
-                  flow ->
-                      progress.position(flow.getKey()) >= lastSeq
-                          && progress.backfill(flow.getKey()) == null);
-      return isRead
-          && new Backlog(transaction, hub, newest.pushed(), services.filters())
-              .find(lastSeq, 1)
-              .isEmpty();
+      return Backlog.ofFlows(transaction, hub, newest.pushed(), services.filters())
+          .find(lastSeq, 1)
+          .isEmpty();
     }
   }
 

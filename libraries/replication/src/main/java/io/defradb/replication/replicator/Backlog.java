@@ -10,12 +10,16 @@ import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.LoggedCollection;
+import io.defradb.replication.Sharing;
 import io.defradb.replication.digest.ChainHeads;
+import io.defradb.replication.scope.Scope;
+import io.defradb.replication.scope.Scopes;
 import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +31,7 @@ public final class Backlog {
   private final Transaction transaction;
   private final @Nullable PeerId peer;
   private final @Nullable ReplicatorState state;
+  private final boolean isOfFlows;
   private final Map<String, Pushed> collections = new HashMap<>();
 
   /**
@@ -49,6 +54,28 @@ public final class Backlog {
       @Nullable PeerId peer,
       Map<String, String> filters,
       FilterCompiler compiler) {
+    this(transaction, peer, filters, compiler, false);
+  }
+
+  /**
+   * Prepares the search for a fleet's flows, which also send a document that has entered and left a
+   * filter since the last push.
+   */
+  public static Backlog ofFlows(
+      Transaction transaction,
+      @Nullable PeerId hub,
+      Map<String, String> filters,
+      FilterCompiler compiler) {
+    return new Backlog(transaction, hub, filters, compiler, true);
+  }
+
+  private Backlog(
+      Transaction transaction,
+      @Nullable PeerId peer,
+      Map<String, String> filters,
+      FilterCompiler compiler,
+      boolean isOfFlows) {
+    this.isOfFlows = isOfFlows;
     this.transaction = transaction;
     this.peer = peer;
     this.state = peer == null ? null : ReplicatorStore.read(transaction.local(), peer);
@@ -74,7 +101,14 @@ public final class Backlog {
     }
     try {
       DocumentFilter.Test test = compiler.compile(collection, filter, transaction.catalog());
-      return docId -> isSelected(collection, test, docId);
+      Scope flow =
+          isOfFlows
+              ? new Scopes(Sharing.ALL, compiler::compile).matching(transaction, collection, filter)
+              : Scope.EMPTY;
+      String id = collection.collectionId();
+      long pushedSeq = state == null || backfill(id, filter) != null ? 0 : state.position(id);
+      return docId ->
+          isSelected(collection, test, docId, () -> flow.lastSharedSeq(docId) > pushedSeq);
     } catch (DefraException misfit) {
       return any -> true; // the whole collection waits until the filter fits
     }
@@ -82,7 +116,10 @@ public final class Backlog {
 
   /** Returns whether {@link DocumentSelection} will push a changed document. */
   private boolean isSelected(
-      CollectionVersion collection, DocumentFilter.Test filter, DocId docId) {
+      CollectionVersion collection,
+      DocumentFilter.Test filter,
+      DocId docId,
+      BooleanSupplier hasLeftFlow) {
     SentDocument sent =
         peer == null
             ? null
@@ -92,7 +129,8 @@ public final class Backlog {
       return sent != null;
     }
     return sent != null && sent.isUpdated()
-        || DocumentMatcher.matches(transaction, collection, filter, docId);
+        || DocumentMatcher.matches(transaction, collection, filter, docId)
+        || hasLeftFlow.getAsBoolean();
   }
 
   private @Nullable String backfill(String collectionId, String filter) {
