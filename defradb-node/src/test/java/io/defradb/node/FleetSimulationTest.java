@@ -36,6 +36,11 @@ class FleetSimulationTest {
   }
 
   @Test
+  void givenACommitThatArrivesBeforeItsField_whenTheHubHasTheDescription_thenItShowsTheValue() {
+    run(501).settleAndCheck();
+  }
+
+  @Test
   void givenASeed_whenRunAgain_thenTheSameHappens() {
     assertThat(run(7).fingerprint()).isEqualTo(run(7).fingerprint());
   }

@@ -4,6 +4,7 @@ import io.defradb.crdt.Delta;
 import io.defradb.crypto.KeyType;
 import io.defradb.crypto.PrivateKey;
 import io.defradb.dag.BlockCodec;
+import io.defradb.db.merge.DeferredChanges;
 import io.defradb.db.merge.MergeQueue;
 import io.defradb.db.merge.PendingCommit;
 import io.defradb.db.merge.Replica;
@@ -62,6 +63,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedNode {
   private static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
+  private static final Duration MAINTENANCE_PAUSE = Duration.ofSeconds(1);
   private static final List<Duration> RETRIES =
       List.of(Duration.ofSeconds(2), Duration.ofSeconds(5), Duration.ofSeconds(10));
 
@@ -211,7 +213,20 @@ final class SimulatedNode {
     services.listen();
     if (fleet != null) {
       fleet.start();
+      maintain(process, new DeferredChanges(replica.database())::apply);
     }
+  }
+
+  /**
+   * Runs a task of the engine's maintenance, which a {@link Replica} lacks, until the process ends.
+   */
+  private static void maintain(SimulatedProcess process, Runnable task) {
+    process.schedule(
+        MAINTENANCE_PAUSE,
+        () -> {
+          task.run();
+          maintain(process, task);
+        });
   }
 
   /** Sets what the node shares outside a fleet, from the next start on. */
