@@ -297,7 +297,7 @@ class FleetWriteFilterTest {
                 Map.of("Note", "{}")));
 
     DocId foreign = create(north, "Note", "{'site':'south'}");
-    DocId own = create(north, "Note", "{'site':'west'}");
+    DocId own = create(north, "Note", "{'site':'south'}");
     fleet.run(Duration.ofMinutes(2));
 
     assertThat(heads(hub, own)).isNotEmpty();
@@ -324,6 +324,21 @@ class FleetWriteFilterTest {
 
     SimulatedFleet.apply(hub, YAML);
     fleet.await("the hub has the pump", () -> !hub.replica().state().get("Pump").isEmpty());
+  }
+
+  @Test
+  void givenAMoveThatLosesAtTheHub_whenADeviceGotItElsewhere_thenTheDeviceLearnsOfTheWinner() {
+    SimulatedNode other = fleet.joinHub("hub-b");
+    DocId docId = create(hub, "Note", "{'site':'east'}");
+    fleet.await("both hubs have the note", () -> !heads(other, docId).isEmpty());
+    update(other, "Note", docId, "{'site':'north'}");
+    update(hub, "Note", docId, "{'site':'south'}");
+    copy(other, north, docId);
+    other.kill();
+
+    fleet.await(
+        "the note has left",
+        () -> north.replica().state().get("Note").toString().contains("south"));
   }
 
   @Test

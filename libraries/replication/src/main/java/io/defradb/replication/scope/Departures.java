@@ -7,7 +7,9 @@ import java.util.Map;
 
 /**
  * Finds the log entry with which a document has left a filter. It undoes the changes of the fields
- * that the filter reads, newest first, until the document matches. Thread-safe.
+ * that the filter reads, newest first, until the document matches. A move into the filter that has
+ * lost a conflict counts as a departure, too: another hub may have received it first, and sent the
+ * document. Thread-safe.
  */
 final class Departures {
   /** Maximum number of undone blocks. An earlier departure is not found, so nothing is shared. */
@@ -50,6 +52,10 @@ final class Departures {
       departure = document.lastChangeOfReadFields();
       if (departure <= known.newest) {
         return known.departure;
+      }
+      long seq = departure;
+      if (test.predicate().test(name -> document.valueWrittenBy(seq, name))) {
+        return departure;
       }
       if (document.countUndone() > BLOCKS_MAX || !document.rewindBefore(departure)) {
         return 0;

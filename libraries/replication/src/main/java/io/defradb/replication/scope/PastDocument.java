@@ -60,6 +60,13 @@ final class PastDocument {
     return field.value();
   }
 
+  /** Returns a value as if the writes of the newest remaining entry had won all conflicts. */
+  Value valueWrittenBy(long seq, String name) {
+    Value shown = value(name);
+    PastField field = fields.get(name);
+    return field != null && field.lastChange() == seq ? field.lastWritten() : shown;
+  }
+
   /** Returns the last entry that has changed a field whose value was requested; 0 if none has. */
   long lastChangeOfReadFields() {
     fields.values().forEach(field -> field.rewindBefore(before));

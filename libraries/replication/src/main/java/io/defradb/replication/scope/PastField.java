@@ -60,6 +60,13 @@ final class PastField {
     return value;
   }
 
+  /** Returns the value that the newest remaining change has written, even if it has lost. */
+  Value lastWritten() {
+    return frontier.isEmpty() || field.crdt().isCounter()
+        ? value
+        : decode(data(frontier.element()));
+  }
+
   /** Returns the sequence number of the newest remaining change; 0 if there is none. */
   long lastChange() {
     return frontier.isEmpty() ? 0 : frontier.element().seq;
