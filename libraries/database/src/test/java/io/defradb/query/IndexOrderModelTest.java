@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Random queries return what a scan returns, whatever happened to the documents, the schema and the
  * orders. {@code -Dorders.seeds=200} runs more seeds, {@code -Dorders.seed=17} one.
  */
+@Tag("slow")
 class IndexOrderModelTest {
   private static final String SDL =
       """
