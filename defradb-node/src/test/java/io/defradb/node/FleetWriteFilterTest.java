@@ -297,7 +297,7 @@ class FleetWriteFilterTest {
                 Map.of("Note", "{}")));
 
     DocId foreign = create(north, "Note", "{'site':'south'}");
-    DocId own = create(north, "Note", "{'site':'south'}");
+    DocId own = create(north, "Note", "{'site':'west'}");
     fleet.run(Duration.ofMinutes(2));
 
     assertThat(heads(hub, own)).isNotEmpty();
