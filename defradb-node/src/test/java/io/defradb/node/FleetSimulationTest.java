@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs fleets with joins, revocations, rollouts, partitions and lost hubs. {@code
@@ -38,6 +39,13 @@ class FleetSimulationTest {
   @Test
   void givenACommitThatArrivesBeforeItsField_whenTheHubHasTheDescription_thenItShowsTheValue() {
     run(501).settleAndCheck();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {6827, 7045})
+  void givenADocumentFromALaggingHub_whenTheDeviceSwitchesBack_thenItLearnsThatItHasLeft(
+      long seed) {
+    run(seed).settleAndCheck();
   }
 
   @Test

@@ -5,10 +5,12 @@ import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.replication.Problem;
+import io.defradb.replication.Sharing;
 import io.defradb.replication.follow.FollowedCollection;
 import io.defradb.replication.follow.FollowerListener;
 import io.defradb.replication.follow.LogFollower;
 import io.defradb.replication.follow.PeerProblems;
+import io.defradb.replication.follow.SyncRecords;
 import io.defradb.replication.follow.TaskScope;
 import io.defradb.replication.pull.PullPage;
 import io.defradb.replication.pull.PullRequest;
@@ -38,6 +40,7 @@ final class HubSession implements FollowerListener {
   private List<SyncProblem> pushProblems = List.of();
   private List<SyncProblem> problems = List.of();
   private boolean isCaughtUp;
+  private boolean hasResetOthers;
   private long completedRound;
 
   HubSession(
@@ -161,7 +164,23 @@ final class HubSession implements FollowerListener {
   @Override
   public void receiving() {
     isCaughtUp = false;
+    FlowPlan plan = context.plan().get();
+    if (!hasResetOthers && !plan.pulled().values().stream().allMatch(Sharing.UNFILTERED::equals)) {
+      resetOtherPositions();
+      hasResetOthers = true;
+    }
     context.onChange().run();
+  }
+
+  /**
+   * Makes the other hubs list their documents again. This hub may be behind them, and send a
+   * document that has left the filter before the stored position in their logs.
+   */
+  private void resetOtherPositions() {
+    SyncRecords records = context.pushes().records;
+    HubRecord.hubs(records).stream()
+        .filter(other -> !other.equals(hub.id()))
+        .forEach(records::forgetPosition);
   }
 
   @Override
