@@ -89,6 +89,10 @@ final class RejectionWatch {
   }
 
   private void begin() {
+    reader.identify(setting, this::failed, this::probe);
+  }
+
+  private void probe() {
     List<String> names = progress.rejectedAfter(last, PER_ROUND + 1);
     last = names.size() > PER_ROUND ? names.get(PER_ROUND - 1) : "";
     Set<String> received = ConcurrentHashMap.newKeySet();
