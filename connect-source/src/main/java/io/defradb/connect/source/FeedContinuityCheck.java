@@ -79,7 +79,15 @@ final class FeedContinuityCheck {
             Set.of(),
             false,
             "");
-    List<Change<Object>> found = client.changes(query, FeedContinuityCheck::skip).entries();
+    List<Change<Object>> found;
+    try {
+      found = client.changes(query, FeedContinuityCheck::skip).entries();
+    } catch (DefraException e) {
+      if (e.code() != ErrorCode.FEED_GONE) {
+        throw e;
+      }
+      return true; // the entry was evicted; the stream fails if it needs evicted entries
+    }
     if (found.isEmpty() || found.get(0).seq() != seen.seq()) {
       return true;
     }

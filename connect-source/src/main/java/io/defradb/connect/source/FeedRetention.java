@@ -1,71 +1,99 @@
 package io.defradb.connect.source;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.client.DefraClient;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.error.DefraException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Periodically renews the Kafka source task's lease on the node's change feed, so that the node
- * keeps the old document states (images) needed for change events. The task needs the images after
- * the offsets that Connect has stored. For one thread.
+ * keeps the changes after the offsets that Connect has stored. The lease also reports what the task
+ * has delivered. For one thread.
  */
 final class FeedRetention {
   private static final Logger LOG = LoggerFactory.getLogger(FeedRetention.class);
-  private static final Duration EVERY = Duration.ofMinutes(1);
+
+  /** The interval while the node waits for deliveries in order to evict documents. */
+  private static final Duration AWAITED_INTERVAL = Duration.ofSeconds(1);
+
+  private static final Duration INTERVAL = Duration.ofSeconds(10);
+
+  /** The interval for a node that rejects the lease or ignores reports. */
+  private static final Duration SLOW_INTERVAL = Duration.ofMinutes(1);
+
   private static final Duration HELD_FOR = Duration.ofDays(7);
 
   private final String consumer;
   private final DefraClient client;
-  private final Supplier<Collection<SourceOffset>> stored;
   private final LongSupplier nanoTime;
-  private @Nullable Long renewedAt;
+  private long dueAt;
 
   /**
-   * @param stored offsets at which the task would resume after a restart
    * @param nanoTime clock such as {@link System#nanoTime}
    */
-  FeedRetention(
-      String consumer,
-      DefraClient client,
-      Supplier<Collection<SourceOffset>> stored,
-      LongSupplier nanoTime) {
+  FeedRetention(String consumer, DefraClient client, LongSupplier nanoTime) {
     this.consumer = consumer;
     this.client = client;
-    this.stored = stored;
     this.nanoTime = nanoTime;
+    this.dueAt = nanoTime.getAsLong();
   }
 
-  /** Returns whether the lease was due. */
-  boolean renewWhenDue() throws InterruptedException {
-    long now = nanoTime.getAsLong();
-    Long last = renewedAt;
-    if (last != null && now - last < EVERY.toNanos()) {
-      return false;
-    }
-    renewedAt = now;
-    String feedId = "";
-    long seq = Long.MAX_VALUE;
-    for (SourceOffset offset : stored.get()) {
-      if (offset instanceof SourceOffset.Streaming at) {
-        feedId = at.feedId();
-        seq = Math.min(seq, at.seq());
-      }
-    }
-    if (feedId.isEmpty()) {
-      return true;
-    }
+  boolean isDue() {
+    return nanoTime.getAsLong() - dueAt >= 0;
+  }
+
+  /**
+   * Renews the lease, and returns whether the node waits for the connector's deliveries.
+   *
+   * @param stored offsets at which the task would resume after a restart
+   * @param position where the lease begins if no offset of this feed is stored
+   */
+  boolean renew(String feedId, Collection<SourceOffset> stored, long position, ObjectNode delivery)
+      throws InterruptedException {
+    long seq =
+        stored.stream()
+            .filter(offset -> offset.feedId().equals(feedId))
+            .mapToLong(
+                offset ->
+                    offset instanceof SourceOffset.Snapshotting at
+                        ? at.parts().firstSeq()
+                        : ((SourceOffset.Streaming) offset).seq())
+            .min()
+            .orElse(position);
+    ObjectNode body =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("feedId", feedId)
+            .put("seq", seq)
+            .put("ttlSeconds", HELD_FOR.toSeconds());
+    body.set("delivery", delivery);
     try {
-      client.holdChanges(consumer, feedId, seq, HELD_FOR.toSeconds());
+      JsonNode awaited =
+          client
+              .call(
+                  "PUT",
+                  "/changes/consumers/" + DefraClient.encode(consumer),
+                  body.toString().getBytes(StandardCharsets.UTF_8))
+              .path("awaited");
+      schedule(
+          awaited.asBoolean() ? AWAITED_INTERVAL : awaited.isBoolean() ? INTERVAL : SLOW_INTERVAL);
+      return awaited.asBoolean();
     } catch (DefraException e) {
       LOG.warn("Cannot renew feed retention for {} at seq {}: {}", consumer, seq, e.getMessage());
+      schedule(e.code().category().isRetryable() ? INTERVAL : SLOW_INTERVAL);
+      return false;
     }
-    return true;
+  }
+
+  private void schedule(Duration delay) {
+    dueAt = nanoTime.getAsLong() + delay.toNanos();
   }
 }

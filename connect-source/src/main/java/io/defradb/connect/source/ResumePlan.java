@@ -76,6 +76,31 @@ final class ResumePlan {
         resume(sourcePartition, offset);
       }
     }
+    streamed.replaceAll((partition, at) -> at.withCompleteAfter(completeAfter(partition, at)));
+    begun.replaceAll(streamed::getOrDefault);
+    unread.replaceAll((partition, at) -> at.withCompleteAfter(completeAfter(partition, at)));
+  }
+
+  /**
+   * Returns the sequence number after which the partition omits nothing, with the current settings.
+   */
+  private long completeAfter(SourcePartition partition, SourceOffset start) {
+    if (!settings.omissions().of(partition.collection()).isEmpty()) {
+      return SourceOffset.INCOMPLETE;
+    }
+    if (start.completeAfter() != SourceOffset.INCOMPLETE) {
+      return start.completeAfter();
+    }
+    if (start instanceof SourceOffset.Streaming at) {
+      // The end of a partly sent transaction is unknown, and position 0 skips expired entries.
+      return at.index() > 0 ? feed.newest() : Math.max(at.lastSeq(), feed.oldestImage() - 1);
+    }
+    return start.lastSeq();
+  }
+
+  /** Returns whether the feed ends before the stored offsets. */
+  boolean isRestored() {
+    return isPutBack;
   }
 
   /** Returns the partitions that are streamed at once. */

@@ -1,5 +1,6 @@
 package io.defradb.connect.source;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.client.DefraClient;
 import io.defradb.connect.settings.Version;
 import io.defradb.connect.source.jmx.BeanNames;
@@ -28,6 +29,7 @@ import io.defradb.error.ErrorCode;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -64,6 +66,7 @@ final class StartedSource implements AutoCloseable {
   private final RecordSizeCheck sizes;
   private final Heartbeats heartbeats;
   private final StoredOffsets offsets;
+  private final DeliveryProgress delivery;
 
   private final SourceMetrics metrics;
   private final Notifications notifications;
@@ -133,14 +136,10 @@ final class StartedSource implements AutoCloseable {
     this.heartbeats = new Heartbeats(settings, clock);
     this.offsets = new StoredOffsets(settings, sourcePartitions, context.offsetStorageReader());
     this.readerName = settings.readerName(shards);
-    this.feedRetention = retention(readerName, client, offsets);
+    this.delivery = new DeliveryProgress(settings, shards);
+    this.feedRetention = new FeedRetention(readerName, client, System::nanoTime);
     this.failover =
         settings.node().hasHubs() ? new HubFailover(settings, shards, sourcePartitions) : null;
-  }
-
-  private FeedRetention retention(String name, DefraClient node, StoredOffsets stored) {
-    return new FeedRetention(
-        name, node, () -> stored.of(stored.read(), feed).values(), System::nanoTime);
   }
 
   List<SourceRecord> poll() throws InterruptedException {
@@ -174,6 +173,7 @@ final class StartedSource implements AutoCloseable {
     try {
       List<SourceRecord> records = pollOnce();
       records.forEach(sizes::check);
+      delivery.sent(records);
       if (phase instanceof TaskPhase.Streaming) { // a snapshot reports it by its next batch
         backoff.succeeded();
       }
@@ -258,6 +258,13 @@ final class StartedSource implements AutoCloseable {
         return begun;
       }
     }
+    if (feedRetention.isDue()) {
+      List<SourceRecord> idle = renewLease();
+      if (!idle.isEmpty()) {
+        endBatch(idle);
+        return idle;
+      }
+    }
     boolean isSnapshotPaused =
         phase instanceof TaskPhase.Snapshotting paused
             && !streams.isEmpty()
@@ -278,6 +285,40 @@ final class StartedSource implements AutoCloseable {
         throw e; // otherwise the snapshot fails again after these were sent
       }
     }
+    return records;
+  }
+
+  /**
+   * Reports the committed offsets. If the node waits for them, returns heartbeats for the positions
+   * that no event has carried.
+   */
+  private List<SourceRecord> renewLease() throws InterruptedException {
+    Map<SourcePartition, SourceOffset> committed = offsets.of(offsets.read(), feed);
+    Map<SourcePartition, SourceOffset.Streaming> positions = new HashMap<>(ready);
+    streams.forEach(stream -> positions.putAll(stream.offsets()));
+    ObjectNode report = delivery.report(feed.id(), committed);
+    streams.stream()
+        .max(Comparator.comparingLong(ShardStream::readSeq))
+        .ifPresent(
+            stream -> report.put("readSeq", stream.readSeq()).put("readTime", stream.readTime()));
+    long position =
+        positions.values().stream()
+            .mapToLong(SourceOffset.Streaming::seq)
+            .min()
+            .orElse(feed.newest());
+    boolean isAwaited = feedRetention.renew(feed.id(), committed.values(), position, report);
+    if (failover != null) {
+      failover.releaseOthers(readerName);
+    }
+    List<SourceRecord> records = new ArrayList<>();
+    positions.forEach(
+        (partition, at) -> {
+          if (isAwaited
+              && !at.equals(committed.get(partition))
+              && !delivery.isSent(partition, at)) {
+            records.add(heartbeats.record(partition, at));
+          }
+        });
     return records;
   }
 
@@ -335,6 +376,9 @@ final class StartedSource implements AutoCloseable {
     if (!isReadAgain) {
       FeedContinuityCheck.requireSame(client, feed, stored.values());
     }
+    if (isReadAgain || plan.isRestored()) {
+      delivery.distrust(stored.values());
+    }
     ready.putAll(plan.streamed());
     for (Map.Entry<SourcePartition, SourceOffset.Snapshotting> sourcePartition :
         plan.unread().entrySet()) {
@@ -377,7 +421,7 @@ final class StartedSource implements AutoCloseable {
     HubFailover.Choice choice = hubs.choose(latest);
     client = choice.client();
     incremental.continueOn(client);
-    feedRetention = retention(readerName, client, offsets);
+    feedRetention = new FeedRetention(readerName, client, System::nanoTime);
     return choice.offsets();
   }
 
@@ -511,9 +555,6 @@ final class StartedSource implements AutoCloseable {
   }
 
   private List<SourceRecord> pollStreams(Duration wait) throws InterruptedException {
-    if (feedRetention.renewWhenDue() && failover != null) {
-      failover.releaseOthers(readerName);
-    }
     List<SourceRecord> records = new ArrayList<>();
     streams.forEach(stream -> stream.setFrequentProgress(incremental.isUnderWay()));
     long arrived = pageArrivalSignal.count();

@@ -2,6 +2,7 @@ package io.defradb.connect.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.defradb.client.ClientSettings;
 import io.defradb.client.DefraClient;
 import io.defradb.connect.source.offset.SnapshotParts;
@@ -22,20 +23,24 @@ class FeedRetentionTest {
     try (FakeNode node = new FakeNode()) {
       var hold =
           new FeedRetention(
-              "reader",
-              new DefraClient(ClientSettings.anonymous(node.url())),
-              () -> stored,
-              nanoTime::get);
+              "reader", new DefraClient(ClientSettings.anonymous(node.url())), nanoTime::get);
+
       store(9, 7);
-      hold.renewWhenDue();
+      renewWhenDue(hold);
       store(12, 15);
-      hold.renewWhenDue();
+      renewWhenDue(hold);
       assertThat(node.holds).hasSize(1);
       nanoTime.addAndGet(Duration.ofMinutes(1).toNanos());
-      hold.renewWhenDue();
+      renewWhenDue(hold);
       assertThat(node.holds).hasSize(2);
       assertThat(node.holds.get(0)).contains("\"seq\":7,");
       assertThat(node.holds.get(1)).contains("\"seq\":12,");
+    }
+  }
+
+  private void renewWhenDue(FeedRetention hold) throws InterruptedException {
+    if (hold.isDue()) {
+      hold.renew("f", stored, 99, JsonNodeFactory.instance.objectNode());
     }
   }
 

@@ -24,7 +24,7 @@ class ResumePlanTest {
 
   /** Returns the offset of a snapshot at its first document. */
   private static SourceOffset.Snapshotting snapshot(long deletedAfter) {
-    return SourceOffset.Snapshotting.begin("feed", deletedAfter);
+    return SourceOffset.Snapshotting.begin("feed", deletedAfter).withCompleteAfter(0);
   }
 
   private static SourceOffset.Snapshotting first() {
@@ -51,7 +51,8 @@ class ResumePlanTest {
   @Test
   void givenAnOffset_whenPlanned_thenItsPartitionContinuesAndTheOtherIsReadFirst() {
     ResumePlan plan = plan(Map.of(OLD, AT_SEVEN));
-    assertThat(plan.streamed()).containsExactly(Map.entry(OLD, (SourceOffset.Streaming) AT_SEVEN));
+    assertThat(plan.streamed())
+        .containsExactly(Map.entry(OLD, streaming("feed", 7).withCompleteAfter(7)));
     assertThat(plan.unread()).containsExactly(Map.entry(NEW, first()));
   }
 
@@ -59,7 +60,7 @@ class ResumePlanTest {
   void givenASnapshotThatWasLeft_whenPlanned_thenItContinuesThere() {
     var left =
         new SourceOffset.Snapshotting("feed", SnapshotParts.startedAt(5), "bae-1", Long.MAX_VALUE);
-    assertThat(plan(Map.of(OLD, left)).unread()).containsEntry(OLD, left);
+    assertThat(plan(Map.of(OLD, left)).unread()).containsEntry(OLD, left.withCompleteAfter(5));
     assertThat(plan(Map.of(OLD, left), "snapshot.mode", "always").unread())
         .containsEntry(OLD, snapshot(5));
   }
@@ -133,15 +134,15 @@ class ResumePlanTest {
   @Test
   void givenNoData_whenPlanned_thenANewPartitionBeginsWhereTheOthersAre() {
     assertThat(plan(Map.of(OLD, AT_SEVEN), "snapshot.mode", "no_data").streamed())
-        .containsEntry(NEW, streaming("feed", 7));
+        .containsEntry(NEW, streaming("feed", 7).withCompleteAfter(7));
     assertThat(plan(Map.of(), "snapshot.mode", "no_data").streamed())
-        .containsEntry(NEW, streaming("feed", 9));
+        .containsEntry(NEW, streaming("feed", 9).withCompleteAfter(9));
   }
 
   @Test
   void givenANumberToBeginAt_whenTheFeedHasNotComeThere_thenItIsRefused() {
     assertThat(plan(Map.of(), "snapshot.mode", "since", "snapshot.since.seq", "9").streamed())
-        .containsEntry(NEW, streaming("feed", 9));
+        .containsEntry(NEW, streaming("feed", 9).withCompleteAfter(9));
     assertThatExceptionOfType(ConnectException.class)
         .isThrownBy(() -> plan(Map.of(), "snapshot.mode", "since", "snapshot.since.seq", "10"))
         .withMessageContaining("ends at seq 9");

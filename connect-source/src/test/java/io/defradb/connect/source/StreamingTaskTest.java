@@ -100,8 +100,8 @@ class StreamingTaskTest {
     List<SourceRecord> first = read(Map.of("snapshot.mode", "no_data"), records -> true);
     assertThat(first).extracting(SourceRecord::topic).containsOnly("__defradb-heartbeat.p");
     assertThat(offsets(first))
-        .containsEntry(A.toPartition(), at(9).toMap())
-        .containsEntry(B.toPartition(), at(9).toMap());
+        .containsEntry(A.toPartition(), at(9).withCompleteAfter(9).toMap())
+        .containsEntry(B.toPartition(), at(9).withCompleteAfter(9).toMap());
   }
 
   @Test
@@ -401,12 +401,17 @@ class StreamingTaskTest {
     List<SourceRecord> records = read(Map.of("snapshot.mode", "always"), all -> all.size() > 3);
     assertThat(((Struct) records.get(0).value()).getString("op")).isEqualTo("d");
     assertThat(records.get(0).sourceOffset())
-        .isEqualTo(new SourceOffset.Snapshotting("f", SnapshotParts.startedAt(9), "", 7).toMap());
+        .isEqualTo(
+            new SourceOffset.Snapshotting("f", SnapshotParts.startedAt(9), "", 7)
+                .withCompleteAfter(0)
+                .toMap());
     assertThat(records.get(1).value()).isNull();
     assertThat(offsets(records))
         .containsEntry(
             A.toPartition(),
-            new SourceOffset.Streaming("f", 9, 0, SnapshotParts.startedAt(9)).toMap());
+            new SourceOffset.Streaming("f", 9, 0, SnapshotParts.startedAt(9))
+                .withCompleteAfter(0)
+                .toMap());
   }
 
   /** A repeated old delete could follow the new document with the same key. */

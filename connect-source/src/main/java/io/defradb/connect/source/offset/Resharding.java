@@ -247,9 +247,15 @@ public final class Resharding {
     String feed = offsetOf(former.get(0)).feedId();
     var parts = new SnapshotParts(List.of(), sent);
     boolean isTranslated = former.stream().anyMatch(each -> offsetOf(each).isTranslated());
+    long completeAfter =
+        isWhole || begin.apply(sourcePartition) instanceof SourceOffset.Snapshotting
+            ? former.stream().mapToLong(each -> offsetOf(each).completeAfter()).max().orElseThrow()
+            : SourceOffset.INCOMPLETE;
     return isSnapshotLeft
-        ? new SourceOffset.Snapshotting(feed, parts, "", deletedAfter, "", isTranslated)
-        : new SourceOffset.Streaming(feed, seq, 0, parts, again, seen, "", isTranslated)
+        ? new SourceOffset.Snapshotting(
+            feed, parts, "", deletedAfter, "", isTranslated, completeAfter)
+        : new SourceOffset.Streaming(
+                feed, seq, 0, parts, again, seen, "", isTranslated, completeAfter)
             .readTo(seq, 0, seen);
   }
 

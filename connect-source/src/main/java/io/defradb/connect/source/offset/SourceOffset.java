@@ -1,10 +1,13 @@
 package io.defradb.connect.source.offset;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongUnaryOperator;
+import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,8 +27,18 @@ public sealed interface SourceOffset {
   String FORMER = "formerShards";
   String SUPERSEDES = "supersedes";
   String TRANSLATED = "translated";
+  String COMPLETE_AFTER = "completeAfter";
+
+  /** The {@link #completeAfter} of a partition that may have omitted anything. */
+  long INCOMPLETE = Long.MAX_VALUE;
 
   String feedId();
+
+  /**
+   * Returns the sequence number after which no document and no value was omitted; 0 = since a full
+   * snapshot.
+   */
+  long completeAfter();
 
   /** Returns the largest feed number that the offset contains; 0 = none. */
   long lastSeq();
@@ -79,7 +92,8 @@ public sealed interface SourceOffset {
       @Nullable String again,
       @Nullable Seen seen,
       String supersedes,
-      boolean isTranslated)
+      boolean isTranslated,
+      long completeAfter)
       implements SourceOffset {
     public Streaming(
         String feedId,
@@ -89,7 +103,7 @@ public sealed interface SourceOffset {
         @Nullable String again,
         @Nullable Seen seen,
         String supersedes) {
-      this(feedId, seq, index, parts, again, seen, supersedes, false);
+      this(feedId, seq, index, parts, again, seen, supersedes, false, INCOMPLETE);
     }
 
     public Streaming(
@@ -110,16 +124,23 @@ public sealed interface SourceOffset {
     public Streaming readTo(long seq, int index, @Nullable Seen seen) {
       boolean isPast = parts.isEmpty() || seq >= parts.lastSeq();
       SnapshotParts left = isPast ? SnapshotParts.NONE : parts;
-      return new Streaming(feedId, seq, index, left, again, seen, supersedes, isTranslated);
+      return new Streaming(
+          feedId, seq, index, left, again, seen, supersedes, isTranslated, completeAfter);
+    }
+
+    public Streaming withCompleteAfter(long after) {
+      return new Streaming(feedId, seq, index, parts, again, seen, supersedes, isTranslated, after);
     }
 
     public Streaming withIncremental(@Nullable String lastDocId) {
-      return new Streaming(feedId, seq, index, parts, lastDocId, seen, supersedes, isTranslated);
+      return new Streaming(
+          feedId, seq, index, parts, lastDocId, seen, supersedes, isTranslated, completeAfter);
     }
 
     @Override
     public Streaming superseding(String sourcePartitions) {
-      return new Streaming(feedId, seq, index, parts, again, seen, sourcePartitions, isTranslated);
+      return new Streaming(
+          feedId, seq, index, parts, again, seen, sourcePartitions, isTranslated, completeAfter);
     }
 
     @Override
@@ -135,7 +156,15 @@ public sealed interface SourceOffset {
     @Override
     public Streaming translated(String otherFeedId, LongUnaryOperator seqs) {
       return new Streaming(
-          otherFeedId, seqs.applyAsLong(seq), 0, parts.map(seqs), again, null, supersedes, true);
+          otherFeedId,
+          seqs.applyAsLong(seq),
+          0,
+          parts.map(seqs),
+          again,
+          null,
+          supersedes,
+          true,
+          completeAfter == 0 ? 0 : INCOMPLETE);
     }
 
     @Override
@@ -180,7 +209,8 @@ public sealed interface SourceOffset {
       String lastDocId,
       long deletedAfter,
       String supersedes,
-      boolean isTranslated)
+      boolean isTranslated,
+      long completeAfter)
       implements SourceOffset {
     public Snapshotting(
         String feedId,
@@ -188,7 +218,7 @@ public sealed interface SourceOffset {
         String lastDocId,
         long deletedAfter,
         String supersedes) {
-      this(feedId, parts, lastDocId, deletedAfter, supersedes, false);
+      this(feedId, parts, lastDocId, deletedAfter, supersedes, false, INCOMPLETE);
     }
 
     public Snapshotting(String feedId, SnapshotParts parts, String lastDocId, long deletedAfter) {
@@ -205,15 +235,21 @@ public sealed interface SourceOffset {
       return parts.lastSeq();
     }
 
+    public Snapshotting withCompleteAfter(long after) {
+      return new Snapshotting(
+          feedId, parts, lastDocId, deletedAfter, supersedes, isTranslated, after);
+    }
+
     /** Returns a later position in the same snapshot. */
     public Snapshotting readTo(SnapshotParts parts, String lastDocId) {
-      return new Snapshotting(feedId, parts, lastDocId, deletedAfter, supersedes, isTranslated);
+      return new Snapshotting(
+          feedId, parts, lastDocId, deletedAfter, supersedes, isTranslated, completeAfter);
     }
 
     /** Returns the feed position at which streaming begins after the snapshot. */
     public Streaming end(SnapshotParts parts) {
       return new Streaming(
-          feedId, parts.firstSeq(), 0, parts, null, null, supersedes, isTranslated);
+          feedId, parts.firstSeq(), 0, parts, null, null, supersedes, isTranslated, completeAfter);
     }
 
     /** Returns the feed number after which the rest of the snapshot must report deletes. */
@@ -225,7 +261,7 @@ public sealed interface SourceOffset {
     @Override
     public Snapshotting superseding(String sourcePartitions) {
       return new Snapshotting(
-          feedId, parts, lastDocId, deletedAfter, sourcePartitions, isTranslated);
+          feedId, parts, lastDocId, deletedAfter, sourcePartitions, isTranslated, completeAfter);
     }
 
     @Override
@@ -236,7 +272,14 @@ public sealed interface SourceOffset {
     @Override
     public Snapshotting translated(String otherFeedId, LongUnaryOperator seqs) {
       long deleted = deletedAfter == Long.MAX_VALUE ? deletedAfter : seqs.applyAsLong(deletedAfter);
-      return new Snapshotting(otherFeedId, parts.map(seqs), lastDocId, deleted, supersedes, true);
+      return new Snapshotting(
+          otherFeedId,
+          parts.map(seqs),
+          lastDocId,
+          deleted,
+          supersedes,
+          true,
+          completeAfter == 0 ? 0 : INCOMPLETE);
     }
 
     @Override
@@ -267,6 +310,21 @@ public sealed interface SourceOffset {
     if (offset.isTranslated()) {
       map.put(TRANSLATED, true);
     }
+    if (offset.completeAfter() != INCOMPLETE) {
+      map.put(COMPLETE_AFTER, offset.completeAfter() + checksum(map));
+    }
+  }
+
+  /**
+   * Returns a suffix that ties {@link #completeAfter} to its position, so that it is void in an
+   * offset that an operator has altered.
+   */
+  private static String checksum(Map<String, ?> map) {
+    var crc = new CRC32();
+    for (String key : List.of(FEED_ID, SEQ, INDEX, PARTS, LAST_DOC_ID, FORMER)) {
+      crc.update((map.get(key) + "/").getBytes(StandardCharsets.UTF_8));
+    }
+    return "@" + Long.toHexString(crc.getValue());
   }
 
   /**
@@ -287,6 +345,10 @@ public sealed interface SourceOffset {
     }
     String supersedes = map.get(SUPERSEDES) instanceof String text ? text : "";
     boolean isTranslated = Boolean.TRUE.equals(map.get(TRANSLATED));
+    long completeAfter =
+        map.get(COMPLETE_AFTER) instanceof String text && text.endsWith(checksum(map))
+            ? Long.parseLong(text.substring(0, text.indexOf('@')))
+            : INCOMPLETE;
     if (map.get(LAST_DOC_ID) instanceof String lastDocId) {
       if (parts.isEmpty()) {
         throw new IllegalArgumentException(
@@ -294,7 +356,8 @@ public sealed interface SourceOffset {
       }
       long deletedAfter =
           map.get(DELETED_AFTER) instanceof Number number ? number.longValue() : Long.MAX_VALUE;
-      return new Snapshotting(feedId, parts, lastDocId, deletedAfter, supersedes, isTranslated);
+      return new Snapshotting(
+          feedId, parts, lastDocId, deletedAfter, supersedes, isTranslated, completeAfter);
     }
     if (map.get(SEQ) instanceof Number seq && seq.longValue() >= 0) {
       int index = map.get(INDEX) instanceof Number number ? number.intValue() : 0;
@@ -304,7 +367,15 @@ public sealed interface SourceOffset {
               ? new Seen(seenSeq.longValue(), micros.longValue())
               : null;
       return new Streaming(
-          feedId, seq.longValue(), index, parts, again, seen, supersedes, isTranslated);
+          feedId,
+          seq.longValue(),
+          index,
+          parts,
+          again,
+          seen,
+          supersedes,
+          isTranslated,
+          completeAfter);
     }
     throw new IllegalArgumentException("an offset has a seq, which is a number of 0 or more");
   }

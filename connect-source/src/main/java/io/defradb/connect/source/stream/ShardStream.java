@@ -48,6 +48,8 @@ public final class ShardStream implements AutoCloseable {
   private final AuxiliaryEvents auxiliaryEvents;
   private final StreamingMetrics metrics;
   private @Nullable ChangePage<Struct> held;
+  private long readSeq;
+  private String readTime = "";
 
   /**
    * @param pageArrivalSignal notified when data is available
@@ -167,8 +169,20 @@ public final class ShardStream implements AutoCloseable {
     }
     transaction(page.feedId(), transaction, records);
     sourcePartitions.values().forEach(sourcePartition -> advance(sourcePartition, page));
+    readSeq = page.lastSeq();
+    readTime = page.lastTime();
     metrics.reached(name, page.feedId(), page.lastSeq(), page.newestSeq());
     return records;
+  }
+
+  /** Returns the last entry that was read, whatever its collection; 0 = none. */
+  public long readSeq() {
+    return readSeq;
+  }
+
+  /** Returns when the node applied the entry {@link #readSeq}; empty = unknown. */
+  public String readTime() {
+    return readTime;
   }
 
   /** Returns the current position of every partition, for heartbeats. */

@@ -3,6 +3,7 @@ package io.defradb.connect.source.offset;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -90,5 +91,17 @@ class SourceOffsetTest {
         .hasToString("{source=s, collection=c, shard=1/2}");
     assertThat(SourcePartition.parse(new SourcePartition("s", "c", 1, 2).toPartition()))
         .isEqualTo(new SourcePartition("s", "c", 1, 2));
+  }
+
+  @Test
+  void givenACompleteOffset_whenAlteredOrTranslated_thenOnlyProvenCompletenessStays() {
+    var offset = new SourceOffset.Streaming("f", 9, 0, SnapshotParts.NONE).withCompleteAfter(4);
+    Map<String, Object> stored = new HashMap<>(offset.toMap());
+    assertThat(SourceOffset.parse(stored)).isEqualTo(offset);
+    stored.put("seq", 20L);
+    assertThat(SourceOffset.parse(stored).completeAfter()).isEqualTo(SourceOffset.INCOMPLETE);
+    assertThat(offset.translated("g", seq -> seq).completeAfter())
+        .isEqualTo(SourceOffset.INCOMPLETE);
+    assertThat(offset.withCompleteAfter(0).translated("g", seq -> seq).completeAfter()).isZero();
   }
 }

@@ -1,6 +1,7 @@
 package io.defradb.http.endpoint.changes;
 
 import io.defradb.acp.NodeAccess.Permission;
+import io.defradb.db.feed.DeliveryReport;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.FeedConsumer;
 import io.defradb.document.JsonWriter;
@@ -18,7 +19,8 @@ final class ListConsumersEndpoint implements Endpoint {
   private static final String ANSWER_SCHEMA =
       """
       {"type":"array","items":{"type":"object","properties":{"name":{"type":"string"},
-      "seq":{"type":"integer"},"expires":{"type":"string"}}}}\
+      "seq":{"type":"integer"},"expires":{"type":"string"},
+      "connector":{"type":"string"},"awaited":{"type":"boolean"}}}}\
       """;
 
   private final Feed feed;
@@ -44,14 +46,19 @@ final class ListConsumersEndpoint implements Endpoint {
   public Response handle(HttpCall call) {
     var json = new JsonWriter().beginArray();
     for (FeedConsumer feedConsumer : feed.consumers()) {
-      write(json, feedConsumer);
+      write(json, feedConsumer, feed);
     }
     return Response.json(json.endArray());
   }
 
-  static JsonWriter write(JsonWriter json, FeedConsumer feedConsumer) {
+  static JsonWriter write(JsonWriter json, FeedConsumer feedConsumer, Feed feed) {
     json.beginObject().name("name").string(feedConsumer.name());
     json.name("seq").number(feedConsumer.seq());
+    DeliveryReport report = feedConsumer.report();
+    if (report != null) {
+      json.name("connector").string(report.connector());
+      json.name("awaited").bool(feed.isAwaited(report.connector()));
+    }
     return json.name("expires").string(feedConsumer.expires().toString()).endObject();
   }
 }

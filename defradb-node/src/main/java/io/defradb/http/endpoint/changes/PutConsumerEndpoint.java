@@ -1,6 +1,9 @@
 package io.defradb.http.endpoint.changes;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.acp.NodeAccess.Permission;
+import io.defradb.db.feed.Deliveries.Delivered;
+import io.defradb.db.feed.DeliveryReport;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.FeedGoneException;
 import io.defradb.document.JsonWriter;
@@ -13,7 +16,12 @@ import io.defradb.http.Operation;
 import io.defradb.http.Response;
 import io.defradb.json.JsonMembers;
 import io.defradb.json.JsonShape;
+import io.defradb.json.JsonType;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
  * The HTTP endpoint {@code PUT /api/v0/changes/consumers/{name}}, which registers a change feed
@@ -21,13 +29,31 @@ import java.time.Duration;
  * changes.
  */
 final class PutConsumerEndpoint implements Endpoint {
+  private static final JsonShape DELIVERY =
+      JsonShape.of("http.delivery")
+          .text("connector")
+          .integer("shardCount")
+          .with("shards", new JsonType.ListOf(JsonType.Simple.INTEGER))
+          .integer("readSeq")
+          .text("readTime")
+          .named(
+              "collections",
+              JsonShape.of("http.delivered")
+                  .integer("afterSeq")
+                  .integer("throughSeq")
+                  .text("obstacle"));
   private static final JsonShape SHAPE =
-      JsonShape.of("http.consumerRequest").text("feedId").integer("seq").integer("ttlSeconds");
+      JsonShape.of("http.consumerRequest")
+          .text("feedId")
+          .integer("seq")
+          .integer("ttlSeconds")
+          .object("delivery", DELIVERY);
 
   private static final String BODY_SCHEMA =
       """
       {"type":"object","required":["feedId","seq","ttlSeconds"],"properties":{
-      "feedId":{"type":"string"},"seq":{"type":"integer"},"ttlSeconds":{"type":"integer"}}}\
+      "feedId":{"type":"string"},"seq":{"type":"integer"},"ttlSeconds":{"type":"integer"},
+      "delivery":{"type":"object"}}}\
       """;
 
   private final Feed feed;
@@ -53,16 +79,53 @@ final class PutConsumerEndpoint implements Endpoint {
   @Override
   public Response handle(HttpCall call) {
     JsonMembers body = call.bodyJson(SHAPE);
+    JsonMembers delivery = body.isSet("delivery") ? new JsonMembers(body.get("delivery")) : null;
+    DeliveryReport report = delivery == null ? null : report(body.text("feedId"), delivery);
     try {
       var feedConsumer =
           feed.register(
               call.pathParameter("name"),
               body.text("feedId"),
               number(body, "seq"),
-              Duration.ofSeconds(number(body, "ttlSeconds")));
-      return Response.json(ListConsumersEndpoint.write(new JsonWriter(), feedConsumer));
+              Duration.ofSeconds(number(body, "ttlSeconds")),
+              report,
+              delivery == null ? new Feed.Start.After(0) : read(delivery));
+      return Response.json(ListConsumersEndpoint.write(new JsonWriter(), feedConsumer, feed));
     } catch (FeedGoneException gone) {
       return GoneResponse.of(gone);
+    }
+  }
+
+  private static DeliveryReport report(String feedId, JsonMembers delivery) {
+    Set<Integer> shards = new HashSet<>();
+    delivery.get("shards").forEach(shard -> shards.add(smallNumber(shard)));
+    return new DeliveryReport(
+        delivery.text("connector"),
+        feedId,
+        smallNumber(delivery.get("shardCount")),
+        shards,
+        delivery.map(
+            "collections",
+            range ->
+                new Delivered(
+                    number(range, "afterSeq"),
+                    number(range, "throughSeq"),
+                    range.text("obstacle"))));
+  }
+
+  /** Returns -1, which a report rejects, for anything but an integer of 32 bits. */
+  private static int smallNumber(JsonNode value) {
+    return value.canConvertToInt() ? value.intValue() : -1;
+  }
+
+  private static Feed.Start.After read(JsonMembers delivery) {
+    String time = delivery.text("readTime");
+    try {
+      return new Feed.Start.After(
+          delivery.longInteger("readSeq"), time.isEmpty() ? null : Instant.parse(time));
+    } catch (DateTimeParseException e) {
+      throw new DefraException(
+          ErrorCode.INVALID_ARGUMENT, "readTime must be a time in RFC 3339", e);
     }
   }
 

@@ -36,6 +36,11 @@ public final class Feed {
     this.clock = clock;
   }
 
+  /** Returns whether the node needs the {@link Deliveries} of a source connector. */
+  public boolean isAwaited(String connector) {
+    return state.isAwaited(connector);
+  }
+
   /** The position at which a reader begins. */
   public sealed interface Start {
     /**
@@ -161,17 +166,46 @@ public final class Feed {
    * @throws DefraException INVALID_ARGUMENT; BUSY: too many consumers
    */
   public FeedConsumer register(String name, String feedId, long seq, Duration ttl) {
+    return register(name, feedId, seq, ttl, null, new Start.After(0));
+  }
+
+  /**
+   * Registers a consumer with its report. Calls are serialized, because the tasks of a connector
+   * would conflict.
+   *
+   * @param read an entry that the consumer has read, which reveals a node restored from a backup
+   */
+  public synchronized FeedConsumer register(
+      String name,
+      String feedId,
+      long seq,
+      Duration ttl,
+      @Nullable DeliveryReport report,
+      Start.After read) {
     if (seq < 0 || ttl.isNegative() || ttl.isZero() || ttl.compareTo(TTL_MAX) > 0) {
       throw new DefraException(
           ErrorCode.INVALID_ARGUMENT,
           "seq must not be negative, ttlSeconds between 1 and " + TTL_MAX.toSeconds());
     }
     Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS); // the stored precision
-    var feedConsumer = new FeedConsumer(name, seq, now.plus(ttl));
+    var feedConsumer = new FeedConsumer(name, seq, now.plus(ttl), report);
     try (Transaction transaction = database.begin(Origin.LOCAL)) {
       LogReader log = transaction.log();
       requireFeed(feedId, log);
       requireReached(seq - 1, log.oldestSeq(), log.newestSeq());
+      if (report != null) {
+        requireReached(Math.max(report.lastSeq(), read.seq()), log.oldestSeq(), log.newestSeq());
+        if (read.time() != null
+            && log.entry(read.seq())
+                .filter(entry -> !entry.time().equals(read.time()))
+                .isPresent()) {
+          throw new FeedGoneException(
+              "the consumer has read another copy of this node",
+              feedId,
+              log.oldestSeq(),
+              log.newestSeq());
+        }
+      }
       FeedConsumerStore.put(transaction.local(), feedConsumer, now);
       transaction.commit();
     }

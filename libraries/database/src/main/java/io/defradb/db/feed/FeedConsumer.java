@@ -1,10 +1,18 @@
 package io.defradb.db.feed;
 
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The registration of a change feed reader on the node, like a replication slot: the node retains
  * the before and after images of the changes that it has not read yet. Images from {@code seq} on
  * are retained until the registration expires.
+ *
+ * @param report what the reader has delivered to Kafka, if it is a source connector
  */
-public record FeedConsumer(String name, long seq, Instant expires) {}
+public record FeedConsumer(
+    String name, long seq, Instant expires, @Nullable DeliveryReport report) {
+  public FeedConsumer(String name, long seq, Instant expires) {
+    this(name, seq, expires, null);
+  }
+}

@@ -4,20 +4,13 @@ import io.defradb.db.LocalState;
 import io.defradb.db.LocalState.Space;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
-/**
- * Stores the name, position and expiry time of each registered consumer of the change feed.
- *
- * <pre>
- * name, UTF-8 -> seq(8), expiry in epoch milliseconds(8)
- * </pre>
- */
+/** Stores the registered consumers of the change feed, by their names in UTF-8. */
 final class FeedConsumerStore {
   private static final int COUNT_MAX = 1000;
   private static final int NAME_CHARS_MAX = 200;
@@ -41,13 +34,43 @@ final class FeedConsumerStore {
     if (others >= COUNT_MAX) {
       throw new DefraException(ErrorCode.BUSY, "too many consumers", "Max", COUNT_MAX);
     }
-    local.put(
-        Space.FEED_CONSUMER,
-        key(feedConsumer.name()),
-        ByteBuffer.allocate(2 * Long.BYTES)
-            .putLong(feedConsumer.seq())
-            .putLong(feedConsumer.expires().toEpochMilli())
-            .array());
+    write(local, feedConsumer);
+    DeliveryReport report = feedConsumer.report();
+    if (report != null) {
+      replaceFormerTasks(local, feedConsumer.name(), report);
+    }
+  }
+
+  /**
+   * Withdraws the reports of tasks whose shards were reassigned. Their positions are retained until
+   * every shard has a new task.
+   */
+  private static void replaceFormerTasks(LocalState local, String name, DeliveryReport report) {
+    List<String> former = new ArrayList<>();
+    int assigned = report.shards().size();
+    for (FeedConsumer other : list(local)) {
+      DeliveryReport earlier = other.report();
+      if (earlier == null
+          || other.name().equals(name)
+          || !earlier.connector().equals(report.connector())) {
+        continue;
+      }
+      if (earlier.shards().isEmpty() || report.replaces(earlier)) {
+        write(
+            local,
+            new FeedConsumer(other.name(), other.seq(), other.expires(), earlier.withdrawn()));
+        former.add(other.name());
+      } else {
+        assigned += earlier.shards().size();
+      }
+    }
+    if (assigned == report.shardCount()) {
+      former.forEach(each -> remove(local, each));
+    }
+  }
+
+  private static void write(LocalState local, FeedConsumer consumer) {
+    local.put(Space.FEED_CONSUMER, key(consumer.name()), FeedConsumerCodec.encode(consumer));
   }
 
   static void remove(LocalState local, String name) {
@@ -58,12 +81,8 @@ final class FeedConsumerStore {
   static List<FeedConsumer> list(LocalState local) {
     var consumers = new ArrayList<FeedConsumer>();
     for (LocalState.Entry entry : local.list(Space.FEED_CONSUMER, new byte[0])) {
-      ByteBuffer value = ByteBuffer.wrap(entry.value());
       consumers.add(
-          new FeedConsumer(
-              new String(entry.key(), StandardCharsets.UTF_8),
-              value.getLong(),
-              Instant.ofEpochMilli(value.getLong())));
+          FeedConsumerCodec.decode(new String(entry.key(), StandardCharsets.UTF_8), entry.value()));
     }
     return consumers;
   }

@@ -16,6 +16,8 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,11 +42,13 @@ public final class FeedState implements AutoCloseable {
   private static final byte[] IMAGES_KEY = {2};
   private static final int VERSION = 1;
   private static final int ID_BYTES = 16;
+  private static final int AWAITED_MAX = 1000;
 
   private final KeyValueStore store;
   private final boolean isSynced;
   private final String bootId;
   private final Random random;
+  private final Set<String> awaitedConnectors = ConcurrentHashMap.newKeySet();
   private volatile String feedId;
   private volatile long imagesRemovedUpTo;
 
@@ -105,6 +109,18 @@ public final class FeedState implements AutoCloseable {
 
   public String feedId() {
     return feedId;
+  }
+
+  /** Notes, in memory only, that the node needs the deliveries of a source connector. */
+  void markAwaited(String connector) {
+    if (awaitedConnectors.size() >= AWAITED_MAX) {
+      awaitedConnectors.clear();
+    }
+    awaitedConnectors.add(connector);
+  }
+
+  boolean isAwaited(String connector) {
+    return awaitedConnectors.contains(connector);
   }
 
   /** Returns the last entry whose image was removed. */

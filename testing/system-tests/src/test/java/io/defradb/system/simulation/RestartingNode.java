@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.defradb.client.ClientSettings;
 import io.defradb.client.DefraClient;
 import io.defradb.crypto.KeyType;
+import io.defradb.engine.DatabaseEngine;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.node.DefraNode;
@@ -13,6 +14,7 @@ import io.defradb.testing.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.assertj.core.util.introspection.FieldSupport;
 
 /** A node with a store on disk that can be stopped and restarted at the same address. */
 final class RestartingNode implements AutoCloseable {
@@ -45,6 +47,15 @@ final class RestartingNode implements AutoCloseable {
 
   private static boolean isPassing(Throwable failure) {
     return failure instanceof DefraException e && e.code().category() == ErrorCode.Category.RETRY;
+  }
+
+  /** Returns the node's engine, for state that no route shows. */
+  synchronized DatabaseEngine engine() {
+    return (DatabaseEngine) field(field(node, "databaseServices"), "engine");
+  }
+
+  private static Object field(Object owner, String name) {
+    return FieldSupport.extraction().fieldValue(name, Object.class, owner);
   }
 
   synchronized void restart() {

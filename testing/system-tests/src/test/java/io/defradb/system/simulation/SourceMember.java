@@ -60,6 +60,17 @@ final class SourceMember {
     }
   }
 
+  /** Polls like a worker whose records have not reached Kafka yet. */
+  void turnWithoutCommit() throws InterruptedException {
+    task.poll();
+  }
+
+  /** Restarts the task with changed settings. */
+  void reconfigure(Map<String, String> changed) {
+    settings.putAll(changed);
+    kill();
+  }
+
   /** Kills the worker and restarts it with its committed offsets. */
   void kill() {
     kills++;

@@ -1,0 +1,44 @@
+package io.defradb.connect.source;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.defradb.connect.source.settings.SourceSettings;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class OmissionsTest {
+  @ParameterizedTest
+  @CsvSource({
+    "field.include.list,n,true",
+    "field.exclude.list,n,true",
+    "field.exclude.list,B.n,false",
+    "document.include.list,bae-1,true",
+    "document.exclude.list,bae-1,true",
+    "origin.exclude.list,ingest,true",
+    "skipped.operations,u,true",
+    "skipped.operations,t,false",
+    "collection.filter,{\"A\":{\"n\":{\"_gt\":1}}},true",
+    "collection.filter,{\"B\":{\"n\":{\"_gt\":1}}},false",
+    "event.oversize.handling.mode,claim,true",
+    "output.format,commit,true",
+    "output.format,document,false",
+    "errors.tolerance,ALL,true",
+    "producer.override.acks,1,true",
+    "transforms,unknown,true",
+    "transforms,route,false"
+  })
+  void givenASetting_whenItCanLoseDataOfACollection_thenItIsAnOmission(
+      String key, String value, boolean isLossy) {
+    var settings =
+        SourceSettings.of(
+            Map.of(
+                "topic.prefix",
+                "p",
+                "transforms.route.type",
+                "org.apache.kafka.connect.transforms.RegexRouter",
+                key,
+                value));
+    assertThat(settings.omissions().of("A").isEmpty()).isEqualTo(!isLossy);
+  }
+}
