@@ -5,10 +5,13 @@ import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.backup.UnfinishedExports;
 import io.defradb.db.feed.FeedConsumer;
+import io.defradb.db.reclaim.Reclaimer;
+import io.defradb.db.retention.Retention;
 import io.defradb.engine.DatabaseEngine;
 import io.defradb.engine.EngineSettings;
 import io.defradb.error.DefraException;
 import io.defradb.event.EventBus;
+import io.defradb.graphql.execution.JsonFilters;
 import io.defradb.heap.HeapBudget;
 import io.defradb.http.Authenticator;
 import io.defradb.http.HttpApi;
@@ -109,6 +112,7 @@ final class DatabaseServices implements AutoCloseable {
         identity == null || !config.keys().isSigning() ? null : identity.privateKey(),
         config.acp().documentType().equals("local"),
         new PolicyText(),
+        JsonFilters::parse,
         Runtime.getRuntime()::gc);
   }
 
@@ -150,6 +154,14 @@ final class DatabaseServices implements AutoCloseable {
     try (Snapshot snapshot = engine.store().snapshot()) {
       new StoreDump(snapshot).logSizes();
     }
+  }
+
+  Retention retention() {
+    return engine.retention();
+  }
+
+  Reclaimer reclaimer() {
+    return engine.reclaimer();
   }
 
   Database database() {

@@ -1,6 +1,7 @@
 package io.defradb.db;
 
 import io.defradb.dag.Block;
+import io.defradb.db.marker.ForgottenCommits;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
@@ -18,6 +19,12 @@ import org.jspecify.annotations.Nullable;
  * are handed in.
  */
 public interface BlockMerger {
+  /**
+   * Makes {@link #isApplied} recognize the removed blocks of a document, too, until another
+   * document is selected or merged.
+   */
+  ForgottenCommits select(String collectionId, DocId docId);
+
   /** Returns whether the block, and therefore everything below it, has been applied. */
   boolean isApplied(Cid cid);
 

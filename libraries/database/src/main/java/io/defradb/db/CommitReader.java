@@ -102,6 +102,11 @@ public interface CommitReader {
    */
   void scanEncrypted(Predicate<DocId> visitor);
 
+  /** Returns whether this node has removed older commits of a document. */
+  default boolean isCut(DocId docId) {
+    return false;
+  }
+
   /** Returns the heads of a branchable collection's own chain. */
   List<Cid> collectionHeads(CollectionVersion collection);
 }

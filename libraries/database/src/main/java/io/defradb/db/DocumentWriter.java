@@ -108,4 +108,7 @@ public interface DocumentWriter {
    * @throws io.defradb.error.DefraException DOCUMENT_NOT_FOUND, DOCUMENT_DELETED
    */
   void delete(CollectionVersion collection, DocId docId);
+
+  /** Throws DOCUMENT_EVICTED if a change would miss a document that only other nodes have now. */
+  default void requireNotEvicted(CollectionVersion collection, DocId docId) {}
 }

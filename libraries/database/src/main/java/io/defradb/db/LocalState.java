@@ -1,5 +1,6 @@
 package io.defradb.db;
 
+import io.defradb.db.marker.Markers;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +43,13 @@ public interface LocalState {
     /** The state that connectors store on a hub in order to continue at another hub. */
     HUB(15),
     /** The sorted entries of indexes. They are written outside of transactions. */
-    INDEX_ORDER(16);
+    INDEX_ORDER(16),
+    /** Retention policies and their progress, and the floors of the change feed. */
+    RETENTION(17),
+    /** The cuts in the histories of documents. */
+    HISTORY_CUT(Markers.CUT_SPACE),
+    /** The erased documents. */
+    ERASED(Markers.ERASED_SPACE);
 
     private final int number;
 

@@ -5,6 +5,7 @@ import io.defradb.acp.NodeAccess;
 import io.defradb.acp.Principal;
 import io.defradb.acp.RightsStore;
 import io.defradb.db.log.LogReader;
+import io.defradb.db.marker.Markers;
 import io.defradb.document.DocId;
 import io.defradb.lens.Lenses;
 import io.defradb.schema.CollectionVersion;
@@ -81,6 +82,11 @@ public interface Transaction extends AutoCloseable {
 
   /** Returns the storage for node-local data, such as positions, generations and consumers. */
   LocalState local();
+
+  /** Returns what this node remembers of evicted, cut and erased documents. */
+  default Markers markers() {
+    throw new UnsupportedOperationException("this database forgets nothing");
+  }
 
   /** Returns the lenses that migrate documents. */
   default Lenses lenses() {

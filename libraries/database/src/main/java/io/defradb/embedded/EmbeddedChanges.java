@@ -51,7 +51,7 @@ final class EmbeddedChanges implements ChangeReader, OpenResources.Resource {
             Set.of(collection),
             Set.of(),
             Shard.ALL,
-            isOfConflicts ? Set.of(LogEntry.Kind.DOCUMENT) : Set.of(LogEntry.Kind.values()),
+            isOfConflicts ? Set.of(LogEntry.Kind.DOCUMENT) : LogEntry.Kind.PUBLISHED,
             isOfConflicts ? Set.of(FeedQuery.OriginKind.REMOTE) : Set.of(),
             isOfConflicts ? Set.of(FeedQuery.Part.AFTER, FeedQuery.Part.CONFLICTS) : Set.of(),
             isOfConflicts,

@@ -12,6 +12,7 @@ import io.defradb.error.JavaModules;
 import io.defradb.event.EventBus;
 import io.defradb.graphql.GraphqlParser;
 import io.defradb.graphql.execution.GraphqlExecutor;
+import io.defradb.graphql.execution.JsonFilters;
 import io.defradb.graphql.view.StoredViewQueries;
 import io.defradb.heap.HeapLimits;
 import io.defradb.identity.Identity;
@@ -132,6 +133,7 @@ public final class EmbeddedDatabaseBuilder {
             signer == null ? null : signer.privateKey(),
             true,
             new PolicyText(),
+            JsonFilters::parse,
             () -> {});
     var events = new EventBus();
     InstantSource clock = InstantSource.system();
@@ -157,7 +159,7 @@ public final class EmbeddedDatabaseBuilder {
         new Feed(engine.database(), engine.feedState(), events, clock),
         exports,
         services(author),
-        new SyncStarter(engine.database(), events, author, directory));
+        new SyncStarter(engine, events, author, directory));
   }
 
   private static RequestServices services(DatabaseIdentity author) {

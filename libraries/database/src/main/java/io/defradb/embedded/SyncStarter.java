@@ -1,6 +1,5 @@
 package io.defradb.embedded;
 
-import io.defradb.db.Database;
 import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.embedded.spi.FleetProvider;
@@ -8,6 +7,7 @@ import io.defradb.embedded.spi.SyncProvider;
 import io.defradb.embedded.spi.SyncedDatabase;
 import io.defradb.embedded.sync.Sync;
 import io.defradb.embedded.sync.SyncSettings;
+import io.defradb.engine.DatabaseEngine;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.event.EventBus;
@@ -22,15 +22,15 @@ import org.jspecify.annotations.Nullable;
 final class SyncStarter implements OpenResources.Resource {
   private static final int PEERS_MAX = 16;
 
-  private final Database database;
+  private final DatabaseEngine engine;
   private final EventBus events;
   private final DatabaseIdentity identity;
   private final @Nullable Path directory;
   private volatile @Nullable Sync running;
 
   SyncStarter(
-      Database database, EventBus events, DatabaseIdentity identity, @Nullable Path directory) {
-    this.database = database;
+      DatabaseEngine engine, EventBus events, DatabaseIdentity identity, @Nullable Path directory) {
+    this.engine = engine;
     this.events = events;
     this.identity = identity;
     this.directory = directory;
@@ -48,7 +48,14 @@ final class SyncStarter implements OpenResources.Resource {
     if (settings.joinToken() != null) {
       identity.generateIfMissing(); // unsigned commits could not be revoked, nor documents owned
     }
-    var synced = new SyncedDatabase(database, events, identity.current(), directory);
+    var synced =
+        new SyncedDatabase(
+            engine.database(),
+            events,
+            identity.current(),
+            directory,
+            engine.retention(),
+            engine.reclaimer());
     Sync sync = provider.start(synced, settings, () -> running = null);
     running = sync;
     return sync;
@@ -56,7 +63,7 @@ final class SyncStarter implements OpenResources.Resource {
 
   /** Returns whether records of a fleet are stored. This needs no library of fleets. */
   private boolean isMember() {
-    try (Transaction transaction = database.begin(true)) {
+    try (Transaction transaction = engine.database().begin(true)) {
       return !transaction.local().list(Space.FLEET, new byte[0], 1).isEmpty();
     }
   }

@@ -1,6 +1,9 @@
 package io.defradb.engine;
 
+import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.FeedState;
+import io.defradb.db.reclaim.Reclaimer;
+import io.defradb.db.retention.Retention;
 import io.defradb.db.txn.DatabaseOptions;
 import io.defradb.db.txn.StoreDatabase;
 import io.defradb.event.EventBus;
@@ -24,14 +27,13 @@ import java.util.concurrent.TimeUnit;
  * database on it, its change feed and their background threads. Thread-safe.
  */
 public final class DatabaseEngine implements AutoCloseable {
-  private static final Duration ORDER_PAUSE = Duration.ofSeconds(1);
 
   private final KeyValueStore store;
   private final FeedState feedState;
   private final LensEngine lenses;
   private final StoreDatabase database;
   private final StoreMaintenance maintenance;
-  private final OrderWorker orders;
+  private final BackgroundWork background;
   private final ExecutorService signing = WriteSetup.signing();
   private final ScheduledExecutorService lensTimer = lensTimer();
   private final ExecutorService loading = loading();
@@ -56,8 +58,14 @@ public final class DatabaseEngine implements AutoCloseable {
             events);
     this.maintenance =
         StoreMaintenance.begin(store, database, feedState, clock, settings.afterLoad());
-    this.orders = new OrderWorker(database, store);
-    maintenance.every(ORDER_PAUSE, orders::request);
+    this.background =
+        new BackgroundWork(
+            database,
+            store,
+            new Feed(database, feedState, events, clock),
+            clock,
+            settings.filters());
+    background.schedule(maintenance);
   }
 
   /**
@@ -111,6 +119,14 @@ public final class DatabaseEngine implements AutoCloseable {
     return feedState;
   }
 
+  public Retention retention() {
+    return background.retention;
+  }
+
+  public Reclaimer reclaimer() {
+    return background.reclaimer;
+  }
+
   public Lenses lenses() {
     return lenses;
   }
@@ -128,7 +144,7 @@ public final class DatabaseEngine implements AutoCloseable {
     }
     isClosed = true;
     maintenance.close();
-    orders.close();
+    background.close();
     database.close();
     signing.shutdown();
     lensTimer.shutdown();

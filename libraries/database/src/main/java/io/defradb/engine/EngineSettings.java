@@ -2,6 +2,7 @@ package io.defradb.engine;
 
 import io.defradb.acp.policy.PolicyParser;
 import io.defradb.crypto.Signer;
+import io.defradb.db.retention.Retention;
 import io.defradb.multiformats.Bytes;
 import io.defradb.storage.KeyValueStore.Durability;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasPolicies whether access policies and relationships can be added; stored ones always
  *     hold
  * @param policyParser reads access policies
+ * @param filters compiles the filters of retention policies
  * @param afterLoad runs after a load of writes was flushed to disk
  */
 public record EngineSettings(
@@ -25,6 +27,7 @@ public record EngineSettings(
     @Nullable Signer signer,
     boolean hasPolicies,
     PolicyParser policyParser,
+    Retention.Filters filters,
     Runnable afterLoad) {
 
   /** Does not show the keys. */

@@ -4,6 +4,7 @@ import io.defradb.acp.Principal;
 import io.defradb.db.DocIdList;
 import io.defradb.db.DocumentWriter;
 import io.defradb.db.Transaction;
+import io.defradb.document.DocId;
 import io.defradb.document.JsonWriter;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;
@@ -15,8 +16,10 @@ import io.defradb.query.plan.RootPlan;
 import io.defradb.query.plan.SelectPlan;
 import io.defradb.request.Mutation;
 import io.defradb.request.Selection;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs create, update, upsert and delete mutations and writes exactly the changed documents as the
@@ -54,9 +57,21 @@ public final class MutationRunner {
       return create(change, create);
     }
     if (mutation instanceof Mutation.Update update) {
+      requireNotEvicted(change, update.docIds());
       return update(change, update);
     }
+    if (mutation instanceof Mutation.Delete delete) {
+      requireNotEvicted(change, delete.docIds());
+    }
     return mutation instanceof Mutation.Upsert upsert ? upsert(change, upsert) : delete(change);
+  }
+
+  /** Rejects a mutation that names an evicted document, which it would otherwise skip. */
+  private void requireNotEvicted(RootPlan.Change change, @Nullable List<String> docIds) {
+    if (docIds != null) {
+      DocumentWriter writer = transaction.writer(principal);
+      docIds.forEach(docId -> writer.requireNotEvicted(change.collection(), new DocId(docId)));
+    }
   }
 
   private DocIdList create(RootPlan.Change change, Mutation.Create create) {

@@ -88,6 +88,29 @@ public interface KeyValueStore extends AutoCloseable {
    */
   default void recover() {}
 
+  /** Returns whether the entries outlive the process. */
+  default boolean isPersistent() {
+    return true;
+  }
+
+  /**
+   * Rewrites the files without the deleted entries that no snapshot needs. Other calls continue
+   * meanwhile.
+   *
+   * @throws java.util.concurrent.CancellationException after {@link #cancelCompactions}
+   */
+  default void compact() {}
+
+  /**
+   * Compacts the store so that no file contains a key or value that was deleted before this call.
+   *
+   * @throws DefraException BUSY if an older snapshot stays open
+   */
+  default void scrub() {}
+
+  /** Ends running and later calls of {@link #compact} and {@link #scrub}. */
+  default void cancelCompactions() {}
+
   /** Returns the approximate size in bytes: on disk, or in memory if there is no disk. */
   long sizeBytes();
 

@@ -14,6 +14,7 @@ import io.defradb.db.overlay.Overlay;
 import io.defradb.ddl.CollectionEditor;
 import io.defradb.document.Value;
 import io.defradb.event.EventBus;
+import io.defradb.graphql.execution.JsonFilters;
 import io.defradb.multiformats.Bytes;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.BulkWrite;
@@ -164,7 +165,15 @@ class DatabaseEngineTest {
 
   private DatabaseEngine open() {
     var settings =
-        new EngineSettings(location(), Durability.OS, KEY, null, false, new PolicyText(), () -> {});
+        new EngineSettings(
+            location(),
+            Durability.OS,
+            KEY,
+            null,
+            false,
+            new PolicyText(),
+            JsonFilters::parse,
+            () -> {});
     return DatabaseEngine.open(
         location().openFiles(), settings, new EventBus(), InstantSource.system(), random);
   }

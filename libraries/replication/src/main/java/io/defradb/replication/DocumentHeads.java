@@ -1,5 +1,7 @@
 package io.defradb.replication;
 
+import io.defradb.document.DocId;
+import io.defradb.multiformats.Cid;
 import java.util.List;
 
 /**
@@ -14,5 +16,10 @@ public record DocumentHeads(String docId, List<String> heads, List<String> below
   public DocumentHeads {
     heads = List.copyOf(heads);
     below = List.copyOf(below);
+  }
+
+  /** Names a document without older commits. */
+  public static DocumentHeads of(DocId docId, List<Cid> heads) {
+    return new DocumentHeads(docId.text(), heads.stream().map(Cid::toString).toList(), List.of());
   }
 }

@@ -20,6 +20,8 @@ public record FetchedDocument(String docId, State state, String error, boolean i
     /** All commits are stored, but have no effect until the key of an encrypted one arrives. */
     KEY_MISSING,
     /** Some commits could not be fetched or applied. */
-    FAILED
+    FAILED,
+    /** This node has removed the document, and fetches it only on request. */
+    SKIPPED
   }
 }

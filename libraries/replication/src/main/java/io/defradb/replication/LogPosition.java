@@ -10,21 +10,19 @@ public final class LogPosition {
 
   /** Returns the position after an entry: its number, and its time to recognize another log. */
   public static Bytes after(long seq, LogReader log) {
-    return log.entry(seq)
-        .map(
-            entry ->
-                Bytes.wrap(
-                    ByteBuffer.allocate(2 * Long.BYTES)
-                        .putLong(seq)
-                        .putLong(entry.time().toEpochMilli())
-                        .array()))
-        .orElse(Bytes.EMPTY);
+    if (seq <= 0) {
+      return Bytes.EMPTY;
+    }
+    long millis = log.entry(seq).map(entry -> entry.time().toEpochMilli()).orElse(0L);
+    return Bytes.wrap(ByteBuffer.allocate(2 * Long.BYTES).putLong(seq).putLong(millis).array());
   }
 
   /** Returns the number of a position's entry; 0 if this node was restored to before it. */
   public static long seq(Bytes position, LogReader log) {
     long seq =
         position.length() < Long.BYTES ? 0 : ByteBuffer.wrap(position.unsafeArray()).getLong();
-    return seq > 0 && after(seq, log).equals(position) ? seq : 0;
+    boolean isRemoved = seq > 0 && log.entry(seq).isEmpty();
+    boolean isKnown = isRemoved ? seq < log.newestSeq() : after(seq, log).equals(position);
+    return isKnown ? seq : 0;
   }
 }

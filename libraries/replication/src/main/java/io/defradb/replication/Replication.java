@@ -2,9 +2,12 @@ package io.defradb.replication;
 
 import io.defradb.acp.Principal;
 import io.defradb.ddl.SchemaImport;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +45,16 @@ public interface Replication {
    * @param timeout {@code null} = the node's default
    */
   CompletionStage<Void> sync(String collection, List<String> docIds, @Nullable Duration timeout);
+
+  /**
+   * Fetches the documents that match a filter from a keeper of the collection, or else from a
+   * connected peer, and returns their number. Cancelling the result ends it.
+   *
+   * @param filter JSON conditions as in GraphQL
+   */
+  default CompletableFuture<Long> syncMatching(String collection, String filter) {
+    throw new DefraException(ErrorCode.UNSUPPORTED, "this node cannot sync by a filter");
+  }
 
   /**
    * Fetches documents with their whole history from one peer. Commits already stored are kept, so

@@ -92,7 +92,7 @@ final class FetchRoute {
     return switch (state) {
       case APPLIED -> "applied";
       case KEY_MISSING -> "key_missing";
-      case FAILED -> "failed";
+      case FAILED, SKIPPED -> "failed";
     };
   }
 }

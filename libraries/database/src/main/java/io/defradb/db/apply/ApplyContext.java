@@ -5,6 +5,7 @@ import io.defradb.db.index.DocumentIndexes;
 import io.defradb.db.log.Conflict;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
+import io.defradb.db.marker.Markers;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
@@ -28,7 +29,9 @@ public record ApplyContext(
     DocumentIndexes indexes,
     InstantSource clock,
     Origin origin,
-    CommitList commits) {
+    CommitList commits,
+    Markers markers,
+    SizeLimits sizeLimits) {
 
   int shortId(CollectionVersion collection) {
     return catalog.shortId(collection.collectionId());

@@ -41,6 +41,7 @@ public final class DocumentApplier {
   private final boolean isNew;
   private final boolean wasDeleted;
   private @Nullable SortedMap<String, Bytes> before;
+  private LogEntry.Kind kind = LogEntry.Kind.DOCUMENT;
   private boolean isKnown;
   private boolean coversCreate;
   private boolean isKeyChecked;
@@ -71,6 +72,14 @@ public final class DocumentApplier {
             collection, record == null ? DocumentRecord.create() : record, target.versionNumbers());
     this.stored = values();
     this.before = stored;
+  }
+
+  /**
+   * Hides the following commits from the change feed, which had them before the document was
+   * evicted.
+   */
+  public void logAsReturn() {
+    kind = LogEntry.Kind.RETURN;
   }
 
   public DocumentState state() {
@@ -117,7 +126,7 @@ public final class DocumentApplier {
     SortedMap<String, Bytes> after = values();
     LogEntry entry =
         target.entry(
-            LogEntry.Kind.DOCUMENT,
+            kind,
             op,
             cid,
             docId,

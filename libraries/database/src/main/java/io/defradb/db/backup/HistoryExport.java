@@ -8,6 +8,7 @@ import io.defradb.db.CommitAccess;
 import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
 import io.defradb.db.backup.BackupWarnings.Kind;
+import io.defradb.db.marker.HistoryCut;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
@@ -69,6 +70,9 @@ public final class HistoryExport {
       CommitReader.DocumentHeads document = documents.next();
       String name = wanted.get(document.collectionId());
       if (name != null && access.isVisible(document.docId())) {
+        if (commits.isCut(document.docId())) {
+          throw HistoryCut.missing(document.docId());
+        }
         String docId = document.docId().text();
         if (writeHistory(car, document.collectionId(), docId, document.composite())) {
           omissions.warnings().add(Kind.KEYS, name);

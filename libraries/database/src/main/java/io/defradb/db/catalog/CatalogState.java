@@ -150,4 +150,9 @@ public record CatalogState(
   public @Nullable String versionId(int number) {
     return versionsByNumber.get(number);
   }
+
+  /** Returns whether a collection was removed and added again. */
+  public boolean hasRecreated() {
+    return !Collections.disjoint(removedUpTo().keySet(), shortIds().keySet());
+  }
 }

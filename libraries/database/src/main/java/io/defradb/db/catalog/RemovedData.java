@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 
 /**
  * Deletes the documents, index entries and node-local state of dropped collections from the
- * key-value store. Their entries in the change log remain. Nothing refers to the data any more, so
- * it can be deleted later than the collection.
+ * key-value store. Their entries in the change log are removed by {@code db.reclaim}. Nothing
+ * refers to the data any more, so it can be deleted later than the collection.
  */
 public final class RemovedData {
   private static final Logger LOG = Loggers.get("db");
@@ -34,6 +34,7 @@ public final class RemovedData {
         new Part(ColumnFamilies.STATE, KeyRange.prefix(prefix)),
         new Part(ColumnFamilies.INDEX, KeyRange.prefix(prefix)),
         new Part(ColumnFamilies.LOCAL, local(Space.VIEW_ROW, prefix)),
+        new Part(ColumnFamilies.LOCAL, local(Space.HISTORY_CUT, prefix)),
         new Part(ColumnFamilies.LOCAL, local(Space.LATE_FIELD, prefix)));
   }
 

@@ -17,6 +17,7 @@ import io.defradb.multiformats.Cid;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -75,8 +76,13 @@ final class EntryJson {
     json.beginObject().name(SEQ).number(entry.seq());
     json.name(TXN).beginObject().name(ID).number(entry.txnId());
     json.name(INDEX).number(entry.txnIndex()).name(SIZE).number(entry.txnSize()).endObject();
-    json.members(KINDS_AND_OPS[entry.kind().ordinal()][folded.op().ordinal()]);
-    if (entry.cid() != null) {
+    boolean isErasure = entry.kind() == LogEntry.Kind.ERASURE;
+    LogEntry.Kind kind = isErasure ? LogEntry.Kind.DOCUMENT : entry.kind();
+    json.members(KINDS_AND_OPS[kind.ordinal()][folded.op().ordinal()]);
+    if (isErasure) {
+      json.name("erased").bool(true);
+      json.name(CID).string(ErasedDocuments.cid(Objects.requireNonNull(entry.docId())).toString());
+    } else if (entry.cid() != null) {
       json.name(CID).string(entry.cid().toString());
     }
     if (entry.docId() != null) {
@@ -95,7 +101,7 @@ final class EntryJson {
       author(entry);
     }
     remarks(entry);
-    if (entry.kind() == LogEntry.Kind.DOCUMENT && fields != null) {
+    if (kind == LogEntry.Kind.DOCUMENT && fields != null) {
       images(fields, images);
       if (parts.contains(Part.CONFLICTS)) {
         conflicts.write(folded, fields, transaction.log(), commits);

@@ -2,6 +2,7 @@ package io.defradb.db.feed;
 
 import io.defradb.acp.Principal;
 import io.defradb.db.Database;
+import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
@@ -9,12 +10,14 @@ import io.defradb.db.log.Origin;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.event.EventBus;
+import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +77,10 @@ public final class Feed {
           start instanceof Start.After after ? after : new Start.After(log.newestSeq());
       Instant time = log.entry(place.seq()).map(LogEntry::time).orElse(null);
       long since = checked(place, time, query, log);
+      if (place.seq() == 0 && !query.needsImages()) {
+        since = Math.max(since, FeedFloors.of(transaction, query.collections()));
+      }
+      FeedFloors.require(transaction, query, since, state.feedId());
       Map<String, DocumentFilter.Test> tests = query.filter().tests(transaction.catalog());
       return new FeedReader(database, state, principal, query, tests, since, time);
     }
@@ -147,7 +154,7 @@ public final class Feed {
   public FeedInfo info() {
     try (Transaction transaction = database.begin(true)) {
       LogReader log = transaction.log();
-      long oldest = log.oldestSeq();
+      long oldest = Math.max(log.oldestSeq(), FeedFloors.of(transaction, Set.of()) + 1);
       return new FeedInfo(
           state.feedId(),
           oldest,
@@ -228,5 +235,11 @@ public final class Feed {
           .filter(feedConsumer -> feedConsumer.expires().isAfter(now))
           .toList();
     }
+  }
+
+  /** Returns what a source connector has delivered; see {@link Deliveries#of}. */
+  public Deliveries.Delivered delivered(
+      LocalState local, String connector, CollectionVersion collection) {
+    return Deliveries.of(state, local, connector, collection);
   }
 }

@@ -15,4 +15,19 @@ public record FeedConsumer(
   public FeedConsumer(String name, long seq, Instant expires) {
     this(name, seq, expires, null);
   }
+
+  /** Returns false if the consumer is known not to read a collection. */
+  public boolean mayRead(String collection) {
+    return report == null
+        || report.collections().isEmpty()
+        || report.collections().containsKey(collection);
+  }
+
+  /**
+   * Returns the last entry that the consumer has read. A source connector registers that entry
+   * itself.
+   */
+  public long readSeq() {
+    return report == null ? seq - 1 : seq;
+  }
 }

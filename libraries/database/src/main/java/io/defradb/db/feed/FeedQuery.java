@@ -2,6 +2,8 @@ package io.defradb.db.feed;
 
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import java.util.Set;
 
 /**
@@ -64,6 +66,10 @@ public record FeedQuery(
     collections = Set.copyOf(collections);
     docIds = Set.copyOf(docIds);
     kinds = Set.copyOf(kinds);
+    if (!LogEntry.Kind.PUBLISHED.containsAll(kinds)) {
+      throw new DefraException(
+          ErrorCode.INVALID_ARGUMENT, "kinds must be document, collection, schema or access");
+    }
     origins = Set.copyOf(origins);
     parts = Set.copyOf(parts);
   }
@@ -80,9 +86,10 @@ public record FeedQuery(
    */
   boolean matches(LogEntry entry) {
     String docId = entry.docId() == null ? null : entry.docId().text();
-    return kinds.contains(entry.kind())
+    boolean isErasure = entry.kind() == LogEntry.Kind.ERASURE;
+    return kinds.contains(isErasure ? LogEntry.Kind.DOCUMENT : entry.kind())
         && (docIds.isEmpty() || docId != null && docIds.contains(docId))
-        && (origins.isEmpty() || origins.contains(OriginKind.of(entry.origin())))
+        && (origins.isEmpty() || isErasure || origins.contains(OriginKind.of(entry.origin())))
         && shard.contains(docId);
   }
 }

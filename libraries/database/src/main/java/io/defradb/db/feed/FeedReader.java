@@ -136,6 +136,7 @@ public final class FeedReader {
       LogReader log = transaction.log();
       var access = new CommitAccess(transaction, principal);
       requireCurrent(log);
+      FeedFloors.require(transaction, query, lastSeq, feedId);
       newestSeq = log.newestSeq();
       try (LogReader.Entries entries = log.after(readSeq);
           EntryImages images = new EntryImages(log)) {
@@ -145,10 +146,15 @@ public final class FeedReader {
             write(next, transaction, images, access, sink);
           } else {
             LogEntry entry = entries.next();
+            boolean isFirst = entry == null || entry.txnId() > readSeq;
+            if (isFirst && fold.size() > 0) { // the last entry of the transaction was removed
+              fold.drainTo(waiting::add);
+              return Stop.PAUSE;
+            }
             if (entry == null) {
               return Stop.END;
             }
-            if (seen >= limit && entry.txnIndex() == 0) {
+            if (seen >= limit && isFirst) {
               return Stop.LIMIT;
             }
             take(entry);

@@ -56,15 +56,15 @@ public final class ImageRetention {
   }
 
   /**
-   * Finds the newest entry before {@code limit} by binary search: numbers have no gaps, and times
-   * decrease only as far as clocks are set back.
+   * Finds the newest entry before {@code limit} by binary search. Times decrease only as far as
+   * clocks are set back.
    */
   private static long newestBefore(Instant limit, LogReader log) {
     long low = log.oldestSeq() - 1;
     long high = log.newestSeq();
     while (low < high) {
       long middle = low + (high - low + 1) / 2;
-      boolean isOld = log.entry(middle).map(entry -> entry.time().isBefore(limit)).orElse(false);
+      boolean isOld = log.next(middle - 1).map(entry -> entry.time().isBefore(limit)).orElse(false);
       if (isOld) {
         low = middle;
       } else {

@@ -1,5 +1,6 @@
 package io.defradb.db.feed;
 
+import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.Principal;
 import io.defradb.db.CommitReader.Tip;
 import io.defradb.db.DocumentCursor;
@@ -47,6 +48,7 @@ public final class SnapshotReader implements AutoCloseable {
   private int current = -1;
   private @Nullable DocumentCursor cursor;
   private @Nullable VersionFields fields;
+  private @Nullable ErasedDocuments erased;
   private long count;
 
   /** The deleted or the active documents of one collection. */
@@ -113,12 +115,15 @@ public final class SnapshotReader implements AutoCloseable {
       if (count >= limit) {
         return false;
       }
-      StoredDocument document = next();
-      if (document == null) {
-        return false;
-      }
-      if (query.shard().contains(document.docId().text()) && isSelected(document)) {
-        write(document, sink);
+      if (cursor == null) {
+        if (current + 1 == segments.size()) {
+          return false;
+        }
+        open(segments.get(++current));
+      } else if (erased != null) {
+        readErased(erased, sink);
+      } else {
+        readDocument(cursor, sink);
       }
     }
     return true;
@@ -130,21 +135,31 @@ public final class SnapshotReader implements AutoCloseable {
     return test == null || test.predicate().test(name -> document.value(collection.indexOf(name)));
   }
 
-  private @Nullable StoredDocument next() {
-    while (true) {
-      if (cursor != null) {
-        StoredDocument document = cursor.next();
-        if (document != null) {
-          return document;
-        }
-        cursor.close();
-        cursor = null;
-      }
-      if (++current >= segments.size()) {
-        current = segments.size();
-        return null;
-      }
-      open(segments.get(current));
+  private void readErased(ErasedDocuments documents, FeedSink sink) {
+    DocId docId = documents.next();
+    if (docId == null) {
+      erased = null;
+    } else if (query.shard().contains(docId.text())
+        && transaction
+            .access()
+            .isAllowed(
+                principal,
+                DocumentAccess.Permission.READ,
+                segments.get(current).collection(),
+                docId)) {
+      documents.write(docId, seq, json);
+      sink.accept(seq, json);
+      count++;
+    }
+  }
+
+  private void readDocument(DocumentCursor documents, FeedSink sink) {
+    StoredDocument document = documents.next();
+    if (document == null) {
+      documents.close();
+      cursor = null;
+    } else if (query.shard().contains(document.docId().text()) && isSelected(document)) {
+      write(document, sink);
     }
   }
 
@@ -157,6 +172,8 @@ public final class SnapshotReader implements AutoCloseable {
     }
     DocId from = after != null && order == 0 ? new DocId(after.docId()) : null;
     fields = VersionFields.of(collection);
+    erased =
+        segment.isOfDeleted() ? new ErasedDocuments(transaction.local(), collection, from) : null;
     DocumentReader documents = transaction.documents(principal);
     cursor =
         segment.isOfDeleted()

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A bounded cache of recently read commit blocks by CID, shared by all transactions. A cached block
- * need not be read, decompressed and hashed again. Blocks never change and are never deleted, but a
- * transaction must not see blocks that are newer than its snapshot. Holds {@value #BYTES_MAX}
- * bytes, at most twice. Thread-safe.
+ * need not be read, decompressed and hashed again. A removal replaces the whole cache. Blocks never
+ * change, but a transaction must not see blocks that are newer than its snapshot. Holds {@value
+ * #BYTES_MAX} bytes, at most twice. Thread-safe.
  */
 public final class BlockCache {
   private static final long BYTES_MAX = 8 << 20;

@@ -16,6 +16,7 @@ import io.defradb.db.keys.Head;
 import io.defradb.db.keys.RecordView;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
+import io.defradb.db.marker.Markers;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Bytes;
@@ -213,5 +214,12 @@ public final class StoreCommits implements CommitReader {
   public List<Cid> collectionHeads(CollectionVersion collection) {
     byte[] key = CatalogStore.collectionHeadsKey(collection.collectionId());
     return cids(HeadList.decode(overlay.get(ColumnFamilies.SYSTEM, key)));
+  }
+
+  @Override
+  public boolean isCut(DocId docId) {
+    Stored stored = find(docId);
+    return stored != null
+        && new Markers(overlay, catalog::shortId).of(stored.collectionId, docId).cut() != null;
   }
 }

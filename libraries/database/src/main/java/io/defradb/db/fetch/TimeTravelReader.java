@@ -6,10 +6,15 @@ import io.defradb.crdt.Delta;
 import io.defradb.crdt.LwwRegister;
 import io.defradb.dag.Block;
 import io.defradb.dag.DagLink;
+import io.defradb.db.CommitAccess;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.apply.DeltaCipher;
 import io.defradb.db.catalog.TransactionCatalog;
 import io.defradb.db.keys.StoredFields;
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.LogImage;
+import io.defradb.db.log.LogReader;
+import io.defradb.db.marker.HistoryCut;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.document.DocId;
 import io.defradb.document.FieldKind;
@@ -58,6 +63,10 @@ final class TimeTravelReader {
     if (!isOf(collection, tip.schemaVersionId())) {
       return List.of();
     }
+    DocId docId = CommitAccess.docId(tip);
+    if (docId != null && commits.isCut(docId)) {
+      return List.of(fromImage(collection, docId, cid));
+    }
     List<StoredDocument> documents = new ArrayList<>();
     for (Map.Entry<DocId, Past> past : reached(collection, cid, held).entrySet()) {
       // Below a commit of one collection's chain there can be documents of other collections.
@@ -104,6 +113,22 @@ final class TimeTravelReader {
       }
     }
     return reached;
+  }
+
+  /** Returns a document whose history is cut, as this node had it after applying a commit. */
+  private StoredDocument fromImage(CollectionVersion collection, DocId docId, Cid cid) {
+    LogEntry entry =
+        commits
+            .entry(cid)
+            .filter(found -> cid.equals(found.cid()))
+            .orElseThrow(() -> HistoryCut.missing(docId));
+    Map<String, Bytes> values =
+        new LogReader(overlay.snapshot())
+            .image(entry.seq())
+            .map(LogImage::after)
+            .orElseThrow(() -> HistoryCut.missing(docId));
+    return new ValuesDocument(
+        collection, docId, false, List.of(cid), entry.schemaVersionId(), values);
   }
 
   private Block block(Cid cid) {

@@ -108,6 +108,28 @@ public final class DocumentIndexes {
   }
 
   /**
+   * Removes all entries of a document that leaves the store.
+   *
+   * @param values value CBOR of its fields; {@code null} if it is deleted
+   */
+  public void remove(
+      Overlay overlay,
+      int collection,
+      CollectionVersion version,
+      DocId docId,
+      @Nullable Map<String, Bytes> values) {
+    if (values == null) {
+      hidden.removeDeleted(overlay, collection, docId);
+      return;
+    }
+    hidden.update(overlay, collection, version, docId, values, Map.of());
+    if (version.identity().hasKey()) {
+      declaredKeys.update(overlay, collection, version, docId, values, null, violation -> {});
+    }
+    update(overlay, collection, version, docId, values, null, violation -> {});
+  }
+
+  /**
    * Returns whether the document violates a unique index by itself: its JSON contains a leaf twice.
    */
   private static boolean isRepeating(

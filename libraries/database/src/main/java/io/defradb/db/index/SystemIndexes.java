@@ -142,4 +142,8 @@ public final class SystemIndexes {
         ColumnFamilies.INDEX, keys.marker(collection, relationIndex(number), List.of(value)));
     return null;
   }
+
+  void removeDeleted(Overlay overlay, int collection, DocId docId) {
+    overlay.delete(ColumnFamilies.INDEX, keys.entry(collection, DELETED, List.of(), docId));
+  }
 }

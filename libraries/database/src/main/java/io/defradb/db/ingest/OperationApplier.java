@@ -82,6 +82,7 @@ final class OperationApplier {
           ErrorCode.UNSUPPORTED, "increments with a recordId need a key, not a docID");
     }
     Found found = finder.byDocId(collection, new DocId(id));
+    writer.requireNotEvicted(collection.version(), found.docId());
     if (operation.kind() == Kind.DELETE) {
       return delete(operation, collection, found);
     }
@@ -104,6 +105,9 @@ final class OperationApplier {
             ? Optional.empty()
             : deleteFormer(collection, row.keyChange(), target.isByIndex());
     Found found = find(collection, row, key, target.isByIndex());
+    if (operation.kind() == Kind.DELETE || operation.kind() == Kind.UPDATE) {
+      writer.requireNotEvicted(collection.version(), found.docId());
+    }
     if (operation.kind() == Kind.DELETE) {
       if (found.live() != null) {
         keyChanges.recordDelete(collection, key, row.keyChange(), found.docId());
@@ -230,6 +234,7 @@ final class OperationApplier {
     Map<String, Value> key = collection.parseKey(change.formerKey());
     Found found = finder.byKey(collection, key, isByIndex);
     if (found.live() == null) {
+      writer.requireNotEvicted(collection.version(), found.docId());
       return finder.predecessor(collection, key, found);
     }
     writer.delete(collection.version(), found.docId());

@@ -150,10 +150,11 @@ public record JsonDocuments(
   }
 
   private StoredDocument stored(DocId docId) {
-    return transaction
-        .documents(principal)
-        .get(collection, docId, true)
-        .orElseThrow(JsonDocuments::notFound);
+    Optional<StoredDocument> stored = transaction.documents(principal).get(collection, docId, true);
+    if (stored.isEmpty()) {
+      transaction.writer(principal).requireNotEvicted(collection, docId);
+    }
+    return stored.orElseThrow(JsonDocuments::notFound);
   }
 
   private static void requireActive(StoredDocument stored) {

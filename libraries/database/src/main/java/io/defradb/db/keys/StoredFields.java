@@ -52,4 +52,9 @@ public final class StoredFields {
     }
     return values;
   }
+
+  /** Returns whether a field is summed again from all its blocks when one arrives late. */
+  public static boolean isFloatCounter(CollectionField field) {
+    return field.crdt().isCounter() && kind(field) != FieldKind.INT;
+  }
 }

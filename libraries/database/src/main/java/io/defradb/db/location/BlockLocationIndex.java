@@ -3,13 +3,20 @@ package io.defradb.db.location;
 import io.defradb.db.keys.BlockLocation;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.log.CommitPack;
+import io.defradb.db.log.LogKeys;
 import io.defradb.db.log.LogReader;
 import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Cid;
+import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.Snapshot;
 import io.defradb.storage.SortedChanges;
+import io.defradb.storage.WriteBatch;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +49,7 @@ public final class BlockLocationIndex implements AutoCloseable {
   private volatile @Nullable LocationMemtable full;
 
   private volatile int loads;
+  private volatile boolean isSharing;
   private CompletableFuture<Void> loading = CompletableFuture.completedFuture(null);
 
   private BlockLocationIndex(KeyValueStore store, Executor background, int tableSizeMax) {
@@ -63,20 +71,58 @@ public final class BlockLocationIndex implements AutoCloseable {
     var locations = new BlockLocationIndex(store, background, tableSizeMax);
     try (Snapshot snapshot = store.snapshot()) {
       byte[] end = snapshot.get(ColumnFamilies.CID, END);
-      var log = new LogReader(snapshot);
-      long newest = log.newestSeq();
-      long seq = end == null ? 0 : BlockLocation.decode(end).seq();
-      while (seq < newest) {
-        CommitPack pack = log.pack(seq + 1).orElseThrow(BlockLocationIndex::gap);
-        seq += pack.entryCount();
-        locations.add(seq, pack);
+      long filed = end == null ? 0 : BlockLocation.decode(end).seq();
+      try (Cursor values = new LogReader(snapshot).valuesAfter(filed)) {
+        while (values.next()) {
+          locations.add(LogKeys.seq(values.key()), CommitPack.decode(values.value()));
+        }
       }
     }
     return locations;
   }
 
-  private static DefraException gap() {
-    return new DefraException(ErrorCode.CORRUPT, "the log has a gap");
+  /**
+   * Declares that several documents may store the same block. Writing and removing a location then
+   * reads the block's other locations.
+   */
+  public void share() {
+    isSharing = true;
+  }
+
+  /**
+   * Removes the locations in log values that a batch deletes. Only the current writer may call it,
+   * and must call {@link #cancelRemoval} if the batch is not stored.
+   *
+   * @param values the blocks of each value, by its sequence number
+   */
+  public void remove(Map<Long, List<Cid>> values, WriteBatch batch) {
+    finishLoading();
+    List<byte[]> filed = new ArrayList<>();
+    values.forEach(
+        (seq, blocks) -> {
+          if (!recent.setRemoved(seq, true)) {
+            blocks.forEach(cid -> filed.add(BlockLocation.key(cid)));
+          }
+        });
+    filed.sort(Arrays::compareUnsigned);
+    for (byte[] digest : filed) {
+      List<BlockLocation> others = BlockLocation.decodeAll(shared(digest));
+      others.removeIf(location -> values.containsKey(location.seq()));
+      if (others.isEmpty()) {
+        batch.delete(ColumnFamilies.CID, digest);
+      } else {
+        batch.put(ColumnFamilies.CID, digest, BlockLocation.encode(others));
+      }
+    }
+  }
+
+  /** Undoes {@link #remove}. */
+  public void cancelRemoval(Set<Long> seqs) {
+    seqs.forEach(seq -> recent.setRemoved(seq, false));
+  }
+
+  private byte @Nullable [] shared(byte[] digest) {
+    return isSharing ? loaded(digest) : null;
   }
 
   private void add(long seq, CommitPack pack) {
@@ -177,16 +223,17 @@ public final class BlockLocationIndex implements AutoCloseable {
   private void load() {
     LocationMemtable table = full;
     if (table != null) {
-      store.bulkLoad(ColumnFamilies.CID, new MemtableCursor(table));
+      store.bulkLoad(ColumnFamilies.CID, new MemtableCursor(table, this::shared));
       loads++;
       full = null;
     }
   }
 
-  @Nullable BlockLocation inMemory(byte[] digest) {
-    BlockLocation location = recent.find(digest); // first: full is set before recent is replaced
+  @Nullable BlockLocation inMemory(byte[] digest, LocationMemtable.Visibility reader) {
+    BlockLocation location =
+        recent.find(digest, reader); // first: full is set before recent is replaced
     LocationMemtable older = full;
-    return location != null || older == null ? location : older.find(digest);
+    return location != null || older == null ? location : older.find(digest, reader);
   }
 
   /** Returns how many tables have been written to the column family. */

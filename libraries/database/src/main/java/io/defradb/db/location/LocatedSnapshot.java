@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * also find recent entries that are not yet flushed to disk. Older ones are in the column family
  * {@code cid}. That column family supports look-ups but no cursors.
  */
-final class LocatedSnapshot implements Snapshot {
+final class LocatedSnapshot implements Snapshot, LocationMemtable.Visibility {
   private final BlockLocationIndex locations;
   private final int loads;
   private final Snapshot snapshot;
@@ -41,8 +41,8 @@ final class LocatedSnapshot implements Snapshot {
   }
 
   private byte @Nullable [] location(byte[] digest) {
-    BlockLocation inMemory = locations.inMemory(digest);
-    if (inMemory != null && isVisible(inMemory)) {
+    BlockLocation inMemory = locations.inMemory(digest, this);
+    if (inMemory != null) {
       return inMemory.encode();
     }
     byte[] location = snapshot.get(ColumnFamilies.CID, digest);
@@ -50,12 +50,15 @@ final class LocatedSnapshot implements Snapshot {
       return location;
     }
     byte[] loadedSince = locations.loaded(digest);
-    return loadedSince != null && isVisible(BlockLocation.decode(loadedSince)) ? loadedSince : null;
+    return loadedSince != null && shows(BlockLocation.decode(loadedSince).seq(), false)
+        ? loadedSince
+        : null;
   }
 
-  private boolean isVisible(BlockLocation location) {
-    return location.seq() <= lastSeq
-        || snapshot.get(LogKeys.ENTRIES, LogKeys.seq(location.seq())) != null;
+  @Override
+  public boolean shows(long seq, boolean isRemoved) {
+    return (seq <= lastSeq && !isRemoved)
+        || snapshot.get(LogKeys.ENTRIES, LogKeys.seq(seq)) != null;
   }
 
   @Override

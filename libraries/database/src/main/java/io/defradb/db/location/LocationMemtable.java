@@ -6,12 +6,15 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An in-memory hash table from a block's CID digest to its location in the node's change log, which
- * buffers new locations until they are flushed to disk. Its arrays use about 50 bytes per entry.
- * Keeps the first location of a digest. Thread-safe; but call {@code digest}, {@code location} and
+ * buffers new locations until they are flushed to disk. Its arrays use about 50 bytes per entry. A
+ * digest can have several locations. Thread-safe; but call {@code digest}, {@code location} and
  * {@code order} only after the last change.
  */
 final class LocationMemtable {
@@ -28,6 +31,12 @@ final class LocationMemtable {
    */
   private int[] slots = new int[2 * FIRST_CAPACITY];
 
+  /** The previous entry with the same digest, for the few entries that have one. */
+  private final Map<Integer, Integer> previous = new HashMap<>();
+
+  /** The entries whose log value is being removed, or was. Older snapshots still find them. */
+  private final BitSet removed = new BitSet();
+
   private int size;
 
   synchronized int size() {
@@ -38,18 +47,43 @@ final class LocationMemtable {
     if (size == seqs.length) {
       grow();
     }
+    System.arraycopy(digest, 0, digests, size * Cid.DIGEST_BYTES, Cid.DIGEST_BYTES);
+    seqs[size] = location.seq();
+    blocks[size] = location.place();
     int slot = slot(digest, 0);
-    if (slots[slot] == 0) {
-      System.arraycopy(digest, 0, digests, size * Cid.DIGEST_BYTES, Cid.DIGEST_BYTES);
-      seqs[size] = location.seq();
-      blocks[size] = location.place();
-      slots[slot] = ++size;
+    if (slots[slot] != 0) {
+      previous.put(size, slots[slot] - 1);
     }
+    slots[slot] = ++size;
   }
 
-  synchronized @Nullable BlockLocation find(byte[] digest) {
+  /** Decides whether a reader sees a location. */
+  interface Visibility {
+    boolean shows(long seq, boolean isRemoved);
+  }
+
+  /** Returns the newest location that a reader sees. */
+  synchronized @Nullable BlockLocation find(byte[] digest, Visibility reader) {
     int entry = slots[slot(digest, 0)] - 1;
+    while (entry >= 0 && !reader.shows(seqs[entry], removed.get(entry))) {
+      entry = previous.getOrDefault(entry, -1);
+    }
     return entry < 0 ? null : location(entry);
+  }
+
+  /** Marks the locations in a log value, and returns whether this table has any. */
+  synchronized boolean setRemoved(long seq, boolean isRemoved) {
+    int from = Arrays.binarySearch(seqs, 0, size, seq);
+    if (from < 0) {
+      return false;
+    }
+    while (from > 0 && seqs[from - 1] == seq) {
+      from--;
+    }
+    for (int entry = from; entry < size && seqs[entry] == seq; entry++) {
+      removed.set(entry, isRemoved);
+    }
+    return true;
   }
 
   /** Removes the locations of log entries above {@code seq}. Locations are added in log order. */
@@ -58,7 +92,7 @@ final class LocationMemtable {
       return;
     }
     while (lastSeq() > seq) {
-      size--;
+      previous.remove(--size);
     }
     Arrays.fill(slots, 0);
     refill();
@@ -74,7 +108,7 @@ final class LocationMemtable {
     return slot;
   }
 
-  private boolean isAt(int entry, byte[] bytes, int from) {
+  boolean isAt(int entry, byte[] bytes, int from) {
     int at = entry * Cid.DIGEST_BYTES;
     return Arrays.equals(digests, at, at + Cid.DIGEST_BYTES, bytes, from, from + Cid.DIGEST_BYTES);
   }
@@ -112,7 +146,10 @@ final class LocationMemtable {
     return new BlockLocation(seqs[entry], blocks[entry]);
   }
 
-  /** Returns the indexes of all entries, sorted by digest. Call it only after the last change. */
+  /**
+   * Returns the indexes of the entries that are not removed, sorted by digest. Call it only after
+   * the last change.
+   */
   int[] order() {
     int numberBits = Integer.SIZE - Integer.numberOfLeadingZeros(size);
     long[] starts = new long[size];
@@ -130,7 +167,9 @@ final class LocationMemtable {
       }
       order[at] = entry;
     }
-    return order;
+    return removed.isEmpty()
+        ? order
+        : Arrays.stream(order).filter(entry -> !removed.get(entry)).toArray();
   }
 
   private boolean isAfter(int entry, int other) {

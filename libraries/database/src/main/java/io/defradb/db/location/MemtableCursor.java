@@ -2,6 +2,9 @@ package io.defradb.db.location;
 
 import io.defradb.db.keys.BlockLocation;
 import io.defradb.storage.Cursor;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Iterates in key order over the in-memory part of the block index, which maps CIDs to change log
@@ -11,31 +14,47 @@ import io.defradb.storage.Cursor;
 final class MemtableCursor implements Cursor {
   private final LocationMemtable table;
   private final int[] order;
-  private int rank = -2;
+  private final Function<byte[], byte @Nullable []> stored;
+  private int rank = -1;
+  private byte[] key = BlockLocationIndex.END;
+  private byte[] value;
 
-  MemtableCursor(LocationMemtable table) {
+  /**
+   * Creates a cursor. {@code stored} returns the locations that a block has in the column family.
+   */
+  MemtableCursor(LocationMemtable table, Function<byte[], byte @Nullable []> stored) {
     this.table = table;
     this.order = table.order();
+    this.stored = stored;
+    this.value = new BlockLocation(table.lastSeq(), 0).encode();
   }
 
   @Override
   public boolean next() {
-    if (rank < order.length) {
-      rank++;
+    if (rank < 0) {
+      rank = 0;
+      return true;
     }
-    return rank < order.length;
+    if (rank == order.length) {
+      return false;
+    }
+    key = table.digest(order[rank]);
+    List<BlockLocation> locations = BlockLocation.decodeAll(stored.apply(key));
+    do {
+      locations.add(table.location(order[rank++]));
+    } while (rank < order.length && table.isAt(order[rank], key, 0));
+    value = locations.size() == 1 ? locations.get(0).encode() : BlockLocation.encode(locations);
+    return true;
   }
 
   @Override
   public byte[] key() {
-    return rank < 0 ? BlockLocationIndex.END : table.digest(order[rank]);
+    return key;
   }
 
   @Override
   public byte[] value() {
-    BlockLocation location =
-        rank < 0 ? new BlockLocation(table.lastSeq(), 0) : table.location(order[rank]);
-    return location.encode();
+    return value;
   }
 
   @Override

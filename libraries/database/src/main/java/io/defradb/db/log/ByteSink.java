@@ -4,6 +4,7 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collection;
 
 /**
  * A growing byte buffer for serializing stored records, such as change log entries, as varints,
@@ -49,6 +50,17 @@ public final class ByteSink {
 
   ByteSink prefixed(byte[] value) {
     return varint(value.length).raw(value);
+  }
+
+  public ByteSink bool(boolean value) {
+    return octet(value ? 1 : 0);
+  }
+
+  /** Writes the CIDs after their number. */
+  public ByteSink cids(Collection<Cid> cids) {
+    varint(cids.size());
+    cids.forEach(this::cid);
+    return this;
   }
 
   public ByteSink cid(Cid cid) {

@@ -5,7 +5,10 @@ import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,6 +102,23 @@ public final class ByteSource {
     int length = count();
     at += length;
     return Bytes.wrap(Arrays.copyOfRange(bytes, at - length, at));
+  }
+
+  public boolean bool() {
+    return octet() != 0;
+  }
+
+  public List<Cid> cids() {
+    return list(ByteSource::cid);
+  }
+
+  /** Reads a count and that many elements. */
+  public <T> List<T> list(Function<ByteSource, T> element) {
+    List<T> elements = new ArrayList<>();
+    for (int i = count(); i > 0; i--) {
+      elements.add(element.apply(this));
+    }
+    return elements;
   }
 
   public Cid cid() {

@@ -220,7 +220,7 @@ public final class CommitPack {
    *
    * @param seq of the last entry
    */
-  static List<LogEntry> entries(long seq, byte[] stored) {
+  public static List<LogEntry> entries(long seq, byte[] stored) {
     var in = new ByteSource(stored);
     return entries(seq, Head.read(in), stored, in.at());
   }
@@ -278,6 +278,15 @@ public final class CommitPack {
   /** Calculates the CID of a block from its bytes. */
   public Cid cid(int place) {
     return new Cid(Cid.DAG_CBOR, Bytes.wrap(digest(place)));
+  }
+
+  /** Calculates the CIDs of all blocks. */
+  public List<Cid> cids() {
+    List<Cid> cids = new ArrayList<>();
+    for (int i = 0; i < size(); i++) {
+      cids.add(cid(i));
+    }
+    return cids;
   }
 
   /** Returns whether the block at {@code place} exists and matches {@code cid}. */

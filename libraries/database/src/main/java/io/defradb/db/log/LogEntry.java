@@ -4,13 +4,14 @@ import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An entry in the node's change log: the sequence number and metadata of one applied commit or one
  * access grant.
  *
- * @param seq sequence number, from 1, without gaps
+ * @param seq sequence number, from 1; removed entries leave gaps
  * @param txnIndex position in its transaction, from 0
  * @param txnSize number of entries in its transaction
  * @param op the effect on the document; UPDATE if the entry is not about a document
@@ -76,12 +77,54 @@ public record LogEntry(
         List.of());
   }
 
+  /** Creates an entry without a commit, and without a sequence number. */
+  public static LogEntry of(
+      Kind kind,
+      Op op,
+      @Nullable DocId docId,
+      String schemaVersionId,
+      Instant time,
+      Origin origin) {
+    return new LogEntry(
+        0,
+        0,
+        0,
+        kind,
+        op,
+        null,
+        docId,
+        schemaVersionId,
+        List.of(),
+        0,
+        List.of(),
+        time,
+        origin,
+        null,
+        false,
+        false,
+        List.of());
+  }
+
   /** The subject of an entry. The ordinals are stored. */
   public enum Kind {
     DOCUMENT,
     COLLECTION,
     SCHEMA,
-    ACCESS
+    ACCESS,
+    /** A commit of an evicted document that was applied again. It is no change. */
+    RETURN,
+    /** The erasure of a document. It has no commit. */
+    ERASURE,
+    /** Documents were removed without a marker, or the entry before this entry was removed. */
+    GAP;
+
+    /** The kinds that a reader of the change feed can select. An erasure counts as DOCUMENT. */
+    public static final Set<Kind> PUBLISHED = Set.of(DOCUMENT, COLLECTION, SCHEMA, ACCESS);
+
+    /** Returns whether the entry has applied a commit to a document. */
+    public boolean isDocumentCommit() {
+      return this == DOCUMENT || this == RETURN;
+    }
   }
 
   /**

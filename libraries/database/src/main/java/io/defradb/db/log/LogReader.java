@@ -84,8 +84,19 @@ public final class LogReader {
 
   /** Returns the entries with higher numbers, in order. Close the result. */
   public Entries after(long seq) {
-    return new Entries(
-        snapshot.cursor(LogKeys.ENTRIES, new KeyRange(LogKeys.seq(seq + 1), null), false), seq);
+    return new Entries(valuesAfter(seq), seq);
+  }
+
+  /** Returns the stored values with higher numbers; see {@link CommitPack}. Close the result. */
+  public Cursor valuesAfter(long seq) {
+    return snapshot.cursor(LogKeys.ENTRIES, new KeyRange(LogKeys.seq(seq + 1), null), false);
+  }
+
+  /** Returns the first entry with a higher number. */
+  public Optional<LogEntry> next(long seq) {
+    try (Entries entries = after(seq)) {
+      return Optional.ofNullable(entries.next());
+    }
   }
 
   /** Returns a reader for the images of entries in ascending order. Close it. */

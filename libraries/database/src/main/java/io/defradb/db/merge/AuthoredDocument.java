@@ -10,6 +10,8 @@ import io.defradb.document.FieldKind;
 import io.defradb.document.ReceivedValueValidator;
 import io.defradb.document.Value;
 import io.defradb.document.ValueCbor;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayDeque;
@@ -65,7 +67,10 @@ final class AuthoredDocument {
             link -> added.computeIfAbsent(link.name(), name -> new ArrayList<>()).add(link.cid()));
   }
 
-  /** Returns false if too much history had to be read, so that the values are not reliable. */
+  /**
+   * Returns false if too much history had to be read or was cut, so that the values are not
+   * reliable.
+   */
   boolean isExact() {
     return blocks <= BLOCKS_MAX;
   }
@@ -74,7 +79,7 @@ final class AuthoredDocument {
     int number = StoredFields.number(state.collection(), name);
     if (number >= 0) {
       if (rewound.add(name)) {
-        rewind(name, number);
+        tryRewind(name, number);
       }
       added.getOrDefault(name, List.of()).forEach(cid -> apply(name, cid));
       added.remove(name);
@@ -90,6 +95,17 @@ final class AuthoredDocument {
   /** Returns the newest blocks of a field whose value was just requested. */
   List<Cid> heads(String name) {
     return state.heads(StoredFields.number(state.collection(), name)).cids();
+  }
+
+  private void tryRewind(String name, int number) {
+    try {
+      rewind(name, number);
+    } catch (DefraException missing) {
+      if (missing.code() != ErrorCode.BLOCK_NOT_FOUND || !context.source().isCut()) {
+        throw missing;
+      }
+      blocks = BLOCKS_MAX + 1;
+    }
   }
 
   /** Computes a field again without the blocks that the authors have not seen. */

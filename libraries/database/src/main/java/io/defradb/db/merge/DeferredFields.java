@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *   -> heads ({@link HeadList})
  * </pre>
  */
-final class DeferredFields {
+public final class DeferredFields {
   private static final int PAGE = 1_000;
 
   private final LocalState local;
@@ -39,7 +39,7 @@ final class DeferredFields {
   /** The collections in which this instance has found no chains, and has added none since. */
   private final Set<Integer> complete = new HashSet<>();
 
-  DeferredFields(LocalState local) {
+  public DeferredFields(LocalState local) {
     this.local = local;
   }
 
@@ -90,10 +90,20 @@ final class DeferredFields {
 
   /** Returns the chains of one document, with two look-ups for each field that has any chains. */
   List<Chain> of(int collection, DocId docId) {
+    List<LocalState.Entry> entries = entries(collection, docId);
+    return entries.isEmpty() ? List.of() : entries.stream().map(DeferredFields::chain).toList();
+  }
+
+  /** Returns whether a document has changes that the schema cannot hold. */
+  public boolean hasAny(int collection, DocId docId) {
+    return !entries(collection, docId).isEmpty();
+  }
+
+  private List<LocalState.Entry> entries(int collection, DocId docId) {
     if (complete.contains(collection)) {
       return List.of();
     }
-    List<Chain> chains = new ArrayList<>();
+    List<LocalState.Entry> chains = new ArrayList<>();
     byte[] prefix = DocumentKey.prefix(collection);
     List<LocalState.Entry> first = local.list(Space.LATE_FIELD, prefix, 1);
     if (first.isEmpty()) {
@@ -105,7 +115,7 @@ final class DeferredFields {
       System.arraycopy(uuid(docId), 0, key, fieldEnd, DocumentKey.UUID_BYTES);
       byte[] heads = local.get(Space.LATE_FIELD, key);
       if (heads != null) {
-        chains.add(chain(new LocalState.Entry(key, heads)));
+        chains.add(new LocalState.Entry(key.clone(), heads));
       }
       Arrays.fill(key, fieldEnd, key.length, (byte) 0xff);
       first = local.list(Space.LATE_FIELD, prefix, successor(key), 1);
@@ -129,6 +139,11 @@ final class DeferredFields {
 
   private static byte[] successor(byte[] key) {
     return Arrays.copyOf(key, key.length + 1);
+  }
+
+  /** Deletes the chains of a document that is removed. */
+  public void forget(int collection, DocId docId) {
+    entries(collection, docId).forEach(entry -> local.delete(Space.LATE_FIELD, entry.key()));
   }
 
   void forget(int collection, String field, DocId docId) {

@@ -99,6 +99,10 @@ record MergeContext(
         return head.height();
       }
     }
+    long cutHeight = source.cutHeight(cid);
+    if (cutHeight > 0) {
+      return cutHeight;
+    }
     Delta parent = source.requireBlock(cid).delta();
     if (!Objects.equals(CommitAccess.docId(parent), docId)
         || docId != null && !source.canBeOf(collection, parent)) {

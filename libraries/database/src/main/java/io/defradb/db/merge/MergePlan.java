@@ -171,6 +171,7 @@ final class MergePlan {
       return null;
     }
     block.below().forEach(MergePlan::requireBlock);
+    source.requireNew(cid, block);
     Cid signature = block.signature();
     if (signature != null && source.raw(signature) == null) {
       missing.add(signature);

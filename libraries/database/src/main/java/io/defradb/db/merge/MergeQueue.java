@@ -292,6 +292,9 @@ public final class MergeQueue {
     CollectionVersion collection = collection(transaction.catalog(), request.collectionId());
     check.requireReceived(request.peerId(), collection);
     check.guard(merger, request, transaction.catalog());
+    if (request.docId() != null && !request.fetched().containsKey(tip)) {
+      merger.select(collection.collectionId(), request.docId());
+    }
     return rights == null
         ? merger.merge(collection, tip, request.fetched(), COMMITS_PER_TRANSACTION)
         : merger.merge(collection, tip, request.fetched(), COMMITS_PER_TRANSACTION, rights);
@@ -368,9 +371,23 @@ public final class MergeQueue {
     }
   }
 
+  private static boolean isErased(MergeRequest request, Transaction transaction) {
+    String id =
+        transaction
+            .catalog()
+            .byVersionId(request.collectionId())
+            .map(CollectionVersion::collectionId)
+            .orElse(request.collectionId());
+    return request.docId() != null
+        && transaction.markers().erasedAt(id, request.docId()).isPresent();
+  }
+
   private void storeOnce(MergeRequest request) {
     try (Transaction transaction = database.begin(Origin.LOCAL)) {
       LocalState local = transaction.local();
+      if (isErased(request, transaction)) {
+        return;
+      }
       if (PendingCommitStore.find(
               local, PendingCommit.Reason.BLOCKS, request.docId(), request.cid())
           .isPresent()) {

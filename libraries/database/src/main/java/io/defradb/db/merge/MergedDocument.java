@@ -67,6 +67,9 @@ final class MergedDocument {
     this.applier =
         new DocumentApplier(
             target, collection, docId, key, stored == null ? null : DocumentRecord.decode(stored));
+    if (context.source().isReturning()) {
+      applier.logAsReturn();
+    }
   }
 
   /**
@@ -111,7 +114,9 @@ final class MergedDocument {
    */
   private void applyChain(DagLink link, Cid composite, List<Commit.Encoded> blocks) {
     if (context.source().isApplied(link.cid())) {
-      requireField(link.name(), context.source().requireBlock(link.cid()).delta());
+      if (context.source().cutHeight(link.cid()) <= 0) {
+        requireField(link.name(), context.source().requireBlock(link.cid()).delta());
+      }
       return;
     }
     Deque<Cid> path = new ArrayDeque<>(List.of(link.cid()));
@@ -305,7 +310,7 @@ final class MergedDocument {
     Deque<Cid> open = new ArrayDeque<>(heads);
     while (!open.isEmpty()) {
       Cid cid = open.remove();
-      if (seen.add(cid)) {
+      if (seen.add(cid) && !isCutOfAnotherField(name, cid)) {
         Block block = context.source().requireBlock(cid);
         if (MergeSource.fieldName(block.delta()).equals(name)
             && docId.equals(CommitAccess.docId(block.delta()))) {
@@ -315,6 +320,16 @@ final class MergedDocument {
       }
     }
     return chain;
+  }
+
+  /**
+   * Returns whether a parent of a float counter's block was cut. The counter's own blocks never
+   * are.
+   */
+  private boolean isCutOfAnotherField(String name, Cid parent) {
+    return context.source().isCut()
+        && collection.field(name).filter(StoredFields::isFloatCounter).isPresent()
+        && context.source().raw(parent) == null;
   }
 
   void store(Consumer<DefraException> onViolation) {

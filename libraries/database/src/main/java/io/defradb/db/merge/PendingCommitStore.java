@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *    | peer ID text | count varint, missing CIDs | 01: skip permission checks, else nothing
  * </pre>
  */
-final class PendingCommitStore {
+public final class PendingCommitStore {
   private static final int VERSION = 1;
 
   private PendingCommitStore() {}
@@ -58,7 +58,7 @@ final class PendingCommitStore {
    *
    * @param docId ignored for a commit that waits for blocks
    */
-  static void remove(
+  public static void remove(
       LocalState local, PendingCommit.Reason reason, @Nullable DocId docId, Cid cid) {
     byte[] key = key(reason, docId, cid);
     if (local.get(Space.MERGE_WANT, key) != null) {
@@ -76,7 +76,7 @@ final class PendingCommitStore {
    * Returns at most {@code max} pending commits after {@code last}; {@code null}: from the
    * beginning.
    */
-  static List<PendingCommit> list(
+  public static List<PendingCommit> list(
       LocalState local, PendingCommit.Reason reason, @Nullable PendingCommit last, int max) {
     byte[] prefix = prefix(reason).toBytes();
     byte[] from = prefix;
@@ -91,7 +91,7 @@ final class PendingCommitStore {
    * Returns at most {@code max} commits that wait for keys, of one document or ({@code null}) of
    * collections' own chains.
    */
-  static List<PendingCommit> ofKeys(LocalState local, @Nullable DocId docId, int max) {
+  public static List<PendingCommit> ofKeys(LocalState local, @Nullable DocId docId, int max) {
     byte[] prefix = prefix(PendingCommit.Reason.KEYS).text(text(docId)).toBytes();
     return decode(PendingCommit.Reason.KEYS, local.list(Space.MERGE_WANT, prefix, max));
   }

@@ -23,6 +23,7 @@ import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.DocumentRecord;
 import io.defradb.db.log.LogEntry;
+import io.defradb.db.marker.ForgottenCommits;
 import io.defradb.document.DocId;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
@@ -80,11 +81,14 @@ public final class StoreMerger implements BlockMerger {
     this.reader = commits;
     this.local = local;
     this.decoder = decoder;
-    this.source =
-        new MergeSource(
-            target.overlay(), target.catalog(), commits, target.commits(), local, decoder);
+    this.source = new MergeSource(target, commits, local, decoder);
     this.context =
         new MergeContext(target.overlay(), source, signatures, new DeferredFields(local));
+  }
+
+  @Override
+  public ForgottenCommits select(String collectionId, DocId docId) {
+    return source.select(collectionId, docId);
   }
 
   @Override
@@ -177,7 +181,8 @@ public final class StoreMerger implements BlockMerger {
       return missing;
     }
     List<Step> steps = first(plan, collections(plan, collection), commitsMax);
-    if (steps.stream().allMatch(step -> step.collection().policy() == null)) {
+    if (source.isReturning()
+        || steps.stream().allMatch(step -> step.collection().policy() == null)) {
       return apply(plan, steps, commitsMax);
     }
     CommitCollections collections = collections(plan, collection);
@@ -208,7 +213,7 @@ public final class StoreMerger implements BlockMerger {
   }
 
   private void passGate(CollectionVersion collection, Cid commit) {
-    if (gate != null) {
+    if (gate != null && !source.isReturning()) {
       gate.check(collection, context.signer(commit, source.requireBlock(commit)));
     }
   }
@@ -240,8 +245,11 @@ public final class StoreMerger implements BlockMerger {
 
   private MergeOutcome apply(MergePlan plan, List<Step> steps, int commitsMax) {
     List<DefraException> violations = apply(steps);
-    return new MergeOutcome.Applied(
-        steps.size(), plan.stages(steps.size(), commitsMax), violations);
+    List<Cid> stages = plan.stages(steps.size(), commitsMax);
+    if (source.isReturning()) {
+      source.advanceReturn(stages);
+    }
+    return new MergeOutcome.Applied(steps.size(), stages, violations);
   }
 
   private CommitCollections collections(MergePlan plan, CollectionVersion collection) {
@@ -272,10 +280,14 @@ public final class StoreMerger implements BlockMerger {
     for (Step step : steps) {
       passGate(step.collection(), step.cid());
       if (step.block().delta() instanceof Delta.Composite delta) {
+        source.requireSelected(step.collection(), delta.docId());
+        if (!source.isReturning()) {
+          target.sizeLimits().requireRoom(step.collection());
+        }
         last.put(delta.docId(), step.cid());
       }
     }
-    if (filters != null) {
+    if (filters != null && !source.isReturning()) {
       passFilters(filters, steps);
     }
     Map<DocId, MergedDocument> documents = new LinkedHashMap<>();

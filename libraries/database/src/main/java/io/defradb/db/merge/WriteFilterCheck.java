@@ -107,7 +107,11 @@ final class WriteFilterCheck {
         || (!commit.heads().isEmpty()
             && matches(
                 filter,
-                commit.heads().stream().map(this::block).allMatch(this::beginsKeyedCreate)));
+                commit.heads().stream()
+                    .allMatch(
+                        cid ->
+                            context.source().cutHeight(cid) <= 0
+                                && beginsKeyedCreate(block(cid)))));
   }
 
   /**

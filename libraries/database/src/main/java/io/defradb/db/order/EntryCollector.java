@@ -56,14 +56,12 @@ final class EntryCollector {
     Map<Integer, List<OrderUpdate>> byCollection =
         updates.stream().collect(Collectors.groupingBy(it -> it.definition().collection()));
     var log = new LogReader(snapshot);
-    long seq = since;
+
     try (LogReader.Entries entries = log.after(since);
         LogReader.Images images = log.images()) {
       for (LogEntry entry = entries.next(); entry != null; entry = entries.next()) {
         check.run();
-        if (entry.seq() != ++seq) {
-          return false;
-        }
+
         for (List<OrderUpdate> orders : byCollection.values()) {
           byte[] key = orders.get(0).definition().changedKey(entry, catalog);
           if (key != null

@@ -87,8 +87,7 @@ public final class IndexOrders {
       return null;
     }
     var builder = new Tail.Builder(known, held);
-    long seq = known.seq();
-    try (LogReader.Entries entries = log.after(seq)) {
+    try (LogReader.Entries entries = log.after(known.seq())) {
       for (LogEntry entry = entries.next(); entry != null; entry = entries.next()) {
         overlay.check();
         byte[] key = definition.changedKey(entry, catalog);
@@ -96,7 +95,7 @@ public final class IndexOrders {
             key == null
                 ? null
                 : definition.entry(key, overlay.snapshot().get(ColumnFamilies.STATE, key));
-        if (entry.seq() != ++seq || builder.add(current) > limits.bufferBytes()) {
+        if (builder.add(current) > limits.bufferBytes()) {
           return null;
         }
       }

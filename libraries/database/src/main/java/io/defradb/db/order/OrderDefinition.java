@@ -86,7 +86,7 @@ final class OrderDefinition {
    */
   byte @Nullable [] changedKey(LogEntry entry, Catalog catalog) {
     DocId docId = entry.docId();
-    if (docId == null || entry.kind() != LogEntry.Kind.DOCUMENT) {
+    if (docId == null || !entry.kind().isDocumentCommit()) {
       return null;
     }
     CollectionVersion version = catalog.byVersionId(entry.schemaVersionId()).orElse(null);

@@ -13,13 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Builds, updates and deletes the orders of a database's indexes. It writes outside of
  * transactions, so it causes no conflicts. Query results do not depend on when it runs. Use one
- * instance per store, on one thread at a time.
+ * instance per store. Thread-safe.
  */
 public final class OrderMaintainer {
   /** The number of calls after which a short tail is stored, too, long before its images expire. */
@@ -33,6 +34,10 @@ public final class OrderMaintainer {
   private long generation;
   private long seq;
   private int delayedCalls;
+  private boolean isRebuilding;
+
+  /** The number of documents that were removed since the orders were built, by collection. */
+  private final Map<Integer, Long> removed = new ConcurrentHashMap<>();
 
   /**
    * Creates a maintainer, without reading the store.
@@ -48,12 +53,13 @@ public final class OrderMaintainer {
   }
 
   /** Updates the orders if enough has changed. Call it periodically, also after it has failed. */
-  public void update() {
+  public synchronized void update() {
     try (Transaction transaction = database.begin(true);
         Snapshot snapshot = store.snapshot()) {
       Catalog catalog = transaction.catalog();
       long now = new LogReader(snapshot).newestSeq();
       if (runs == null
+          || isRebuilding
           || catalog.generation() != generation
           || now - seq >= limits.lagMin()
           || (now != seq && ++delayedCalls >= DELAY_CALLS)) {
@@ -76,10 +82,13 @@ public final class OrderMaintainer {
     for (OrderDefinition definition : wanted.values()) {
       Manifest manifest = open.manifest(definition.id());
       if (manifest == null) {
+        removed.remove(definition.collection());
         if (isLarge(snapshot, definition.collection())) {
           missing.add(definition);
         }
       } else if (manifest.seq() > now
+          || isRebuilding
+          || isOutdated(definition, manifest)
           || now - manifest.seq() > Math.max(manifest.size(), limits.rebuildLag())) {
         missing.add(definition); // the documents are read faster than the log
       } else if (manifest.seq() < now) {
@@ -102,9 +111,30 @@ public final class OrderMaintainer {
         .collect(Collectors.groupingBy(update -> update.definition().collection()))
         .forEach(
             (collection, updates) -> {
+              removed.remove(collection);
               collector(snapshot, updates).addDocuments(collection);
               updates.forEach(update -> update.publish(now));
             });
+  }
+
+  /**
+   * Counts removed documents. Queries skip their entries until the order is built again. Any thread
+   * may call it.
+   */
+  public void noteRemoved(int collection, long documents) {
+    removed.merge(collection, documents, Long::sum);
+  }
+
+  private boolean isOutdated(OrderDefinition definition, Manifest manifest) {
+    return removed.getOrDefault(definition.collection(), 0L)
+        > Math.max(limits.lagMin(), manifest.size() / 4);
+  }
+
+  /** Builds all orders again, so that they have no value of a removed document. */
+  public synchronized void rebuild() {
+    isRebuilding = true;
+    update();
+    isRebuilding = false;
   }
 
   private EntryCollector collector(Snapshot snapshot, List<OrderUpdate> updates) {

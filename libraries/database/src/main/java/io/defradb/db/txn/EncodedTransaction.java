@@ -16,7 +16,6 @@ import io.defradb.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +35,6 @@ final class EncodedTransaction {
   /** One encoded pack per commit; {@code null} if the next commit's pack covers this one, too. */
   private final List<byte @Nullable []> packs = new ArrayList<>();
 
-  private final Set<Cid> storedBefore;
   private final long[] written;
 
   EncodedTransaction(StoreTransaction transaction) {
@@ -45,7 +43,7 @@ final class EncodedTransaction {
     for (int i = 0; i < commits.size(); i++) {
       packs.add(commits.get(i).isCoveredByNext() ? null : pack(commits, i));
     }
-    this.storedBefore = transaction.blocksStoredBefore();
+
     this.written = transaction.overlay().written(CHECKED);
   }
 
@@ -112,19 +110,18 @@ final class EncodedTransaction {
     return blocks;
   }
 
-  /** Adds the locations of the blocks that were not stored before. */
+  /** Adds the locations of the blocks. */
   void addTo(BlockLocationIndex locations, long firstSeq) {
-    forEachLocation(transaction.ownCommits().all(), firstSeq, storedBefore, locations::add);
+    forEachLocation(transaction.ownCommits().all(), firstSeq, locations::add);
   }
 
   /**
    * Calls {@code action} with the location of each block.
    *
    * @param firstSeq sequence number of the first commit
-   * @param except blocks that keep their existing locations
    */
   static void forEachLocation(
-      List<Commit> commits, long firstSeq, Set<Cid> except, BiConsumer<Cid, BlockLocation> action) {
+      List<Commit> commits, long firstSeq, BiConsumer<Cid, BlockLocation> action) {
     int before = 0;
     for (int i = 0; i < commits.size(); i++) {
       List<Commit.Encoded> blocks = commits.get(i).blocks();
@@ -132,9 +129,7 @@ final class EncodedTransaction {
       long seq = firstSeq + i + (isCovered ? 1 : 0);
       for (int block = 0; block < blocks.size(); block++) {
         Cid cid = blocks.get(block).cid();
-        if (!except.contains(cid)) {
-          action.accept(cid, new BlockLocation(seq, before + block));
-        }
+        action.accept(cid, new BlockLocation(seq, before + block));
       }
       before = isCovered ? blocks.size() : 0;
     }

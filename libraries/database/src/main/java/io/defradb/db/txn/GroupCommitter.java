@@ -5,18 +5,20 @@ import io.defradb.db.location.BlockLocationIndex;
 import io.defradb.db.overlay.LongSet;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.multiformats.Cid;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.KeyValueStore.Durability;
 import io.defradb.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Commits concurrent transactions in groups: one committing thread writes a single batch for all
  * queued transactions, in the order of arrival. Sequence numbers are assigned only to transactions
- * without a conflict, so the log has no gaps.
+ * without a conflict.
  *
  * <p>All private methods require the database's lock. Only {@link #writeUnlocked} releases it.
  */
@@ -172,9 +174,25 @@ final class GroupCommitter {
       }
       locations.ensureCapacity(blocks);
       accepted.members.forEach(each -> each.encoded.addTo(locations, each.firstSeq));
-      store.write(accepted.batch, durability);
+      write(accepted);
     } finally {
       lock.lock();
+    }
+  }
+
+  private void write(Accepted accepted) {
+    Map<Long, List<Cid>> removed = Map.of(); // one removal runs at a time
+    for (Waiting each : accepted.members) {
+      removed = removed.isEmpty() ? each.encoded.transaction().removedValues() : removed;
+    }
+    try {
+      if (!removed.isEmpty()) {
+        locations.remove(removed, accepted.batch);
+      }
+      store.write(accepted.batch, durability);
+    } catch (RuntimeException | Error failure) {
+      locations.cancelRemoval(removed.keySet());
+      throw failure;
     }
   }
 

@@ -6,7 +6,6 @@ import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.log.LogKeys;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.db.overlay.SpilledWrites;
-import io.defradb.multiformats.Cid;
 import io.defradb.storage.KeyValueStore;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
@@ -76,15 +75,14 @@ final class SpilledCommits {
     long first = LogKeys.PROVISIONAL + count;
     int fixed = commits.size() - movableNow;
     Overlay overlay = transaction.overlay();
-    Set<Cid> storedBefore = transaction.blocksStoredBefore();
     EncodedTransaction.putSeqs(commits, overlay.writes().get(ColumnFamilies.STATE), first);
     overlay.spill(
         store,
         to -> {
-          add(commits.subList(0, fixed), first, storedBefore, to);
+          add(commits.subList(0, fixed), first, to);
           int from = fixed;
           for (int size = SequenceRenumbering.largestGroup(movableNow); size > 0; size /= 2) {
-            add(commits.subList(from, from + size), first + from, storedBefore, to);
+            add(commits.subList(from, from + size), first + from, to);
             from += size;
           }
         });
@@ -93,8 +91,7 @@ final class SpilledCommits {
   }
 
   /** Adds a group of commits, which forms one transaction in the log. */
-  private static void add(
-      List<Commit> commits, long first, Set<Cid> storedBefore, SpilledWrites to) {
+  private static void add(List<Commit> commits, long first, SpilledWrites to) {
     for (int i = 0; i < commits.size(); i++) {
       Commit commit = commits.get(i);
       byte[] key = LogKeys.seq(first + i);
@@ -109,7 +106,6 @@ final class SpilledCommits {
     EncodedTransaction.forEachLocation(
         commits,
         first,
-        storedBefore,
         (cid, location) -> to.add(ColumnFamilies.CID, BlockLocation.key(cid), location.encode()));
   }
 }

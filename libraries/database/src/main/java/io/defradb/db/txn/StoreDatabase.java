@@ -3,9 +3,11 @@ package io.defradb.db.txn;
 import io.defradb.crypto.Signer;
 import io.defradb.dag.SignatureCheck;
 import io.defradb.db.Catalog;
+import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.ReadListener;
 import io.defradb.db.Transaction;
+import io.defradb.db.apply.SizeLimits;
 import io.defradb.db.catalog.CatalogState;
 import io.defradb.db.catalog.CatalogStore;
 import io.defradb.db.catalog.RemovedData;
@@ -16,6 +18,7 @@ import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
 import io.defradb.db.merge.CommitDecoder;
 import io.defradb.db.overlay.Overlay;
+import io.defradb.db.removal.Removal;
 import io.defradb.db.write.StoreWriter.WriteSettings;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -28,6 +31,7 @@ import java.util.Comparator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +49,9 @@ public final class StoreDatabase implements Database {
   private final BlockLocationIndex locations;
   private final SignatureCheck signatures = new SignatureCheck();
   private final CommitDecoder commitDecoder = new CommitDecoder();
-  private final BlockCache blockCache = new BlockCache();
+  private final SizeLimits sizeLimits = new SizeLimits();
+  private final Object removalLock = new Object();
+  private volatile BlockCache blockCache = new BlockCache();
   private final AtomicLong generations;
   private final AtomicLong relationshipChanges = new AtomicLong();
   private final TransactionMemory memory;
@@ -70,6 +76,7 @@ public final class StoreDatabase implements Database {
     this.options = options;
     this.locations = locations;
     this.state = state;
+    shareBlocks(state.catalog());
     this.generations = new AtomicLong(state.catalog().generation());
     this.memory = new TransactionMemory(store, options.limits());
     this.groups =
@@ -90,6 +97,40 @@ public final class StoreDatabase implements Database {
           RemovedData.deleteLeftovers(snapshot, catalog), store, options.durability());
       var state = new CommittedState(catalog, new LogReader(snapshot).newestSeq(), events);
       return new StoreDatabase(store, options, locations, state);
+    }
+  }
+
+  /** A collection that was dropped and added again can receive blocks that are still in the log. */
+  private void shareBlocks(CatalogState catalog) {
+    if (catalog.hasRecreated()) {
+      locations.share();
+    }
+  }
+
+  /** Returns the collections that accept no more data. */
+  public SizeLimits sizeLimits() {
+    return sizeLimits;
+  }
+
+  /**
+   * Runs a removal in a transaction of its own, and again after a conflict. Removals run one at a
+   * time.
+   */
+  public <T> T remove(Function<Removal, T> work) {
+    synchronized (removalLock) {
+      return ConflictRetry.OWN.run(
+          () -> {
+            try (StoreTransaction transaction = begin(false, Origin.LOCAL)) {
+              Removal removal = transaction.beginRemoval();
+              T result = work.apply(removal);
+              removal.finish();
+              transaction.commit();
+              if (!transaction.removedValues().isEmpty()) {
+                blockCache = new BlockCache();
+              }
+              return result;
+            }
+          });
     }
   }
 
@@ -172,7 +213,7 @@ public final class StoreDatabase implements Database {
     settings().blocks().signWith(signer);
   }
 
-  private Transaction begin(boolean isReadOnly, Origin origin) {
+  private StoreTransaction begin(boolean isReadOnly, Origin origin) {
     lock.lock();
     try {
       // A snapshot could already contain a change that this catalog does not have yet.
@@ -218,6 +259,9 @@ public final class StoreDatabase implements Database {
 
   private void write(StoreTransaction transaction) {
     logCatalogChanges(transaction);
+    if (transaction.ownCatalog().isChanged()) {
+      shareBlocks(transaction.ownCatalog().state());
+    }
     if (transaction.overlay().spilled() != null) {
       large.write(transaction);
     } else {

@@ -23,23 +23,22 @@ import io.defradb.db.fetch.StoreCommits;
 import io.defradb.db.fetch.StoreReader;
 import io.defradb.db.identity.KeyFinder;
 import io.defradb.db.index.IndexBuilder;
-import io.defradb.db.keys.BlockLocation;
-import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
+import io.defradb.db.marker.Markers;
 import io.defradb.db.merge.StoreMerger;
 import io.defradb.db.migrate.Migrations;
 import io.defradb.db.overlay.Overlay;
+import io.defradb.db.removal.Removal;
 import io.defradb.db.write.StoreWriter;
 import io.defradb.document.DocId;
 import io.defradb.lens.Lenses;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +62,7 @@ final class StoreTransaction implements Transaction {
   private final ApplyContext target;
   private @Nullable RightsStore rights;
   private @Nullable TransactionReads reads;
+  private @Nullable Removal removal;
   private long counted;
   private boolean isClosed;
 
@@ -102,7 +102,9 @@ final class StoreTransaction implements Transaction {
             database.settings().indexes(),
             database.settings().clock(),
             origin,
-            commits);
+            commits,
+            new Markers(overlay, catalog::shortId),
+            database.sizeLimits());
     overlay.onFull(() -> database.memory().spillIfNeeded(this));
   }
 
@@ -185,25 +187,20 @@ final class StoreTransaction implements Transaction {
     return spilledCommits;
   }
 
-  /**
-   * Returns the blocks of this transaction that were already stored, with a collection that was
-   * removed and added again. Their first locations must stay valid, because open readers do not see
-   * the new ones.
-   */
-  Set<Cid> blocksStoredBefore() {
-    Set<String> removed = catalog.removedUpTo().keySet();
-    if (removed.isEmpty() || removed.stream().allMatch(catalog::isRemoved)) {
-      return Set.of();
-    }
-    Set<Cid> found = new HashSet<>();
-    for (Commit commit : commits.all()) {
-      for (Commit.Encoded block : commit.blocks()) {
-        if (overlay.snapshot().get(ColumnFamilies.CID, BlockLocation.key(block.cid())) != null) {
-          found.add(block.cid());
-        }
-      }
-    }
-    return found;
+  /** Lets this transaction remove documents and history. */
+  Removal beginRemoval() {
+    removal = new Removal(this, target);
+    return removal;
+  }
+
+  /** Returns the blocks of the log values that this transaction deletes, by sequence number. */
+  Map<Long, List<Cid>> removedValues() {
+    return removal == null ? Map.of() : removal.log().values();
+  }
+
+  @Override
+  public Markers markers() {
+    return target.markers();
   }
 
   /**
@@ -270,24 +267,13 @@ final class StoreTransaction implements Transaction {
   /** Writes to the log that a collection version changed or its collection was removed. */
   void noteSchema(String versionId, LogEntry.Op op) {
     var entry =
-        new LogEntry(
-            0,
-            0,
-            0,
+        LogEntry.of(
             LogEntry.Kind.SCHEMA,
             op,
             null,
-            null,
             versionId,
-            List.of(),
-            0,
-            List.of(),
             database.settings().clock().instant(),
-            origin,
-            null,
-            false,
-            false,
-            List.of());
+            origin);
     commits.add(Commit.ofEntry(entry));
   }
 

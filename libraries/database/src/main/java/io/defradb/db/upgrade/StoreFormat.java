@@ -24,7 +24,7 @@ import org.slf4j.Logger;
  * @param steps the first one upgrades from version 1 to 2
  */
 public record StoreFormat(List<FormatStep> steps) {
-  public static final StoreFormat CURRENT = new StoreFormat(List.of());
+  public static final StoreFormat CURRENT = new StoreFormat(List.of(new SharedBlocksStep()));
 
   private static final Logger LOG = Loggers.get("db");
   private static final byte[] VERSION_KEY = {'f'};

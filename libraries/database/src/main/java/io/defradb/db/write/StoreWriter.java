@@ -21,6 +21,7 @@ import io.defradb.db.keys.DocumentRecord;
 import io.defradb.db.keys.RecordView;
 import io.defradb.db.keys.StoredFields;
 import io.defradb.db.log.Origin;
+import io.defradb.db.marker.DocumentMarkers;
 import io.defradb.db.migrate.Migrations;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.document.DocId;
@@ -278,6 +279,8 @@ public final class StoreWriter implements DocumentWriter {
           : whyItExists(docId, fields.values(), stored);
     }
     requireWritable();
+    target.markers().of(collection.collectionId(), docId).requireNew();
+    target.sizeLimits().requireRoom(collection);
     checkEncryption(collection, encryption);
     planned.forEach(it -> RelationRules.check(target, collection, docId, it.fields().values()));
     atomically(
@@ -444,6 +447,8 @@ public final class StoreWriter implements DocumentWriter {
       Map<String, Value> changes,
       Consumer<DocumentChange> first) {
     requireChangeable(collection);
+    requireNotEvicted(collection, docId);
+    target.sizeLimits().requireRoom(collection);
     byte[] key = DocumentKey.of(catalog.shortId(collection.collectionId()), docId);
     byte[] stored = key == null ? null : overlay.get(ColumnFamilies.STATE, key);
     if (key == null
@@ -487,6 +492,7 @@ public final class StoreWriter implements DocumentWriter {
   @Override
   public void delete(CollectionVersion collection, DocId docId) {
     requireChangeable(collection);
+    requireNotEvicted(collection, docId);
     byte[] key = DocumentKey.of(catalog.shortId(collection.collectionId()), docId);
     byte[] stored = key == null ? null : overlay.get(ColumnFamilies.STATE, key);
     if (key == null
@@ -510,6 +516,15 @@ public final class StoreWriter implements DocumentWriter {
           change.commit(List.of(), Delta.Composite.DELETED, style(collection, false));
           change.store();
         });
+  }
+
+  @Override
+  public void requireNotEvicted(CollectionVersion collection, DocId docId) {
+    DocumentMarkers markers = target.markers().of(collection.collectionId(), docId);
+    if (markers.eviction() != null
+        && isAllowed(collection, docId, DocumentAccess.Permission.READ)) {
+      markers.requireNotEvicted();
+    }
   }
 
   /** Runs a change. If it fails, its entries and commits are removed. */

@@ -1,6 +1,8 @@
 package io.defradb.embedded.spi;
 
 import io.defradb.db.Database;
+import io.defradb.db.reclaim.Reclaimer;
+import io.defradb.db.retention.Retention;
 import io.defradb.event.EventBus;
 import io.defradb.identity.Identity;
 import java.nio.file.Path;
@@ -13,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param directory {@code null} = the database is in memory
  */
 public record SyncedDatabase(
-    Database database, EventBus events, @Nullable Identity identity, @Nullable Path directory) {
-  /** Describes a database in memory. */
-  public SyncedDatabase(Database database, EventBus events, @Nullable Identity identity) {
-    this(database, events, identity, null);
-  }
-}
+    Database database,
+    EventBus events,
+    @Nullable Identity identity,
+    @Nullable Path directory,
+    Retention retention,
+    Reclaimer reclaimer) {}

@@ -11,6 +11,7 @@ import io.defradb.request.Filter;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.SchemaFieldKind;
+import io.defradb.v019.json.JsonBody;
 import io.defradb.v019.query.OperandTypes;
 import java.util.HashMap;
 
@@ -37,5 +38,12 @@ public record JsonFilters(GraphqlParser graphqlParser) {
     Filter parsed =
         graphqlParser.objectFilter(collection.name(), PlainJson.object(filter), catalog);
     return new DocumentFilter.Test(kinds, FilterTests.of(kinds, parsed, new OperandTypes()));
+  }
+
+  /** Compiles a filter that is given as JSON text. */
+  public static DocumentFilter.Test parse(
+      CollectionVersion collection, String filter, Catalog catalog) {
+    return new JsonFilters(new GraphqlParser())
+        .compile(collection, JsonBody.parse(filter), catalog);
   }
 }

@@ -51,6 +51,11 @@ public final class MemoryStore implements KeyValueStore {
   }
 
   @Override
+  public boolean isPersistent() {
+    return false;
+  }
+
+  @Override
   public long sizeBytes() {
     long bytes = 0;
     for (SortedTree root : open()) {

@@ -247,9 +247,14 @@ final class RocksDbInstance implements AutoCloseable {
    * Writes an entry without meaning to the log, and returns a sequence number not above its own.
    */
   long writeMarker() throws RocksDBException {
+    return writeMarker(0);
+  }
+
+  /** Writes a marker whose key has that length. */
+  long writeMarker(int keyBytes) throws RocksDBException {
     long before = sequence();
     try (var batch = new org.rocksdb.WriteBatch()) {
-      batch.delete(new byte[0]);
+      batch.delete(new byte[keyBytes]);
       writeAfterStall(unsynced, batch);
     }
     return before + 1;

@@ -102,6 +102,7 @@ final class RocksDbOptions implements AutoCloseable {
             .setBytesPerSync(MIB)
             .setWalRecoveryMode(recovery)
             .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+            .setMaxManifestFileSize(ManualCompaction.MANIFEST_BYTES)
             .setKeepLogFileNum(2)
             .setMaxLogFileSize(MIB));
   }

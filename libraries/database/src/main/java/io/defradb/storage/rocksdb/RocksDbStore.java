@@ -39,6 +39,7 @@ public final class RocksDbStore implements KeyValueStore {
   private final FolderGuard guard;
   private final SpaceGuard space;
   private final StoreRecovery recovery;
+  private final ManualCompaction compaction;
 
   /** Write-locked while only some column families have the changes of a large write. */
   private final StampedLock agreement = new StampedLock();
@@ -54,6 +55,7 @@ public final class RocksDbStore implements KeyValueStore {
     this.guard = guard;
     this.space = SpaceGuard.of(opener.directory(), opener.settings().reserveBytes());
     this.recovery = new StoreRecovery(opener, space, policy);
+    this.compaction = new ManualCompaction(this, opener.columns(), opener.directory());
   }
 
   /** Opens a store that must have all acknowledged writes; see the other method. */
@@ -202,6 +204,21 @@ public final class RocksDbStore implements KeyValueStore {
   @Override
   public KeyValueStore openScratch() {
     return ScratchStore.open(opener.directory(), opener.columns(), space);
+  }
+
+  @Override
+  public void compact() {
+    compaction.compact();
+  }
+
+  @Override
+  public void scrub() {
+    compaction.scrub();
+  }
+
+  @Override
+  public void cancelCompactions() {
+    compaction.cancel();
   }
 
   @Override

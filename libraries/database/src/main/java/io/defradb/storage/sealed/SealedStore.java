@@ -132,6 +132,26 @@ public final class SealedStore implements KeyValueStore {
   }
 
   @Override
+  public boolean isPersistent() {
+    return store.isPersistent();
+  }
+
+  @Override
+  public void compact() {
+    store.compact();
+  }
+
+  @Override
+  public void scrub() {
+    store.scrub();
+  }
+
+  @Override
+  public void cancelCompactions() {
+    store.cancelCompactions();
+  }
+
+  @Override
   public long sizeBytes() {
     return store.sizeBytes();
   }

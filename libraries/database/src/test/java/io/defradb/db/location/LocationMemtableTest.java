@@ -29,6 +29,10 @@ class LocationMemtableTest {
     return digest;
   }
 
+  private BlockLocation find(byte[] digest) {
+    return table.find(digest, (seq, isRemoved) -> true);
+  }
+
   private void fill() {
     for (int i = 0; i < SIZE; i++) {
       byte[] digest = digest();
@@ -45,20 +49,20 @@ class LocationMemtableTest {
     int rank = 0;
     int[] order = table.order();
     for (Map.Entry<byte[], BlockLocation> entry : model.entrySet()) {
-      assertThat(table.find(entry.getKey())).isEqualTo(entry.getValue());
+      assertThat(find(entry.getKey())).isEqualTo(entry.getValue());
       assertThat(table.digest(order[rank])).isEqualTo(entry.getKey());
       assertThat(table.location(order[rank++])).isEqualTo(entry.getValue());
     }
-    assertThat(table.find(digest())).isNull();
+    assertThat(find(digest())).isNull();
   }
 
   @Test
-  void givenADigestThatIsThere_whenAddedAgain_thenItsFirstPlaceStays() {
+  void givenADigestThatIsThere_whenAddedAgain_thenOnlyEarlierReadersFindItsFirstPlace() {
     byte[] digest = digest();
     table.add(digest, new BlockLocation(1, 2));
     table.add(digest.clone(), new BlockLocation(3, 4));
-    assertThat(table.find(digest)).isEqualTo(new BlockLocation(1, 2));
-    assertThat(table.size()).isEqualTo(1);
+    assertThat(table.find(digest, (seq, isRemoved) -> seq < 3)).isEqualTo(new BlockLocation(1, 2));
+    assertThat(find(digest)).isEqualTo(new BlockLocation(3, 4));
   }
 
   @Test
@@ -68,7 +72,7 @@ class LocationMemtableTest {
     table.removeAbove(last);
     model.forEach(
         (digest, location) ->
-            assertThat(table.find(digest)).isEqualTo(location.seq() > last ? null : location));
+            assertThat(find(digest)).isEqualTo(location.seq() > last ? null : location));
     assertThat(table.lastSeq()).isEqualTo(last);
   }
 }

@@ -148,7 +148,14 @@ public record Rollout(Database database) {
   private static void tryOnNewMember(Description description) {
     var settings =
         new EngineSettings(
-            StoreLocation.MEMORY, Durability.OS, null, null, true, new PolicyText(), () -> {});
+            StoreLocation.MEMORY,
+            Durability.OS,
+            null,
+            null,
+            true,
+            new PolicyText(),
+            JsonFilters::parse,
+            () -> {});
     try (DatabaseEngine empty =
             DatabaseEngine.open(
                 StoreLocation.MEMORY.openFiles(),

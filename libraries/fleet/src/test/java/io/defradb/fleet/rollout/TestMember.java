@@ -11,6 +11,7 @@ import io.defradb.engine.EngineSettings;
 import io.defradb.engine.StoreLocation;
 import io.defradb.event.EventBus;
 import io.defradb.fleet.description.Description;
+import io.defradb.graphql.execution.JsonFilters;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.KeyValueStore.Durability;
 import io.defradb.v019.policy.PolicyText;
@@ -28,7 +29,14 @@ final class TestMember implements AutoCloseable {
       DatabaseEngine.open(
           StoreLocation.MEMORY.openFiles(),
           new EngineSettings(
-              StoreLocation.MEMORY, Durability.OS, null, null, true, new PolicyText(), () -> {}),
+              StoreLocation.MEMORY,
+              Durability.OS,
+              null,
+              null,
+              true,
+              new PolicyText(),
+              JsonFilters::parse,
+              () -> {}),
           new EventBus(),
           InstantSource.system(),
           new SecureRandom());

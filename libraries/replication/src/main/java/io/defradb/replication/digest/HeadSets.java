@@ -199,13 +199,13 @@ public final class HeadSets implements AutoCloseable {
           return;
         }
       }
-      commits.scanHeads(
+      EvictedHeads.scan(
+          transaction,
           selected.collection(),
-          range.from(),
-          range.to(),
-          (docId, heads) -> {
+          range,
+          chain -> {
             checkOpen();
-            return visitor.test(new ChainHeads(docId, heads));
+            return visitor.test(chain);
           });
     }
   }

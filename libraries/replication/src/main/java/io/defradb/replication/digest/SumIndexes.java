@@ -66,8 +66,11 @@ final class SumIndexes {
     if (position < end) {
       try (LogReader.Entries entries = log.after(position)) {
         for (LogEntry entry = entries.next();
-            entry != null && entry.seq() <= end;
+            entry != null && position < end;
             entry = entries.next()) {
+          if (entry.seq() != ++position) { // a removed entry may have changed any document
+            indexes.clear();
+          }
           note(entry, transaction.catalog());
         }
       }
@@ -95,9 +98,10 @@ final class SumIndexes {
     }
   }
 
-  /** Returns whether a collection was removed with its documents. */
+  /** Returns whether documents were removed without entries of their own. */
   private static boolean isRemoval(LogEntry entry) {
-    return entry.kind() == LogEntry.Kind.SCHEMA && entry.op() == LogEntry.Op.DELETE;
+    return entry.kind() == LogEntry.Kind.GAP
+        || (entry.kind() == LogEntry.Kind.SCHEMA && entry.op() == LogEntry.Op.DELETE);
   }
 
   /** Returns the entry's collection; empty if it is not known any more. */
@@ -135,9 +139,10 @@ final class SumIndexes {
       return new SumIndex();
     }
     SumIndex index = stored.index();
+    long seq = stored.seq();
     try (LogReader.Entries entries = transaction.log().after(stored.seq())) {
       for (LogEntry entry = entries.next(); entry != null; entry = entries.next()) {
-        if (isRemoval(entry)) {
+        if (isRemoval(entry) || entry.seq() != ++seq) {
           return new SumIndex();
         }
         if (entry.kind() != LogEntry.Kind.SCHEMA) {

@@ -1,6 +1,7 @@
 package io.defradb.replication.docsync;
 
 import io.defradb.acp.Principal;
+import io.defradb.db.BlockMerger;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
@@ -206,7 +207,7 @@ final class PeerFetch {
         FetchedDocument.State state =
             failure != null
                 ? FetchedDocument.State.FAILED
-                : document.heads.stream().allMatch(transaction.merger()::isApplied)
+                : isApplied(document, transaction)
                     ? FetchedDocument.State.APPLIED
                     : FetchedDocument.State.KEY_MISSING;
         results.add(
@@ -216,6 +217,15 @@ final class PeerFetch {
       }
     }
     return results;
+  }
+
+  /** Returns true also if retention has removed the commits since. */
+  private boolean isApplied(Document document, Transaction transaction) {
+    BlockMerger merger = transaction.merger();
+    if (document.docId != null && !transaction.catalog().isRemoved(collection.collectionId())) {
+      merger.select(collection.collectionId(), document.docId);
+    }
+    return document.heads.stream().allMatch(merger::isApplied);
   }
 
   private static String text(Throwable failure) {

@@ -78,7 +78,8 @@ public final class IncomingDocuments {
   private void addFailures(
       CollectionVersion collection, List<ChainHeads> chains, List<FetchedDocument> results) {
     for (int i = 0; i < results.size(); i++) {
-      if (results.get(i).state() != FetchedDocument.State.APPLIED) {
+      FetchedDocument.State state = results.get(i).state();
+      if (state != FetchedDocument.State.APPLIED && state != FetchedDocument.State.SKIPPED) {
         failed.put(
             new Key(collection.collectionId(), chains.get(i).docId()),
             new Failure(chains.get(i), problem(collection, results.get(i))));

@@ -3,6 +3,7 @@ package io.defradb.replication.headexchange;
 import io.defradb.acp.Principal;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
+import io.defradb.db.policy.RetentionRecords;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.Connection;
@@ -150,12 +151,30 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
 
   private static List<String> comparedCollections(Transaction transaction) {
     Set<String> compared = new HashSet<>(SubscribedTopics.collectionIds(transaction));
-    compared.addAll(ReplicatorTargets.collections(transaction));
+    ReplicatorTargets.collections(transaction).stream()
+        .filter(id -> !isPartial(transaction, id))
+        .forEach(compared::add);
     return transaction.catalog().active().stream()
         .map(CollectionVersion::collectionId)
         .filter(compared::contains)
         .limit(COLLECTIONS_READ)
         .toList();
+  }
+
+  /**
+   * Returns whether markers have expired. A comparison would list all their documents, and
+   * confirmations show what a keeper lacks.
+   */
+  private static boolean isPartial(Transaction transaction, String collectionId) {
+    return transaction
+        .catalog()
+        .activeById(collectionId)
+        .filter(
+            active ->
+                new RetentionRecords(transaction, active)
+                        .get(RetentionRecords.Figure.UNMARKED_UNTIL)
+                    > 0)
+        .isPresent();
   }
 
   private static HeadSelection all(Transaction transaction, String collectionId) {
@@ -199,7 +218,13 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
     Set<String> withheld = ReplicatorTargets.withheld(transaction, peer);
     return transaction.catalog().active().stream()
         .map(CollectionVersion::collectionId)
-        .map(id -> new ExchangedCollection(id, documents.of(id), replicated.contains(id), withheld))
+        .map(
+            id ->
+                new ExchangedCollection(
+                    id,
+                    documents.of(id),
+                    replicated.contains(id) && !isPartial(transaction, id),
+                    withheld))
         .filter(collection -> !collection.compared().isEmpty())
         .filter(collection -> !isPostponed(collection, progress))
         .toList();

@@ -142,6 +142,15 @@ final class MissingDocuments {
     }
   }
 
+  /** Returns the chains that this node can give to a peer. Reads the store. */
+  List<ChainHeads> withoutEvicted(String collectionId, List<ChainHeads> chains) {
+    try (Transaction transaction = database.begin(true)) {
+      return chains.stream()
+          .filter(chain -> transaction.markers().of(collectionId, chain.docId()).eviction() == null)
+          .toList();
+    }
+  }
+
   private Optional<Missing> find(PeerId peer, String collectionId, List<ChainHeads> chains) {
     try (Transaction transaction = database.begin(true)) {
       List<DocumentHeads> documents = new ArrayList<>();

@@ -61,7 +61,7 @@ final class Transfer {
     return missing
         .fetch(peer, collection.collectionId(), theirs)
         .thenCombine(
-            offer(ours),
+            offer(missing.withoutEvicted(collection.collectionId(), ours)),
             (fetched, offered) -> {
               count = count.plus(fetched.now()).plus(new FetchCount(offered, false));
               later = later.thenCombine(fetched.later(), FetchCount::plus);

@@ -87,12 +87,30 @@ public final class VisibleHeads {
       PeerId peer, Principal principal, String collectionId, Use use, Function<HeadSet, T> task) {
     return sets.read(
         transaction ->
-            scoped(
+            withoutEvicted(
                 transaction,
-                peer,
                 use,
-                select(transaction, scopes, peer, principal, collectionId, use)),
+                scoped(
+                    transaction,
+                    peer,
+                    use,
+                    select(transaction, scopes, peer, principal, collectionId, use))),
         task);
+  }
+
+  /** Names no evicted document to a peer that would try to fetch it. */
+  private static HeadSelection withoutEvicted(
+      Transaction transaction, Use use, HeadSelection selection) {
+    String id = selection.collection().collectionId();
+    return use == Use.PUSH
+        ? selection
+        : new HeadSelection(
+            selection.collection(),
+            selection.viewer(),
+            selection.isVisible(),
+            selection
+                .isListed()
+                .and(docId -> transaction.markers().of(id, docId).eviction() == null));
   }
 
   private Access access(Transaction transaction, PeerId peer, String collectionId) {

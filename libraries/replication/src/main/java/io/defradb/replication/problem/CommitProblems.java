@@ -51,7 +51,8 @@ public record CommitProblems(
    */
   public List<Problem> of(@Nullable DocId docId, Cid cid) {
     if (!merger.isApplied(cid)) {
-      return List.of(missingKey(docId, cid));
+      // A commit that does not wait was applied and removed, or its document is erased.
+      return merger.isStored(cid) ? List.of(missingKey(docId, cid)) : List.of();
     }
     if (transaction.catalog().activeById(collection.collectionId()).isEmpty()) {
       return List.of(

@@ -1,6 +1,7 @@
 package io.defradb.replication.provider;
 
 import io.defradb.cache.LruMap;
+import io.defradb.db.CommitReader;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
@@ -109,6 +110,10 @@ public final class ProvidedHeads {
         }
       }
       position = newest;
+      CommitReader commits = transaction.commits();
+      documents
+          .keySet()
+          .removeIf(docId -> commits.collectionOf(docId).isEmpty() || commits.isCut(docId));
     }
   }
 

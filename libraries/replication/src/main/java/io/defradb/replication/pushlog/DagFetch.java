@@ -58,6 +58,7 @@ final class DagFetch {
   private final Services services;
   private final BlockSession session;
   private final PeerId from;
+  private final Doubts doubts;
   private final Supplier<List<Cid>> known;
   private final Consumer<Map<Cid, Bytes>> store;
   private final CompletableFuture<Map<Cid, Bytes>> result = new CompletableFuture<>();
@@ -100,11 +101,13 @@ final class DagFetch {
       Services services,
       BlockSession session,
       PeerId from,
+      Doubts doubts,
       Supplier<List<Cid>> known,
       Consumer<Map<Cid, Bytes>> store) {
     this.services = services;
     this.session = session;
     this.from = from;
+    this.doubts = doubts;
     this.known = known;
     this.store = store;
   }
@@ -221,13 +224,13 @@ final class DagFetch {
     }
     storeWhenFull();
     if (BlockCodec.isCommit(block.unsafeArray())) {
-      examine(merger -> below(merger.decode(cid, block)));
+      examine(merger -> below(merger, cid, merger.decode(cid, block)));
     }
   }
 
-  private List<Cid> below(Block block) {
+  private List<Cid> below(BlockMerger merger, Cid cid, Block block) {
     note(block);
-    return block.below();
+    return doubts.follows(merger, cid, block) ? block.below() : List.of();
   }
 
   /** Tracks the lowest block. The first one is the commit itself and determines the chain. */
@@ -252,6 +255,7 @@ final class DagFetch {
   private void examine(Function<BlockMerger, List<Cid>> cids) {
     try (Transaction transaction = services.database().begin(true)) {
       BlockMerger merger = transaction.merger();
+      doubts.select(merger);
       Deque<Cid> open = new ArrayDeque<>(cids.apply(merger));
       while (!open.isEmpty()) {
         Cid cid = open.remove();
@@ -274,7 +278,8 @@ final class DagFetch {
   /**
    * Returns the links to follow below an available block. A commit that waits for a key is
    * complete, so its history is not examined again for each commit added to it. The parents of a
-   * stored field block are skipped, because commits on the way link to them, too.
+   * stored field block are skipped, because commits on the way link to them, too, unless these were
+   * cut.
    */
   private List<Cid> linksToFollow(BlockMerger merger, Cid cid, Bytes available, boolean isBundled) {
     if (!BlockCodec.isCommit(available.unsafeArray())) {
@@ -282,11 +287,11 @@ final class DagFetch {
     }
     Block block = merger.decode(cid, available);
     boolean isField = block.delta() instanceof Delta.Lww || block.delta() instanceof Delta.Counter;
-    if (isField && !isBundled) {
+    if (isField && !isBundled && !doubts.arePossible()) {
       Cid signature = block.signature();
       return signature == null ? List.of() : List.of(signature);
     }
-    return merger.awaitedKeys(cid, block).isEmpty() ? below(block) : List.of();
+    return merger.awaitedKeys(cid, block).isEmpty() ? below(merger, cid, block) : List.of();
   }
 
   private synchronized @Nullable Bytes takeBundled(BlockMerger merger, Cid cid) {
@@ -382,7 +387,9 @@ final class DagFetch {
             (block, failure) ->
                 onWorker(
                     () -> {
-                      if (block != null) {
+                      if (block == null) {
+                        doubts.addUnavailable(cid);
+                      } else {
                         arrived(cid, block);
                       }
                       synchronized (this) {

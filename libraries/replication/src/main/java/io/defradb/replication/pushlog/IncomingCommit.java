@@ -1,8 +1,10 @@
 package io.defradb.replication.pushlog;
 
+import io.defradb.db.BlockMerger;
 import io.defradb.db.CommitReader;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
+import io.defradb.db.marker.ForgottenCommits;
 import io.defradb.db.merge.MergeQueue;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
@@ -47,6 +49,12 @@ final class IncomingCommit {
    */
   private static final int KNOWN_MAX = 256;
 
+  /** The doubtful blocks after which a fetch asks a keeper. The number grows with each question. */
+  private static final int DOUBTS_MIN = 32;
+
+  private static final int DOUBTS_MAX = 16_384;
+  private static final int RETURNS_MAX = 2;
+
   private enum State {
     /** The commit waits for a worker. */
     QUEUED,
@@ -56,6 +64,8 @@ final class IncomingCommit {
     FETCHING,
     /** The history is too long to examine at once, so an older part is received first. */
     AWAITING_ANCESTORS,
+    /** A keeper is asked about history that this node has removed. CHECKING or MERGING follows. */
+    ASKING_KEEPER,
     /** The commit is in the database's merge queue. */
     MERGING,
     /** The commit is applied, or completely stored and waiting for its key. */
@@ -70,7 +80,8 @@ final class IncomingCommit {
       MergeQueue merges,
       PeerMerges peerMerges,
       EncryptedCommits encrypted,
-      ReceivedProblems problems) {}
+      ReceivedProblems problems,
+      RemovedHistory history) {}
 
   /** The resources that are held in the states FETCHING and MERGING. */
   private record Transfer(BlockSession session, DagFetch fetch) {}
@@ -82,6 +93,9 @@ final class IncomingCommit {
   private final List<Bytes> bundled;
   private final CompletableFuture<List<Problem>> result = new CompletableFuture<>();
   private State state = State.QUEUED;
+  private boolean isReturning;
+  private int returns;
+  private int doubtsMax = DOUBTS_MIN;
   private @Nullable CollectionVersion collection;
   private @Nullable Transfer transfer;
 
@@ -115,32 +129,68 @@ final class IncomingCommit {
   private void check() {
     state = State.CHECKING;
     List<Cid> heads;
+    ForgottenCommits forgotten;
+    DocId docId = commit.docId();
     try (Transaction transaction = services.fetching.database().begin(true)) {
       CollectionVersion version =
           MergeQueue.collection(transaction.catalog(), commit.collectionId());
       collection = version;
       services.merges.deliveries().requireReceived(commit.owner().toString(), version);
+      BlockMerger merger = transaction.merger();
+      forgotten = docId == null ? null : merger.select(version.collectionId(), docId);
       boolean mayBePending = bundled.isEmpty(); // only a merge removes a pending commit
-      if (!mayBePending && transaction.merger().isApplied(commit.cid())) {
+      if (!mayBePending && merger.isApplied(commit.cid())) {
         succeed(new CommitProblems(transaction, version).of(commit.docId(), commit.cid()));
         return;
       }
       heads = heads(transaction.commits(), version, commit.docId());
     }
-    fetch(heads);
+    CollectionVersion version = Objects.requireNonNull(collection);
+    if (forgotten == null || docId == null || !forgotten.needsReturn(commit.cid())) {
+      isReturning = forgotten != null && forgotten.isReturning();
+      fetch(
+          heads,
+          new Doubts(
+              version.collectionId(),
+              forgotten == null || forgotten.isEmpty() ? null : docId,
+              doubtsMax));
+    } else if (++returns > RETURNS_MAX) {
+      throw forgotten.waitsForKeeper();
+    } else {
+      await(
+          State.ASKING_KEEPER,
+          services.history.prepare(version, docId, commit.cid(), from),
+          done -> check());
+    }
   }
 
-  private void fetch(List<Cid> heads) {
+  private void fetch(List<Cid> heads, Doubts doubts) {
     BlockSession session = services.exchange.session(List.of(from));
     var fetch =
         new DagFetch(
             services.fetching,
             session,
             from,
+            doubts,
             () -> known(heads),
             blocks -> services.merges.keep(commit.merge(blocks)));
     transfer = new Transfer(session, fetch);
-    await(State.FETCHING, fetch.start(commit.cid(), bundled), this::merge);
+    await(State.FETCHING, fetch.start(commit.cid(), bundled), fetched -> resolve(doubts, fetched));
+  }
+
+  private void resolve(Doubts doubts, Map<Cid, Bytes> fetched) {
+    await(
+        State.ASKING_KEEPER,
+        doubts.resolve(services.history, Objects.requireNonNull(collection)),
+        hasLearned -> {
+          if (hasLearned) {
+            closeTransfer();
+            doubtsMax = Math.min(4 * doubtsMax, DOUBTS_MAX);
+            check();
+          } else {
+            merge(fetched);
+          }
+        });
   }
 
   private void merge(Map<Cid, Bytes> fetched) {
@@ -178,6 +228,10 @@ final class IncomingCommit {
             .filter(cid -> !isApplied(cid))
             .findFirst()
             .orElseThrow(FetchMemoryBudget::tooManyBlocks);
+    if (isReturning) {
+      services.history.noteAncestor(
+          Objects.requireNonNull(collection), Objects.requireNonNull(commit.docId()), part);
+    }
     CompletionStage<Boolean> applied =
         registry
             .receive(commit.below(part), from, List.of())
@@ -195,7 +249,7 @@ final class IncomingCommit {
   private void onFailure(Throwable failure) {
     switch (state) {
       case QUEUED, AWAITING_ANCESTORS -> fail(failure); // an ancestor logs its own failure
-      case CHECKING -> failAndLog(failure);
+      case CHECKING, ASKING_KEEPER -> failAndLog(failure);
       case FETCHING, MERGING -> onTransferFailure(failure);
       case DONE, FAILED -> {} // the peer has its result
     }

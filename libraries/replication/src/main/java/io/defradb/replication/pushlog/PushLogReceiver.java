@@ -60,8 +60,9 @@ public final class PushLogReceiver {
       SubDags subDags,
       KeySource keys,
       PeerProof proof,
+      RemovedHistory history,
       Executor workers) {
-    this(database, merges, exchange, subDags, keys, proof, workers, CIDS_MAX);
+    this(database, merges, exchange, subDags, keys, proof, history, workers, CIDS_MAX);
   }
 
   /**
@@ -75,6 +76,7 @@ public final class PushLogReceiver {
       SubDags subDags,
       KeySource keys,
       PeerProof proof,
+      RemovedHistory history,
       Executor workers,
       int cidsMax) {
     this.merges = merges;
@@ -87,7 +89,8 @@ public final class PushLogReceiver {
     this.fetching =
         new DagFetch.Services(database, subDags, workers, new FetchMemoryBudget(cidsMax));
     var services =
-        new IncomingCommit.Services(fetching, exchange, merges, peerMerges, encrypted, problems);
+        new IncomingCommit.Services(
+            fetching, exchange, merges, peerMerges, encrypted, problems, history);
     this.incoming = new IncomingCommits(services);
     this.bundles = new BundleIntake(services);
     this.retries = new CommitRetries(incoming, merges, roundRobin, encrypted, workers);

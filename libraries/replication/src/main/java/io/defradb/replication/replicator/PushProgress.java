@@ -6,6 +6,7 @@ import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -107,5 +108,33 @@ public final class PushProgress {
                     .min()
                     .orElse(0))
         .reduce(state.cursor(), Math::min);
+  }
+
+  /**
+   * Returns the log position up to which a collection was pushed, apart from {@link #unconfirmed};
+   * empty if the replicator pushes none of its documents.
+   */
+  public OptionalLong deliveredSeq(String collectionId) {
+    if (state == null || !state.collectionIds().contains(collectionId)) {
+      return state == null || state.docIds().isEmpty()
+          ? OptionalLong.empty()
+          : OptionalLong.of(state.cursor());
+    }
+    return OptionalLong.of(
+        state.backfill().containsKey(collectionId) ? 0 : state.position(collectionId));
+  }
+
+  /** Returns the documents that have failed, are rejected or are not shown. */
+  public Set<String> unconfirmed() {
+    return Set.copyOf(ReplicatorStore.unconfirmed(transaction.local(), peer));
+  }
+
+  /** Returns whether the replicator pushes the changes of a document. */
+  public boolean isUpdating(String collectionId, DocId docId) {
+    if (state == null || !state.isFiltered(collectionId)) {
+      return state != null && state.covers(collectionId, docId);
+    }
+    SentDocument sent = SentDocuments.find(transaction.local(), peer, collectionId, docId.text());
+    return sent != null && sent.isUpdated();
   }
 }

@@ -2,6 +2,7 @@ package io.defradb.replication.replicator;
 
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
+import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -317,6 +318,29 @@ public final class Replicators implements AutoCloseable {
   /** Returns the targets of the running replicators. */
   public Set<PeerId> peers() {
     return isClosed ? Set.of() : new TreeSet<>(tasks.keySet());
+  }
+
+  /**
+   * Returns the peers for which retention waits: the targets of the running replicators, or of all
+   * while none runs.
+   */
+  public Set<PeerId> awaitedPeers(Transaction transaction) {
+    Set<PeerId> running = peers();
+    return running.isEmpty() ? ReplicatorStore.all(transaction.local()).keySet() : running;
+  }
+
+  /** Forgets which filtered replicators have sent some documents, because these leave the store. */
+  public void forgetDocuments(Transaction transaction, String collectionId, List<DocId> docIds) {
+    // The states are read outside of the transaction, because every push changes them.
+    store
+        .all()
+        .forEach(
+            (peer, state) -> {
+              if (state.isFiltered(collectionId)) {
+                docIds.forEach(
+                    docId -> SentDocuments.delete(transaction.local(), peer, collectionId, docId));
+              }
+            });
   }
 
   /** Returns whether a peer has a replicator, which may be suspended. Reads the store. */

@@ -5,6 +5,7 @@ import io.defradb.db.Database;
 import io.defradb.db.LocalState;
 import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
+import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -41,6 +42,10 @@ final class SentDocuments {
           ascii(prefix(peer, document.collectionId()) + document.docId()),
           new byte[] {(byte) (document.isUpdated() ? 1 : 0)});
     }
+  }
+
+  static void delete(LocalState local, PeerId peer, String collectionId, DocId docId) {
+    local.delete(Space.REPLICATOR, ascii(prefix(peer, collectionId) + docId.text()));
   }
 
   /** Gives a peer the entries that another peer has in a snapshot, in several transactions. */

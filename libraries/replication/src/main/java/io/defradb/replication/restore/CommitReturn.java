@@ -1,6 +1,5 @@
 package io.defradb.replication.restore;
 
-import io.defradb.acp.Principal;
 import io.defradb.db.Database;
 import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
@@ -13,7 +12,7 @@ import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.FetchedDocument;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Problem.Cause;
-import io.defradb.replication.docsync.DocumentSync;
+import io.defradb.replication.headexchange.DocumentFetcher;
 import io.defradb.replication.replicator.Replicators;
 import io.defradb.replication.scope.Scopes;
 import io.defradb.schema.CollectionVersion;
@@ -36,7 +35,7 @@ public final class CommitReturn {
 
   private final Database database;
   private final Scopes scopes;
-  private final DocumentSync documentSync;
+  private final DocumentFetcher fetcher;
   private final Replicators replicators;
   private final LostWrites lostWrites;
   private final String self;
@@ -46,13 +45,13 @@ public final class CommitReturn {
   public CommitReturn(
       Database database,
       Scopes scopes,
-      DocumentSync documentSync,
+      DocumentFetcher fetcher,
       Replicators replicators,
       String self,
       Executor workers) {
     this.database = database;
     this.scopes = scopes;
-    this.documentSync = documentSync;
+    this.fetcher = fetcher;
     this.replicators = replicators;
     this.lostWrites = new LostWrites(database, self);
     this.self = self;
@@ -67,8 +66,9 @@ public final class CommitReturn {
     try (Transaction transaction = database.begin(true)) {
       for (SentCommit commit : sent) {
         LogEntry entry = transaction.commits().entry(commit.cid()).orElse(null);
-        if (entry != null && !hasReturned(entry, peer, commit, transaction)) {
-          continue; // this includes the commits of dropped collections
+        if (transaction.catalog().isRemoved(commit.collectionId())
+            || (entry != null && !hasReturned(entry, peer, commit, transaction))) {
+          continue;
         }
         CollectionVersion collection =
             transaction.catalog().activeById(commit.collectionId()).orElse(null);
@@ -101,7 +101,8 @@ public final class CommitReturn {
   /** Returns whether a lost commit has come back in another way, such as a subscription. */
   private boolean hasReturned(
       LogEntry entry, PeerId peer, SentCommit commit, Transaction transaction) {
-    return entry.origin() instanceof Origin.Remote remote
+    return entry.kind() != LogEntry.Kind.RETURN
+        && entry.origin() instanceof Origin.Remote remote
         && (remote.peerId().equals(peer.toString()) || self.equals(entry.signer()))
         && transaction.merger().isApplied(commit.cid());
   }
@@ -123,8 +124,8 @@ public final class CommitReturn {
                     new DocumentHeads(
                         commit.document(), List.of(commit.cid().toString()), List.of()))
             .toList();
-    return documentSync
-        .fetch(peer, collection, documents, Principal.ANONYMOUS)
+    return fetcher
+        .fetch(peer, collection, documents)
         .thenApplyAsync(results -> fetched(peer, collection, lost, results), workers);
   }
 
@@ -134,10 +135,16 @@ public final class CommitReturn {
       List<SentCommit> lost,
       List<FetchedDocument> results) {
     int applied = 0;
+    int removed = 0;
     for (int i = 0; i < lost.size(); i++) {
       SentCommit commit = lost.get(i);
       FetchedDocument result = results.get(i);
       DocId docId = commit.docId();
+      if (result.state() == FetchedDocument.State.SKIPPED
+          || (result.state() == FetchedDocument.State.APPLIED && !isStored(commit))) {
+        removed++;
+        continue;
+      }
       if (result.state() != FetchedDocument.State.APPLIED) {
         warn(
             peer,
@@ -164,7 +171,14 @@ public final class CommitReturn {
                   + " older copy");
       warnOfSinks(collection);
     }
-    return applied == lost.size();
+    return applied + removed == lost.size();
+  }
+
+  /** Returns false for a commit that retention has removed, so that it was never lost. */
+  private boolean isStored(SentCommit commit) {
+    try (Transaction transaction = database.begin(true)) {
+      return transaction.commits().entry(commit.cid()).isPresent();
+    }
   }
 
   /**

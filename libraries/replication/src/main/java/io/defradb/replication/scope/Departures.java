@@ -38,6 +38,9 @@ final class Departures {
     long newest = document.newestSeq();
     boolean isUsable = known != null && known.newest <= newest;
     long departure = search(document, test, known != null && isUsable ? known : new Result(0, 0));
+    if (document.isCut()) {
+      return 0;
+    }
     if (isUsable || document.countUndone() >= CACHED_FROM) {
       synchronized (cached) {
         cached.put(key, new Result(newest, departure));

@@ -63,7 +63,10 @@ record FilteredScope(
         return transaction.log().entry(seq).map(LogEntry::cid).stream().toList();
       }
       Cid cid = open.remove();
-      LogEntry entry = transaction.commits().entry(cid).orElseThrow();
+      LogEntry entry = transaction.commits().entry(cid).orElse(null);
+      if (entry == null) { // it was cut
+        return List.of();
+      }
       if (entry.seq() <= seq) {
         found.add(cid);
         covered.addAll(entry.heads());

@@ -86,4 +86,9 @@ final class PastDocument {
   int countUndone() {
     return fields.values().stream().mapToInt(PastField::countUndone).sum();
   }
+
+  /** Returns whether a value that was requested is unknown, because its history was cut. */
+  boolean isCut() {
+    return fields.values().stream().anyMatch(PastField::isCut);
+  }
 }

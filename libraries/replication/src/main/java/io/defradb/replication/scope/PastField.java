@@ -33,6 +33,7 @@ final class PastField {
 
   private Value value;
   private int undone;
+  private boolean isCut;
 
   private record Change(long seq, Cid cid, Block block) {}
 
@@ -47,8 +48,10 @@ final class PastField {
   /** Adds a block. The Go node also lists blocks of other fields as parents. */
   private void add(Cid cid) {
     if (seen.add(cid)) {
-      Block block = transaction.commits().block(cid).orElseThrow();
-      if ((block.delta() instanceof Delta.Lww lww && lww.fieldName().equals(field.name()))
+      Block block = transaction.commits().block(cid).orElse(null);
+      if (block == null) {
+        isCut = true;
+      } else if ((block.delta() instanceof Delta.Lww lww && lww.fieldName().equals(field.name()))
           || (block.delta() instanceof Delta.Counter counter
               && counter.fieldName().equals(field.name()))) {
         frontier.add(new Change(transaction.commits().entry(cid).orElseThrow().seq(), cid, block));
@@ -70,6 +73,11 @@ final class PastField {
   /** Returns the sequence number of the newest remaining change; 0 if there is none. */
   long lastChange() {
     return frontier.isEmpty() ? 0 : frontier.element().seq;
+  }
+
+  /** Returns whether retention has removed a change, so that the value is unknown. */
+  boolean isCut() {
+    return isCut;
   }
 
   int countUndone() {

@@ -3,6 +3,8 @@ package io.defradb.replication.service;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.merge.DeliveryCheck;
+import io.defradb.db.retention.Retention;
+import io.defradb.db.retention.RetentionPeers;
 import io.defradb.event.EventBus;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
@@ -11,6 +13,9 @@ import io.defradb.replication.Problem;
 import io.defradb.replication.clone.ClonedPeers;
 import io.defradb.replication.headexchange.DocumentFetcher;
 import io.defradb.replication.headexchange.HeadReports;
+import io.defradb.replication.keeper.DocumentReturns;
+import io.defradb.replication.keeper.KeeperServer;
+import io.defradb.replication.keeper.NetworkRetention;
 import io.defradb.replication.pushlog.PushLogReceiver;
 import io.defradb.replication.replicator.FilterCompiler;
 import io.defradb.replication.replicator.Replicators;
@@ -129,5 +134,22 @@ public final class LinkServices {
           .filter(rejection -> !transaction.merger().isApplied(rejection.commit()))
           .toList();
     }
+  }
+
+  /**
+   * Lets a database's retention use this network, and makes this node a keeper for peers that ask.
+   * Call it before listening.
+   */
+  public void serve(Retention retention) {
+    new KeeperServer(
+            retention.keeper(), context.sharing(), receiving.returns.fetcher(), clock(), workers())
+        .serve(host());
+    retention.connect(new NetworkRetention(host(), database(), pushing.replicators, workers()));
+    pushing.afterClose = () -> retention.connect(RetentionPeers.NONE);
+  }
+
+  /** Returns the service that brings evicted documents back. */
+  public DocumentReturns returns() {
+    return receiving.returns;
   }
 }

@@ -28,6 +28,9 @@ import io.defradb.replication.Sharing;
 import io.defradb.replication.Subscriptions;
 import io.defradb.replication.docsync.DocumentSync;
 import io.defradb.replication.headexchange.HeadReports;
+import io.defradb.replication.keeper.DocumentReturns;
+import io.defradb.replication.keeper.FilteredSync;
+import io.defradb.replication.keeper.NetworkRetention;
 import io.defradb.replication.replicator.Replicators;
 import io.defradb.replication.schema.SchemaPuller;
 import io.defradb.replication.topic.SubscribedTopics;
@@ -62,6 +65,7 @@ final class PeerReplication implements Replication {
   private final ExecutorService workers;
   private final Sharing sharing;
   private final Ping ping;
+  private final DocumentReturns returns;
 
   PeerReplication(
       PeerNetwork network,
@@ -75,6 +79,7 @@ final class PeerReplication implements Replication {
     this.documentSync = receiving.documentSync;
     this.replicators = pushing.replicators;
     this.pushing = pushing;
+    this.returns = receiving.returns;
     this.reports = receiving.reports;
     this.workers = context.workers();
     this.ping = new Ping(network.host(), context.random());
@@ -135,13 +140,25 @@ final class PeerReplication implements Replication {
     return later(
         () -> {
           List<DocId> documents = docIds.stream().map(DocIds::parse).toList();
-          return documentSync.sync(
-              collectionId(collection), documents, timeout == null ? SYNC_LIMIT : timeout);
+          CollectionVersion version = collection(collection);
+          return returns
+              .bringBack(version, documents, returns.sources(version))
+              .thenCompose(
+                  returned ->
+                      documentSync.sync(
+                          version.collectionId(),
+                          documents,
+                          timeout == null ? SYNC_LIMIT : timeout));
         });
   }
 
-  private String collectionId(String name) {
-    return collection(name).collectionId();
+  @Override
+  public CompletableFuture<Long> syncMatching(String collection, String filter) {
+    try (var transaction = database.begin(true)) {
+      CollectionVersion version = transaction.catalog().requireByName(collection);
+      pushing.filters.compile(version, filter, transaction.catalog());
+      return new FilteredSync(returns, version, filter).start();
+    }
   }
 
   private CollectionVersion collection(String name) {
@@ -167,8 +184,11 @@ final class PeerReplication implements Replication {
    */
   private CompletionStage<List<FetchedDocument>> fetch(
       PeerId peer, CollectionVersion collection, List<DocumentHeads> documents, Principal caller) {
-    return documentSync.fetch(
-        peer, collection, documents, sharing.sharesRights(peer) ? Principal.ANONYMOUS : caller);
+    Principal owner = sharing.sharesRights(peer) ? Principal.ANONYMOUS : caller;
+    List<DocId> docIds = documents.stream().map(document -> new DocId(document.docId())).toList();
+    return returns
+        .bringBack(collection, docIds, List.of(new PeerAddresses(peer, List.of())))
+        .thenCompose(returned -> documentSync.fetch(peer, collection, documents, owner));
   }
 
   private CompletionStage<Connection> connected(PeerInfo named) {
@@ -191,6 +211,12 @@ final class PeerReplication implements Replication {
             withPeer(
                 target.peer(),
                 peer -> {
+                  if (target.docIds().isEmpty() || !target.collections().isEmpty()) {
+                    try (var transaction = database.begin(true)) {
+                      NetworkRetention.requireWholeHistories(
+                          transaction, peer.id(), target.collections());
+                    }
+                  }
                   replicators.set(
                       peer,
                       target.collections(),

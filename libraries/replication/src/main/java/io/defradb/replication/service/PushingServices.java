@@ -33,6 +33,9 @@ final class PushingServices implements AutoCloseable {
   private final PeerIdentities identities;
   final PullServer pullServer;
 
+  /** Disconnects the users of the replicators. */
+  volatile Runnable afterClose = () -> {};
+
   PushingServices(
       PeerContext context,
       GossipServices gossip,
@@ -78,7 +81,7 @@ final class PushingServices implements AutoCloseable {
             new SignedHeads(
                 database, blocks.scopes, gossip.heads, blocks.bitswap, replicators, did, workers),
             new CommitReturn(
-                database, blocks.scopes, receiving.documentSync, replicators, did, workers),
+                database, blocks.scopes, receiving::fetchOwn, replicators, did, workers),
             workers);
     host.listen(recovery);
     pullServer =
@@ -108,5 +111,6 @@ final class PushingServices implements AutoCloseable {
   public void close() {
     pullServer.close();
     replicators.close();
+    afterClose.run();
   }
 }

@@ -18,6 +18,9 @@ import io.defradb.replication.docsync.DocumentSync;
 import io.defradb.replication.headexchange.HeadExchange;
 import io.defradb.replication.headexchange.HeadReports;
 import io.defradb.replication.headexchange.UnshownDocuments;
+import io.defradb.replication.keeper.DocumentReturns;
+import io.defradb.replication.keeper.FetchFilter;
+import io.defradb.replication.keeper.KeptHistory;
 import io.defradb.replication.pushlog.PushLogReceiver;
 import io.defradb.replication.pushlog.PushLogSender;
 import io.defradb.replication.restore.SentCommits;
@@ -49,6 +52,8 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
   final DocumentSync documentSync;
   final HeadReports reports;
   final UsedDocuments used;
+  final DocumentReturns returns;
+  private final FetchFilter filter;
   final Set<String> rpcMethods;
   private final HeadExchange headExchange;
   final RightsExchange rights;
@@ -81,6 +86,8 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             did,
             new SharedDeliveries(sharing, blocks.scopes, host.id()),
             rights);
+    returns = new DocumentReturns(host, database, this::fetchAll, workers);
+    filter = new FetchFilter(host, database, context.clock(), workers);
     receiver =
         new PushLogReceiver(
             database,
@@ -89,6 +96,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             blocks.subDags,
             blocks.keySource(),
             blocks.identities::prove,
+            new KeptHistory(returns),
             workers);
     unshown =
         new UnshownDocuments(
@@ -166,8 +174,19 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
   CompletionStage<List<FetchedDocument>> fetch(
       PeerId peer, CollectionVersion collection, List<DocumentHeads> documents) {
     return sharing.isEnforced() || sharing.receives(peer, collection)
-        ? documentSync.fetch(peer, collection, documents, Principal.ANONYMOUS)
+        ? filter.fetch(this::fetchAll, peer, collection, documents)
         : CompletableFuture.failedFuture(ReceivedCollections.rejection());
+  }
+
+  /** Fetches documents that this node has sent to a peer, unless it has removed them since. */
+  CompletionStage<List<FetchedDocument>> fetchOwn(
+      PeerId peer, CollectionVersion collection, List<DocumentHeads> documents) {
+    return filter.fetchOwn(this::fetchAll, peer, collection, documents);
+  }
+
+  private CompletionStage<List<FetchedDocument>> fetchAll(
+      PeerId peer, CollectionVersion collection, List<DocumentHeads> documents) {
+    return documentSync.fetch(peer, collection, documents, Principal.ANONYMOUS);
   }
 
   void start() {

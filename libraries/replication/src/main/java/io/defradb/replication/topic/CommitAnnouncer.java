@@ -273,7 +273,7 @@ public final class CommitAnnouncer implements AutoCloseable {
     return switch (entry.kind()) {
       case DOCUMENT, COLLECTION -> cid == null ? List.of() : List.of(cid);
       case ACCESS -> entry.heads();
-      case SCHEMA -> List.of();
+      case SCHEMA, RETURN, ERASURE, GAP -> List.of();
     };
   }
 

@@ -21,6 +21,7 @@ import io.defradb.replication.pushlog.KeySource;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.replication.pushlog.PushLogReceiver;
 import io.defradb.replication.pushlog.PushLogSender;
+import io.defradb.replication.pushlog.RemovedHistory;
 import io.defradb.replication.replicator.FilterCompiler;
 import io.defradb.replication.replicator.PushTarget;
 import io.defradb.replication.replicator.Replicators;
@@ -92,6 +93,7 @@ public final class MemoryNode {
             subDags,
             keys.apply(host),
             identities::prove,
+            RemovedHistory.NONE,
             workers,
             cidsMax);
     RpcServer.register(host, PushLogSender.handlers(receiver, identities.handler()));

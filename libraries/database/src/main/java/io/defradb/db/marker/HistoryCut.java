@@ -1,0 +1,74 @@
+package io.defradb.db.marker;
+
+import io.defradb.crdt.Delta;
+import io.defradb.db.log.ByteSink;
+import io.defradb.db.log.ByteSource;
+import io.defradb.document.DocId;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.multiformats.Cid;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Describes the commits that were removed from the history of a document. Each removed block has a
+ * fingerprint, or is within the horizon and below the frontier.
+ *
+ * @param firstSeq the first log entry that was removed, which tells this cut from a later cut of
+ *     the same document
+ * @param horizon the greatest height of a block without a fingerprint, by field name; the empty
+ *     name is the document's own chain
+ * @param frontier commits whose whole history a keeper has promised to keep
+ * @param frontierSeq the log entry after which the frontier was the document's heads
+ * @param isDelivered whether Kafka had all removed commits
+ */
+public record HistoryCut(
+    long firstSeq,
+    Map<String, Long> horizon,
+    List<Cid> frontier,
+    long frontierSeq,
+    boolean isDelivered) {
+  /** Returns the cut before the first removal. */
+  public static HistoryCut beginningAt(long seq) {
+    return new HistoryCut(seq, Map.of(), List.of(), 0, true);
+  }
+
+  /** Returns whether a block with this delta may have been removed without a fingerprint. */
+  public boolean covers(Delta delta) {
+    return Long.compareUnsigned(delta.priority(), horizon.getOrDefault(chain(delta), 0L)) <= 0;
+  }
+
+  /** Returns the name of a delta's chain in the horizon. */
+  public static String chain(Delta delta) {
+    if (delta instanceof Delta.Lww lww) {
+      return lww.fieldName();
+    }
+    return delta instanceof Delta.Counter counter ? counter.fieldName() : "";
+  }
+
+  /** Returns the error for a request that needs removed commits. */
+  public static DefraException missing(DocId docId) {
+    return new DefraException(
+        ErrorCode.BLOCK_NOT_FOUND,
+        "retention has cut the document's history on this node: ask a keeper",
+        "DocID",
+        docId);
+  }
+
+  byte[] encode() {
+    var out = new ByteSink().varint(horizon.size());
+    new TreeMap<>(horizon).forEach((chain, height) -> out.text(chain).varint(height));
+    return out.varint(firstSeq).cids(frontier).varint(frontierSeq).bool(isDelivered).toBytes();
+  }
+
+  static HistoryCut decode(byte[] stored) {
+    var in = new ByteSource(stored);
+    Map<String, Long> horizon = new HashMap<>();
+    for (int i = in.count(); i > 0; i--) {
+      horizon.put(in.text(), in.varint());
+    }
+    return new HistoryCut(in.varint(), horizon, in.cids(), in.varint(), in.bool());
+  }
+}

@@ -1,0 +1,95 @@
+package io.defradb.db.marker;
+
+import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.keys.DocumentKey;
+import io.defradb.db.log.ByteSink;
+import io.defradb.db.log.ByteSource;
+import io.defradb.db.overlay.Overlay;
+import io.defradb.document.DocId;
+import io.defradb.storage.Cursor;
+import io.defradb.storage.KeyRange;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Gives a transaction access to the markers of documents. Not thread-safe. */
+public final class Markers {
+  /** The space of cuts in the column family {@code local}. */
+  public static final int CUT_SPACE = 18;
+
+  /** The space of erased documents in the column family {@code local}. */
+  public static final int ERASED_SPACE = 19;
+
+  private final Overlay overlay;
+  private final ToIntFunction<String> shortIds;
+
+  public Markers(Overlay overlay, ToIntFunction<String> shortIds) {
+    this.overlay = overlay;
+    this.shortIds = shortIds;
+  }
+
+  /** Returns the markers of a document in a collection of this node. A malformed DocID has none. */
+  public DocumentMarkers of(String collectionId, DocId docId) {
+    return new DocumentMarkers(overlay, collectionId, shortIds.applyAsInt(collectionId), docId);
+  }
+
+  /** Returns when a document was erased, also if this node lacks its collection. */
+  public Optional<Instant> erasedAt(String collectionId, DocId docId) {
+    return Optional.ofNullable(overlay.get(ColumnFamilies.LOCAL, erasedKey(collectionId, docId)))
+        .map(stored -> Instant.ofEpochMilli(new ByteSource(stored).varint()));
+  }
+
+  /** Marks a document as erased. The marker outlives its collection. */
+  public void putErased(String collectionId, DocId docId, Instant time) {
+    overlay.put(
+        ColumnFamilies.LOCAL,
+        erasedKey(collectionId, docId),
+        new ByteSink().varint(time.toEpochMilli()).toBytes());
+  }
+
+  static byte[] erasedKey(String collectionId, DocId docId) {
+    return ((char) ERASED_SPACE + collectionId + docId.text()).getBytes(StandardCharsets.UTF_8);
+  }
+
+  static byte[] cutKey(int shortId, byte[] uuid) {
+    return ByteBuffer.allocate(1 + Integer.BYTES + uuid.length)
+        .put((byte) CUT_SPACE)
+        .putInt(shortId)
+        .put(uuid)
+        .array();
+  }
+
+  /** Returns whether the history of any document of a collection is cut. */
+  public boolean hasCuts(String collectionId) {
+    try (Cursor cuts =
+        overlay.cursor(
+            ColumnFamilies.LOCAL,
+            KeyRange.prefix(cutKey(shortIds.applyAsInt(collectionId), new byte[0])))) {
+      return cuts.next();
+    }
+  }
+
+  /**
+   * Returns the {@link Eviction}s of a range of documents. Each key ends with a UUID. Close the
+   * result.
+   *
+   * @param to exclusive; {@code null} = the end of the collection
+   */
+  public Cursor evictions(String collectionId, DocId from, @Nullable DocId to) {
+    int shortId = shortIds.applyAsInt(collectionId);
+    MarkerIndex index = MarkerIndex.EVICTION;
+    return overlay.cursor(
+        ColumnFamilies.INDEX,
+        new KeyRange(
+            index.key(shortId, uuid(from)),
+            to == null ? index.range(shortId).to() : index.key(shortId, uuid(to))));
+  }
+
+  static byte[] uuid(DocId docId) {
+    return Objects.requireNonNullElse(DocumentKey.uuid(docId), new byte[0]);
+  }
+}

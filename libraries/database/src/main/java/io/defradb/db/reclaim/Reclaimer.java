@@ -1,0 +1,175 @@
+package io.defradb.db.reclaim;
+
+import io.defradb.db.Transaction;
+import io.defradb.db.feed.Feed;
+import io.defradb.db.order.OrderMaintainer;
+import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.db.removal.Garbage;
+import io.defradb.db.removal.SweptDocument;
+import io.defradb.db.txn.StoreDatabase;
+import io.defradb.document.DocId;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.storage.KeyValueStore;
+import java.util.List;
+
+/**
+ * Erases documents, sweeps the log and compacts the store. Its work continues after a restart.
+ * Thread-safe, but {@link #run} is for one thread.
+ */
+public final class Reclaimer {
+  private static final int DOCUMENTS_MAX = 100_000;
+  private static final int ERASED_AT_ONCE = 500;
+  private static final long GARBAGE_MIN = 256 << 10;
+
+  /**
+   * The store is compacted when this share of it was removed. A smaller share suffices once the
+   * removals have ended.
+   */
+  private static final double GARBAGE_SHARE = 0.2;
+
+  private static final double QUIET_GARBAGE_SHARE = 0.02;
+  private static final int QUIET_CALLS = 30;
+
+  /** The pause after a sweep grows with the log, so that sweeps take a small share of the time. */
+  private static final int SWEPT_PER_CALL = 20_000;
+
+  private final StoreDatabase database;
+  private final KeyValueStore store;
+  private final OrderMaintainer orders;
+  private final DroppedCollections dropped;
+  private final Runnable check;
+  private volatile String obstacle = "";
+  private long lastGarbage;
+  private int quietCalls;
+  private long pausedCalls;
+
+  /** {@code check} runs often during long work, and throws to cancel it. */
+  public Reclaimer(
+      StoreDatabase database,
+      KeyValueStore store,
+      Feed feed,
+      OrderMaintainer orders,
+      Runnable check) {
+    this.database = database;
+    this.store = store;
+    this.orders = orders;
+    this.check = check;
+    this.dropped = new DroppedCollections(feed);
+  }
+
+  /**
+   * Erases documents from this node, also if it lacks them or their collection. On return they are
+   * gone from queries, and their commits are no longer accepted. Their bytes leave the files later,
+   * see {@link #isScrubbed}. Idempotent.
+   *
+   * @param docIds in canonical form
+   * @throws DefraException UNSUPPORTED for a branchable collection or a view
+   */
+  public void erase(String collectionId, List<DocId> docIds) {
+    for (int from = 0; from < docIds.size(); from += ERASED_AT_ONCE) {
+      List<DocId> some = docIds.subList(from, Math.min(docIds.size(), from + ERASED_AT_ONCE));
+      database.remove(
+          removal -> {
+            removal
+                .transaction()
+                .catalog()
+                .activeById(collectionId)
+                .flatMap(RetentionPolicy::unsupported)
+                .ifPresent(
+                    reason -> {
+                      throw new DefraException(ErrorCode.UNSUPPORTED, reason);
+                    });
+            some.forEach(docId -> removal.erase(collectionId, docId));
+            return true;
+          });
+    }
+  }
+
+  /** Returns whether documents are erased, and no file of the store has their values. */
+  public boolean isScrubbed(String collectionId, List<DocId> docIds) {
+    try (Transaction transaction = database.begin(true)) {
+      return docIds.stream()
+          .allMatch(
+              docId ->
+                  transaction.markers().erasedAt(collectionId, docId).isPresent()
+                      && !new SweptDocument(collectionId, docId, true)
+                          .isWaiting(transaction.local()));
+    }
+  }
+
+  /** Returns why the last call of {@link #run} has failed; empty if it has not. */
+  public String obstacle() {
+    return obstacle;
+  }
+
+  /** Does all work that is due, which can take minutes. Call it about once per second. */
+  public void run() {
+    try {
+      if (--pausedCalls < 0) {
+        sweep();
+      }
+      if (isWorthCompacting()) {
+        compact(store::compact);
+      }
+      obstacle = "";
+    } catch (DefraException failure) {
+      obstacle = failure.getMessage();
+      throw failure;
+    }
+  }
+
+  private void sweep() {
+    List<SweptDocument> documents;
+    long droppedUpTo;
+    try (Transaction transaction = database.begin(true)) {
+      documents = SweptDocument.list(transaction.local(), DOCUMENTS_MAX);
+      droppedUpTo = dropped.dueSeq(transaction);
+    }
+    if (documents.isEmpty() && droppedUpTo == 0) {
+      return;
+    }
+    var sweep = new Sweep(database, store, documents, check);
+    pausedCalls = sweep.removeLog(droppedUpTo) / SWEPT_PER_CALL;
+    if (droppedUpTo > 0) {
+      database.remove(
+          removal -> {
+            DroppedCollections.setSwept(removal.transaction().local(), droppedUpTo);
+            return true;
+          });
+    }
+    sweep.finishEvictions();
+    if (documents.stream().anyMatch(SweptDocument::isErased)) {
+      sweep.removeOtherCopies();
+      orders.rebuild();
+      compact(store::scrub);
+      sweep.finishErasures();
+    }
+  }
+
+  private boolean isWorthCompacting() {
+    long garbage = garbage();
+    quietCalls = garbage == lastGarbage ? Math.min(quietCalls + 1, QUIET_CALLS) : 0;
+    lastGarbage = garbage;
+    return garbage >= GARBAGE_MIN
+        && garbage
+            >= store.sizeBytes()
+                * (quietCalls == QUIET_CALLS ? QUIET_GARBAGE_SHARE : GARBAGE_SHARE);
+  }
+
+  private void compact(Runnable compaction) {
+    long garbage = garbage();
+    compaction.run();
+    database.remove(
+        removal -> {
+          Garbage.add(removal.transaction().local(), -garbage);
+          return true;
+        });
+  }
+
+  private long garbage() {
+    try (Transaction transaction = database.begin(true)) {
+      return Garbage.bytes(transaction.local());
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package io.defradb.db.removal;
+
+import io.defradb.crdt.Delta;
+import io.defradb.dag.BlockCodec;
+import io.defradb.db.CommitReader.Tip;
+import io.defradb.db.keys.DocumentRecord;
+import io.defradb.db.log.CommitPack;
+import io.defradb.db.marker.DocumentMarkers;
+import io.defradb.db.marker.HistoryCut;
+import io.defradb.multiformats.Cid;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Removes older commits of one document, and records how to recognize their blocks. Not
+ * thread-safe.
+ */
+public final class HistoryRemoval {
+  private final LogRemoval log;
+  private final DocumentMarkers markers;
+  private final LongConsumer onRemoved;
+  private final Set<Cid> heads = new HashSet<>();
+
+  HistoryRemoval(
+      LogRemoval log, DocumentMarkers markers, DocumentRecord record, LongConsumer onRemoved) {
+    this.log = log;
+    this.markers = markers;
+    this.onRemoved = onRemoved;
+    record.heads().forEach(head -> heads.add(head.cid()));
+    record.fields().values().forEach(field -> field.heads().forEach(head -> heads.add(head.cid())));
+  }
+
+  /**
+   * Removes log values, except those with a head of the document or of a field. Returns the numbers
+   * of the remaining values.
+   *
+   * @param promised heads above all these values whose whole history a keeper has promised to keep;
+   *     {@code null} = store fingerprints
+   * @param isDelivered whether Kafka has the commits
+   */
+  public List<Long> remove(List<Long> seqs, @Nullable Tip promised, boolean isDelivered) {
+    HistoryCut before =
+        Objects.requireNonNullElse(markers.cut(), HistoryCut.beginningAt(seqs.get(0)));
+    Map<String, Long> horizon = new HashMap<>(before.horizon());
+    List<Long> kept = new ArrayList<>();
+    for (long seq : seqs) {
+      LogRemoval.Stored value = log.read(seq);
+      if (value == null || !Collections.disjoint(heads, value.pack().cids())) {
+        kept.add(seq);
+        continue;
+      }
+      CommitPack pack = value.pack();
+      for (int place = 0; place < pack.size(); place++) {
+        if (BlockCodec.isCommit(pack.block(place))) {
+          Delta delta = BlockCodec.read(pack.block(place)).delta();
+          if (promised == null) {
+            markers.putFingerprint(pack.cid(place), delta.priority());
+          } else {
+            horizon.merge(HistoryCut.chain(delta), delta.priority(), Math::max);
+          }
+        }
+      }
+      log.remove(value);
+      onRemoved.accept(seq);
+    }
+    if (kept.size() < seqs.size()) {
+      boolean areDelivered = before.isDelivered() && isDelivered;
+      markers.put(
+          promised != null && promised.seq() > before.frontierSeq()
+              ? new HistoryCut(
+                  before.firstSeq(), horizon, promised.heads(), promised.seq(), areDelivered)
+              : new HistoryCut(
+                  before.firstSeq(),
+                  horizon,
+                  before.frontier(),
+                  before.frontierSeq(),
+                  areDelivered));
+    }
+    return kept;
+  }
+}

@@ -1,0 +1,192 @@
+package io.defradb.db.removal;
+
+import io.defradb.db.Catalog;
+import io.defradb.db.Transaction;
+import io.defradb.db.apply.ApplyContext;
+import io.defradb.db.apply.Commit;
+import io.defradb.db.feed.FeedFloors;
+import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.keys.DocumentKey;
+import io.defradb.db.keys.DocumentRecord;
+import io.defradb.db.keys.StoredFields;
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.Origin;
+import io.defradb.db.marker.DocumentMarkers;
+import io.defradb.db.marker.Eviction;
+import io.defradb.db.marker.MarkerIndex;
+import io.defradb.db.merge.DeferredFields;
+import io.defradb.db.overlay.Overlay;
+import io.defradb.document.DocId;
+import io.defradb.multiformats.Cid;
+import io.defradb.schema.CollectionVersion;
+import io.defradb.storage.ColumnFamily;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Removes documents and history in one transaction. Not thread-safe. */
+public final class Removal {
+  private final Transaction transaction;
+  private final ApplyContext target;
+  private final LogRemoval log;
+  private final DeferredFields deferredFields;
+  private final Map<String, Long> floors = new HashMap<>();
+  private boolean isDigestChanged;
+
+  public Removal(Transaction transaction, ApplyContext target) {
+    this.transaction = transaction;
+    this.target = target;
+    this.deferredFields = new DeferredFields(transaction.local());
+    this.log = new LogRemoval(target.overlay());
+  }
+
+  public Transaction transaction() {
+    return transaction;
+  }
+
+  public LogRemoval log() {
+    return log;
+  }
+
+  /** Deletes an entry that is not part of the log. */
+  public void delete(ColumnFamily column, byte[] key) {
+    target.overlay().delete(column, key);
+  }
+
+  /**
+   * Tells the readers of the log that documents have left the digests without an entry of their
+   * own.
+   */
+  public void noteDigestChange() {
+    isDigestChanged = true;
+  }
+
+  /** Removes a stored document with its history. A marker without heads is not kept. */
+  public void evict(CollectionVersion collection, DocId docId, Eviction marker) {
+    DocumentMarkers markers = target.markers().of(collection.collectionId(), docId);
+    boolean isCut = markers.cut() != null;
+    DocumentRecord record = Objects.requireNonNull(removeState(collection, markers));
+    floors.merge(collection.collectionId(), record.lastSeq(), Math::max);
+    isDigestChanged |= marker.heads().isEmpty();
+    // A peer that has not seen the later commits knows the document by the last commit that it
+    // sent.
+    Map<Origin, Cid> lastByOrigin = new HashMap<>();
+    boolean isComplete = log.removeHistory(record, lastByOrigin) && !isCut;
+    lastByOrigin.values().removeAll(marker.heads());
+    Eviction kept =
+        marker.heads().isEmpty() || lastByOrigin.isEmpty()
+            ? marker
+            : marker.withAncestors(lastByOrigin.values());
+    if (!isComplete) {
+      markers.put(kept.withState(Eviction.State.CLEARING));
+      new SweptDocument(collection.collectionId(), docId, false).add(transaction.local());
+    } else if (!marker.heads().isEmpty()) {
+      markers.put(kept);
+    }
+  }
+
+  /**
+   * Erases a document, whether or not this node has it or its collection. Its history follows with
+   * the next scan of the log.
+   */
+  public void erase(String collectionId, DocId docId) {
+    if (target.markers().erasedAt(collectionId, docId).isPresent()) {
+      return;
+    }
+    target.markers().putErased(collectionId, docId, target.clock().instant());
+    new SweptDocument(collectionId, docId, true).add(transaction.local());
+    Catalog catalog = target.catalog();
+    CollectionVersion collection =
+        catalog.activeById(collectionId).or(() -> catalog.byVersionId(collectionId)).orElse(null);
+    if (collection != null) {
+      if (!catalog.isRemoved(collectionId)) {
+        DocumentMarkers markers = target.markers().of(collectionId, docId);
+        removeState(collection, markers);
+        markers.delete(MarkerIndex.EVICTION);
+      }
+      append(LogEntry.Kind.ERASURE, docId, collection.versionId());
+    }
+  }
+
+  /** Begins to remove older commits of a document; empty if the document is not stored. */
+  public Optional<HistoryRemoval> cut(CollectionVersion collection, DocId docId) {
+    // A commit that is no head never becomes one, so concurrent writes need not conflict.
+    return Optional.ofNullable(
+            target.overlay().getUntracked(ColumnFamilies.STATE, key(collection, docId)))
+        .map(
+            stored ->
+                new HistoryRemoval(
+                    log,
+                    target.markers().of(collection.collectionId(), docId),
+                    DocumentRecord.decode(stored),
+                    seq -> floors.merge(collection.collectionId(), seq, Math::max)));
+  }
+
+  /**
+   * Removes a document's record with everything that is derived from it, and returns the record.
+   */
+  private @Nullable DocumentRecord removeState(
+      CollectionVersion collection, DocumentMarkers markers) {
+    DocId docId = markers.docId();
+    Overlay overlay = target.overlay();
+    byte[] key = key(collection, docId);
+    byte[] stored = overlay.get(ColumnFamilies.STATE, key);
+    if (stored == null) {
+      return null;
+    }
+    DocumentRecord record = DocumentRecord.decode(stored);
+    overlay.delete(ColumnFamilies.STATE, key);
+    target
+        .indexes()
+        .remove(
+            overlay,
+            DocumentKey.collection(key),
+            collection,
+            docId,
+            record.isDeleted() ? null : StoredFields.values(collection, record));
+    if (markers.cut() != null) {
+      markers.deleteCut();
+    }
+    markers.delete(MarkerIndex.PROMISE);
+    markers.delete(MarkerIndex.HANDOVER);
+    deferredFields.forget(DocumentKey.collection(key), docId);
+    return record;
+  }
+
+  private byte[] key(CollectionVersion collection, DocId docId) {
+    return Objects.requireNonNull(
+        DocumentKey.of(target.catalog().shortId(collection.collectionId()), docId));
+  }
+
+  private void append(LogEntry.Kind kind, @Nullable DocId docId, String versionId) {
+    target
+        .commits()
+        .add(
+            Commit.ofEntry(
+                LogEntry.of(
+                    kind,
+                    LogEntry.Op.DELETE,
+                    docId,
+                    versionId,
+                    target.clock().instant(),
+                    Origin.LOCAL)));
+  }
+
+  /**
+   * Completes the transaction. The log keeps a last entry, so that no sequence number is used
+   * twice.
+   */
+  public void finish() {
+    if (isDigestChanged || log.values().containsKey(transaction.log().newestSeq())) {
+      append(LogEntry.Kind.GAP, null, "");
+    }
+    if (!floors.isEmpty()) {
+      FeedFloors.raise(transaction.local(), floors);
+    }
+    if (log.bytes() > 0) {
+      Garbage.add(transaction.local(), log.bytes());
+    }
+  }
+}

@@ -1,0 +1,164 @@
+package io.defradb.db.retention;
+
+import io.defradb.db.LocalState;
+import io.defradb.db.Transaction;
+import io.defradb.db.feed.Deliveries;
+import io.defradb.db.keeper.Claim;
+import io.defradb.db.keeper.Confirmation;
+import io.defradb.db.keeper.Confirmation.Progress;
+import io.defradb.db.keeper.Confirmation.Verdict;
+import io.defradb.db.keeper.ConfirmationRequest;
+import io.defradb.db.marker.DocumentMarkers;
+import io.defradb.db.marker.MarkerIndex;
+import io.defradb.db.merge.DeferredFields;
+import io.defradb.db.merge.PendingCommit;
+import io.defradb.db.merge.PendingCommitStore;
+import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.db.retention.Candidate.Confirmed;
+import io.defradb.db.retention.Candidate.Outcome;
+import io.defradb.db.retention.Candidate.Waiting;
+import io.defradb.schema.CollectionVersion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which candidates of a selection may be removed: by this node's state, and then by its
+ * keepers and its connector.
+ */
+final class Approval {
+  private final RetentionContext context;
+  private final Selection selection;
+  private final RetentionPolicy policy;
+  private final List<Candidate> asked = new ArrayList<>();
+  private final Deliveries.@Nullable Delivered delivered;
+
+  /** Decides what needs no keeper. */
+  Approval(RetentionContext context, Transaction transaction, Selection selection) {
+    this.context = context;
+    this.selection = selection;
+    this.policy = selection.policy;
+    CollectionVersion collection = selection.collection;
+    LocalState local = transaction.local();
+    this.delivered =
+        policy.connector().isEmpty()
+            ? null
+            : context.feed().delivered(local, policy.connector(), collection);
+    List<RetentionPeers.Hold> holds =
+        selection.rule == Rule.DROP || selection.candidates.isEmpty()
+            ? List.of()
+            : context.holds(transaction, collection);
+    var deferred = new DeferredFields(local);
+    int shortId = transaction.catalog().shortId(collection.collectionId());
+    boolean areKeysAwaited =
+        !PendingCommitStore.list(local, PendingCommit.Reason.KEYS, null, 1).isEmpty();
+    for (Candidate candidate : selection.candidates.values()) {
+      boolean isIncomplete =
+          deferred.hasAny(shortId, candidate.docId)
+              || (areKeysAwaited
+                  && !PendingCommitStore.ofKeys(local, candidate.docId, 1).isEmpty());
+      candidate.outcome =
+          isIncomplete
+              ? new Waiting("they have changes that wait for a key or a field", false)
+              : decideLocally(
+                  candidate,
+                  transaction.markers().of(collection.collectionId(), candidate.docId),
+                  holds);
+      if (candidate.outcome == null) {
+        asked.add(candidate);
+      }
+    }
+  }
+
+  private @Nullable Outcome decideLocally(
+      Candidate candidate, DocumentMarkers markers, List<RetentionPeers.Hold> holds) {
+    for (RetentionPeers.Hold hold : holds) {
+      boolean isAhead = candidate.tip.seq() > hold.afterSeq();
+      if (isAhead || hold.docIds().contains(candidate.docId.text())) {
+        return new Waiting(hold.reason(), isAhead);
+      }
+    }
+    if (markers.eviction() != null) {
+      return new Waiting("they are being fetched back", false);
+    }
+    if (!candidate.isCut && markers.number(MarkerIndex.PROMISE) != DocumentMarkers.NONE) {
+      return new Waiting("another node has cut their history, and relies on this node", false);
+    }
+    if (selection.rule == Rule.DROP) {
+      return new Confirmed(false, false);
+    }
+    return !candidate.isCut && markers.number(MarkerIndex.HANDOVER) == candidate.tip.seq()
+        ? new Confirmed(true, false)
+        : null;
+  }
+
+  /** Asks the keepers, and completes when every candidate has its outcome. */
+  CompletionStage<Void> ask(boolean isPreview) {
+    List<Claim> claims =
+        asked.stream().map(each -> new Claim(each.docId, each.tip.heads(), each.isCut)).toList();
+    CompletionStage<Map<String, Confirmation>> responses =
+        policy.keepers().isEmpty() || claims.isEmpty()
+            ? CompletableFuture.completedFuture(Map.of())
+            : context
+                .peers()
+                .confirm(
+                    policy,
+                    new ConfirmationRequest(
+                        selection.collection.collectionId(),
+                        policy.connector(),
+                        isPreview,
+                        claims));
+    return responses.thenAccept(
+        all -> {
+          for (int i = 0; i < asked.size(); i++) {
+            asked.get(i).outcome = decide(i, all);
+          }
+        });
+  }
+
+  private Outcome decide(int index, Map<String, Confirmation> responses) {
+    Progress best =
+        delivered == null ? Progress.STORED : Progress.of(asked.get(index).tip.seq(), delivered);
+    String obstacle = delivered == null ? "" : delivered.obstacle();
+    var unconfirmed = new Waiting("too few keepers have responded", true);
+    int confirmations = 0;
+    boolean isWhole = false;
+    for (Map.Entry<String, Confirmation> keeper : responses.entrySet()) {
+      Confirmation response = keeper.getValue();
+      Verdict verdict = response.verdicts().isEmpty() ? null : response.verdicts().get(index);
+      if (verdict == null) {
+        unconfirmed =
+            new Waiting(
+                "the keeper " + keeper.getKey() + " cannot confirm them: " + response.obstacle(),
+                true);
+      } else if (verdict.progress() == Progress.MISSING) {
+        unconfirmed =
+            new Waiting("the keeper " + keeper.getKey() + " lacks their last commits", false);
+      } else {
+        confirmations++;
+        isWhole |= verdict.isWhole();
+        if (!obstacle.isEmpty()
+            || (response.obstacle().isEmpty() && verdict.progress().compareTo(best) > 0)) {
+          best = verdict.progress();
+          obstacle = response.obstacle();
+        }
+      }
+    }
+    if (confirmations < policy.quorum()) {
+      return unconfirmed;
+    }
+    if (best == Progress.DELIVERED || (delivered == null && selection.rule != Rule.HANDOVER)) {
+      return new Confirmed(best == Progress.DELIVERED, isWhole);
+    }
+    String cause =
+        best == Progress.STORED
+            ? " has skipped them, or lacks some of their fields: take a snapshot"
+            : " has not delivered them to Kafka yet";
+    return new Waiting(
+        obstacle.isEmpty() ? "the connector " + policy.connector() + cause : obstacle,
+        best == Progress.DELIVERING);
+  }
+}

@@ -1,0 +1,40 @@
+package io.defradb.db.retention;
+
+import io.defradb.db.CommitReader.Tip;
+import io.defradb.document.DocId;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A document, or some of its commits, that a rule has selected. Not thread-safe. */
+final class Candidate {
+  final DocId docId;
+  final boolean isCut;
+
+  /** The log values to cut, or the last value of a document to evict; ascending. */
+  final List<Long> seqs = new ArrayList<>();
+
+  /** The state that must be confirmed. */
+  Tip tip;
+
+  /** The estimated bytes that the removal frees. */
+  long bytes;
+
+  /** {@code null} until it is decided. */
+  @Nullable Outcome outcome;
+
+  /** Whether the candidate may be removed. */
+  sealed interface Outcome {}
+
+  /** See {@link Confirmation.Verdict}. */
+  record Confirmed(boolean isDelivered, boolean isWhole) implements Outcome {}
+
+  /** {@code isBlocking} is true if later entries of the log wait for the same reason. */
+  record Waiting(String reason, boolean isBlocking) implements Outcome {}
+
+  Candidate(DocId docId, Tip tip, boolean isCut) {
+    this.docId = docId;
+    this.tip = tip;
+    this.isCut = isCut;
+  }
+}

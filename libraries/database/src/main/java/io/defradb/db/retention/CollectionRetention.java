@@ -1,0 +1,187 @@
+package io.defradb.db.retention;
+
+import io.defradb.cache.LruMap;
+import io.defradb.db.CommitReader.Tip;
+import io.defradb.db.Transaction;
+import io.defradb.db.apply.SizeLimits;
+import io.defradb.db.keeper.Confirmation;
+import io.defradb.db.keeper.ConfirmationRequest;
+import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.document.DocId;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.logging.Loggers;
+import io.defradb.schema.CollectionVersion;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+
+/**
+ * Enforces one policy on one collection, a step at a time. It never waits for a keeper. Not
+ * thread-safe.
+ */
+final class CollectionRetention {
+  private static final Logger LOG = Loggers.get("db");
+  private static final int PROBE_ROUNDS = 600 * Retention.ROUNDS_PER_SECOND;
+  private static final int FAILED_PROBE_ROUNDS = 10 * Retention.ROUNDS_PER_SECOND;
+  private static final int PROPOSALS_MAX = 10_000;
+
+  final RetentionPolicy policy;
+  private final RetentionContext context;
+  private final Runnable wake;
+  private final Map<Rule, LogPass> passes = new EnumMap<>(Rule.class);
+  private final Map<Rule, Request> requests = new EnumMap<>(Rule.class);
+
+  /**
+   * The heads that are to be confirmed for a cut. A keeper never has the newest heads of a busy
+   * document.
+   */
+  private final Map<DocId, Tip> proposals = new LruMap<>(PROPOSALS_MAX);
+
+  private volatile long probeRound;
+  private volatile boolean isKeeperForgetting;
+  private String reason = "";
+
+  private record Request(Selection selection, CompletableFuture<Void> approved) {}
+
+  /** {@code wake} runs when a keeper has responded. */
+  CollectionRetention(RetentionContext context, RetentionPolicy policy, Runnable wake) {
+    this.context = context;
+    this.policy = policy;
+    this.wake = wake;
+  }
+
+  /** Takes a step of each rule, and returns whether more can be done at once. */
+  boolean step(CollectionVersion collection, CollectionSizes sizes, long round) {
+    boolean isMore = false;
+    try {
+      policy
+          .misfit(collection)
+          .ifPresent(
+              misfit -> {
+                throw new DefraException(ErrorCode.UNSUPPORTED, misfit);
+              });
+      probe(collection, round);
+      for (Rule rule : Rule.values()) {
+        isMore |= step(rule, collection, sizes, round);
+      }
+    } catch (DefraException failure) {
+      if (!failure.getMessage().equals(reason)) {
+        LOG.atWarn()
+            .addKeyValue("Collection", collection.name())
+            .addKeyValue("Error", failure.getMessage())
+            .log("Retention failed");
+      }
+      reason = failure.getMessage();
+    }
+    SizeLimits limits = context.database().sizeLimits();
+    if (policy.maxBytes() > 0 && sizes.get(collection) >= policy.maxBytes()) {
+      limits.setFull(
+          collection.collectionId(),
+          "the collection has reached its size limit of "
+              + policy.maxBytes()
+              + " bytes, and its oldest data cannot be removed: "
+              + (reason.isEmpty() ? "see `retention status`" : reason));
+    } else {
+      limits.clear(collection.collectionId());
+    }
+    return isMore;
+  }
+
+  private boolean step(Rule rule, CollectionVersion collection, CollectionSizes sizes, long round) {
+    LogPass pass = passes.computeIfAbsent(rule, any -> new LogPass());
+    Request request = requests.get(rule);
+    if (request == null) {
+      long excess = rule.excess(policy, sizes.get(collection));
+      if (excess == 0 || !pass.isDue(round) || (rule == Rule.HANDOVER && !isKeeperForgetting)) {
+        return false;
+      }
+      request = select(rule, collection, excess, pass.begin(round));
+      requests.put(rule, request);
+    }
+    if (!request.approved.isDone()) {
+      return false;
+    }
+    requests.remove(rule);
+    request.approved.join();
+    Selection selection = request.selection;
+    pass.end(
+        selection,
+        selection.candidates.isEmpty() && selection.leftovers.isEmpty()
+            ? null
+            : execute(selection, sizes),
+        round);
+    return pass.isDue(round);
+  }
+
+  private Request select(Rule rule, CollectionVersion collection, long excess, long afterSeq) {
+    try (Transaction transaction = context.database().begin(true)) {
+      Selection selection =
+          new Selection(context, transaction, collection, policy, rule, excess).read(afterSeq);
+      for (Candidate candidate : selection.candidates.values()) {
+        if (candidate.isCut) {
+          Tip tip =
+              proposals.merge(
+                  candidate.docId,
+                  candidate.tip,
+                  (old, now) -> old.seq() > candidate.seqs.get(0) ? old : now);
+          candidate.tip = tip;
+          candidate.seqs.stream()
+              .filter(seq -> seq >= tip.seq())
+              .findFirst()
+              .ifPresent(selection::endBefore);
+          candidate.seqs.removeIf(seq -> seq >= tip.seq());
+        }
+      }
+      CompletableFuture<Void> approved =
+          new Approval(context, transaction, selection).ask(false).toCompletableFuture();
+      if (!approved.isDone()) {
+        var unused = approved.thenRun(wake);
+      }
+      return new Request(selection, approved);
+    }
+  }
+
+  private Execution execute(Selection selection, CollectionSizes sizes) {
+    Execution done =
+        context.database().remove(removal -> new Execution(context, removal, selection).run());
+    sizes.add(selection.collection, -done.freedBytes);
+    if (selection.rule == Rule.SIZE) {
+      reason = done.reason;
+    }
+    if (!done.evicted.isEmpty()) {
+      if (selection.rule == Rule.DROP) {
+        LOG.atWarn()
+            .addKeyValue("Collection", selection.collection.name())
+            .addKeyValue("Count", done.evicted.size())
+            .log("Dropped unconfirmed documents at the size limit");
+      }
+      sizes.add(
+          selection.collection,
+          -new MarkerExpiry(context, selection.collection).run(policy) * Execution.MARKER_BYTES);
+    }
+    return done;
+  }
+
+  /** Asks from time to time whether the keepers forget, and whether one was restored. */
+  private void probe(CollectionVersion collection, long round) {
+    if (round >= probeRound && !policy.keepers().isEmpty()) {
+      probeRound = round + PROBE_ROUNDS;
+      context
+          .peers()
+          .confirm(policy, new ConfirmationRequest(collection.collectionId(), "", true, List.of()))
+          .thenAccept(
+              responses -> {
+                isKeeperForgetting =
+                    responses.values().stream().anyMatch(Confirmation::isForgetting);
+                if (!isKeeperForgetting
+                    && responses.values().stream()
+                        .noneMatch(response -> response.obstacle().isEmpty())) {
+                  probeRound = round + FAILED_PROBE_ROUNDS;
+                }
+              });
+    }
+  }
+}

@@ -1,0 +1,149 @@
+package io.defradb.db.retention;
+
+import io.defradb.db.CommitReader.Tip;
+import io.defradb.db.Transaction;
+import io.defradb.db.marker.DocumentMarkers;
+import io.defradb.db.marker.Eviction;
+import io.defradb.db.marker.MarkerIndex;
+import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.db.policy.RetentionRecords;
+import io.defradb.db.policy.RetentionRecords.Figure;
+import io.defradb.db.removal.Removal;
+import io.defradb.document.DocId;
+import io.defradb.schema.CollectionVersion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Removes the approved candidates of a selection in one transaction, unless they have changed
+ * since. Not thread-safe.
+ */
+final class Execution {
+  /** The estimated bytes of a marker. */
+  static final int MARKER_BYTES = 72;
+
+  private static final int FINGERPRINTS_BYTES = 64;
+
+  /** The first entry that the pass must examine again before it continues. */
+  long repeatFrom = Long.MAX_VALUE;
+
+  boolean isBlocked;
+  long freedBytes;
+  int cutCommits;
+  final List<DocId> evicted = new ArrayList<>();
+
+  /** Why the first remaining candidate waits; empty if none does. */
+  String reason = "";
+
+  private final RetentionContext context;
+  private final Removal removal;
+  private final Selection selection;
+  private final CollectionVersion collection;
+  private final boolean isUnconfirmed;
+  private final long epochSecond;
+  private int expiringMarkers;
+
+  Execution(RetentionContext context, Removal removal, Selection selection) {
+    this.context = context;
+    this.removal = removal;
+    this.selection = selection;
+    this.collection = selection.collection;
+    this.isUnconfirmed = selection.rule == Rule.DROP || !selection.policy.isConfirmed();
+    this.epochSecond = context.clock().instant().getEpochSecond();
+  }
+
+  Execution run() {
+    Transaction transaction = removal.transaction();
+    if (!transaction.catalog().activeById(collection.collectionId()).equals(Optional.of(collection))
+        || !selection.policy.equals(new RetentionRecords(transaction, collection).policy())) {
+      repeatFrom = 1;
+      return this;
+    }
+    for (Candidate candidate : selection.candidates.values()) {
+      long first = candidate.seqs.get(0);
+      if (candidate.outcome instanceof Candidate.Waiting waiting) {
+        postpone(first, waiting);
+      } else if (removal.log().isFull() || removal.log().bytes() >= selection.excess) {
+        repeatFrom = Math.min(repeatFrom, first);
+      } else if (candidate.outcome instanceof Candidate.Confirmed confirmed) {
+        apply(candidate, confirmed);
+      }
+    }
+    freedBytes += removal.log().bytes();
+    selection.leftovers.forEach(removal.log()::remove);
+    var records = new RetentionRecords(transaction, collection);
+    records.add(Figure.CUT_COMMITS, cutCommits);
+    records.add(Figure.EXPIRING_MARKERS, expiringMarkers);
+    records.add(
+        isUnconfirmed ? Figure.DROPPED_DOCUMENTS : Figure.EVICTED_DOCUMENTS, evicted.size());
+    if (!evicted.isEmpty()) {
+      context.peers().forget(transaction, collection, evicted);
+      context
+          .orders()
+          .noteRemoved(transaction.catalog().shortId(collection.collectionId()), evicted.size());
+      if (isUnconfirmed) {
+        records.set(Figure.UNMARKED_UNTIL, epochSecond);
+      }
+    }
+    return this;
+  }
+
+  private void postpone(long seq, Candidate.Waiting waiting) {
+    reason = reason.isEmpty() ? waiting.reason() : reason;
+    if (waiting.isBlocking()) {
+      isBlocked = true;
+      repeatFrom = Math.min(repeatFrom, seq);
+    } else {
+      selection.defer(seq);
+    }
+  }
+
+  private void apply(Candidate candidate, Candidate.Confirmed confirmed) {
+    Transaction transaction = removal.transaction();
+    DocumentMarkers markers = transaction.markers().of(collection.collectionId(), candidate.docId);
+    Tip tip = candidate.tip;
+    if (candidate.isCut) {
+      List<Long> kept =
+          removal
+              .cut(collection, candidate.docId)
+              .map(
+                  cut ->
+                      cut.remove(
+                          candidate.seqs,
+                          confirmed.isWhole() ? tip : null,
+                          confirmed.isDelivered()))
+              .orElse(candidate.seqs);
+      kept.forEach(selection::defer);
+      int removed = candidate.seqs.size() - kept.size();
+      cutCommits += removed;
+      freedBytes -= confirmed.isWhole() ? 0 : (long) removed * FINGERPRINTS_BYTES;
+    } else if (!transaction.commits().tip(collection, candidate.docId).equals(Optional.of(tip))
+        || markers.number(MarkerIndex.PROMISE) != DocumentMarkers.NONE) {
+      selection.defer(tip.seq());
+    } else if (selection.rule == Rule.HANDOVER) {
+      if (markers.number(MarkerIndex.HANDOVER) != tip.seq()) {
+        markers.put(MarkerIndex.HANDOVER, tip.seq());
+      }
+    } else {
+      // Creating an unchanged document again repeats its only commit, which is harmless.
+      boolean isPermanent =
+          tip.height() > 1
+              && !selection.policy.options().contains(RetentionPolicy.Option.WRITE_ONCE);
+      removal.evict(
+          collection,
+          candidate.docId,
+          new Eviction(
+              Eviction.State.EVICTED,
+              isUnconfirmed ? List.of() : tip.heads(),
+              List.of(),
+              tip.seq(),
+              epochSecond,
+              isPermanent,
+              confirmed.isDelivered()));
+      evicted.add(candidate.docId);
+      expiringMarkers += isPermanent || isUnconfirmed ? 0 : 1;
+      freedBytes -= isUnconfirmed ? 0 : MARKER_BYTES;
+    }
+  }
+}

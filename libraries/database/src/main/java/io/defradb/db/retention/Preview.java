@@ -1,0 +1,149 @@
+package io.defradb.db.retention;
+
+import io.defradb.db.Transaction;
+import io.defradb.db.keeper.Confirmation;
+import io.defradb.db.keeper.ConfirmationRequest;
+import io.defradb.db.overlay.LongSet;
+import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.db.policy.RetentionRecords;
+import io.defradb.db.policy.RetentionRecords.Figure;
+import io.defradb.db.retention.RetentionStatus.Amount;
+import io.defradb.error.DefraException;
+import io.defradb.schema.CollectionVersion;
+import io.defradb.storage.Snapshot;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Applies the rules of a policy without removing anything. It waits for the keepers. Use an
+ * instance once.
+ */
+final class Preview {
+  private static final Duration TIME_MAX = Duration.ofSeconds(10);
+
+  private final RetentionContext context;
+  private final Transaction transaction;
+  private final CollectionVersion collection;
+  private final RetentionPolicy policy;
+  private final Map<String, Amount> waiting = new TreeMap<>();
+  private final List<String> problems = new ArrayList<>();
+
+  /** The entries that an earlier rule has selected. */
+  private final LongSet counted = new LongSet();
+
+  private final long deadline = System.nanoTime() + TIME_MAX.toNanos();
+  private Amount ready = Amount.NONE;
+  private long selectedBytes;
+  private boolean isComplete = true;
+
+  Preview(
+      RetentionContext context,
+      Transaction transaction,
+      CollectionVersion collection,
+      RetentionPolicy policy) {
+    this.context = context;
+    this.transaction = transaction;
+    this.collection = collection;
+    this.policy = policy;
+  }
+
+  RetentionStatus run() {
+    long size = policy.maxBytes() == 0 ? 0 : size();
+    probe();
+    policy.misfit(collection).ifPresentOrElse(problems::add, () -> countAll(size));
+    try (Transaction afterProbe = context.database().begin(true)) {
+      var records = new RetentionRecords(afterProbe, collection);
+      if (!records.alarm().isEmpty()) {
+        problems.add(0, records.alarm());
+      }
+      return new RetentionStatus(
+          collection.name(),
+          policy,
+          size,
+          records.get(Figure.EVICTED_DOCUMENTS),
+          records.get(Figure.CUT_COMMITS),
+          records.get(Figure.DROPPED_DOCUMENTS),
+          ready,
+          waiting,
+          isComplete,
+          problems);
+    }
+  }
+
+  private long size() {
+    try (Snapshot snapshot = context.store().snapshot()) {
+      return CollectionSizes.withReserve(
+          new StorageScan(context, transaction, snapshot)
+              .measure(List.of(collection))
+              .get(0)
+              .totalBytes());
+    }
+  }
+
+  private void probe() {
+    if (policy.keepers().isEmpty()) {
+      return;
+    }
+    Map<String, Confirmation> responses =
+        context
+            .peers()
+            .confirm(
+                policy, new ConfirmationRequest(collection.collectionId(), "", true, List.of()))
+            .toCompletableFuture()
+            .join();
+    responses.forEach(
+        (keeper, response) -> {
+          if (!response.obstacle().isEmpty()) {
+            problems.add("the keeper " + keeper + ": " + response.obstacle());
+          }
+        });
+  }
+
+  private void countAll(long size) {
+    try {
+      for (Rule rule : List.of(Rule.AGE, Rule.HISTORY, Rule.SIZE)) {
+        count(rule, rule.excess(policy, size));
+      }
+    } catch (DefraException failure) { // such as a filter whose field was removed
+      problems.add(failure.getMessage());
+    }
+  }
+
+  private void count(Rule rule, long excess) {
+    long position = 0;
+    while (isComplete && selectedBytes < excess) {
+      Selection selection =
+          new Selection(context, transaction, collection, policy, rule, excess - selectedBytes)
+              .read(position);
+      selection
+          .candidates
+          .values()
+          .removeIf(
+              candidate ->
+                  counted.contains(candidate.seqs.get(0)) || counted.contains(candidate.tip.seq()));
+      new Approval(context, transaction, selection).ask(true).toCompletableFuture().join();
+      selection.candidates.values().forEach(this::add);
+      if (selection.isAtEnd) {
+        return;
+      }
+      position = selection.end;
+      isComplete = System.nanoTime() - deadline < 0;
+    }
+  }
+
+  private void add(Candidate candidate) {
+    candidate.seqs.forEach(counted::add);
+    selectedBytes += candidate.bytes;
+    var amount =
+        new Amount(
+            candidate.isCut ? 0 : 1, candidate.isCut ? candidate.seqs.size() : 0, candidate.bytes);
+    if (candidate.outcome instanceof Candidate.Waiting cause) {
+      waiting.merge(cause.reason(), amount, Amount::plus);
+    } else {
+      ready = ready.plus(amount);
+    }
+  }
+}

@@ -1,0 +1,263 @@
+package io.defradb.db.retention;
+
+import io.defradb.acp.Principal;
+import io.defradb.db.Catalog;
+import io.defradb.db.ConflictRetry;
+import io.defradb.db.Transaction;
+import io.defradb.db.feed.DocumentFilter;
+import io.defradb.db.feed.Feed;
+import io.defradb.db.keeper.Keeper;
+import io.defradb.db.order.OrderMaintainer;
+import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.db.policy.RetentionRecords;
+import io.defradb.db.removal.Garbage;
+import io.defradb.db.txn.StoreDatabase;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.schema.CollectionVersion;
+import io.defradb.storage.KeyValueStore;
+import io.defradb.storage.Snapshot;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sets and enforces the retention policies of a database. Thread-safe, but {@link #step} is for one
+ * thread.
+ */
+public final class Retention {
+  /** How often {@link #round} is to be called. */
+  public static final int ROUNDS_PER_SECOND = 4;
+
+  private final RetentionContext context;
+  private final Runnable wake;
+  private final CollectionSizes sizes;
+  private final Map<String, CollectionRetention> enforced = new HashMap<>();
+  private long generation;
+  private final AtomicLong rounds = new AtomicLong();
+
+  /** Compiles the filter of a policy. */
+  @FunctionalInterface
+  public interface Filters {
+    /**
+     * Throws a {@link DefraException} of category INVALID if the JSON conditions do not fit the
+     * collection.
+     */
+    DocumentFilter.Test compile(CollectionVersion collection, String filter, Catalog catalog);
+  }
+
+  /** The thread that enforces the policies. */
+  public interface Worker {
+    /** Requests a call of {@link #step}, and returns at once. */
+    void wake();
+
+    /** Throws to end long work when the database closes. */
+    void check();
+  }
+
+  public Retention(
+      StoreDatabase database,
+      KeyValueStore store,
+      Feed feed,
+      InstantSource clock,
+      Filters filters,
+      OrderMaintainer orders,
+      Worker worker) {
+    this.context =
+        new RetentionContext(
+            database,
+            store,
+            feed,
+            clock,
+            filters,
+            orders,
+            new AtomicReference<>(RetentionPeers.NONE),
+            worker::check);
+    this.sizes = new CollectionSizes(context);
+    this.wake = worker::wake;
+  }
+
+  /** Gives retention access to other nodes; {@link RetentionPeers#NONE} ends it. */
+  public void connect(RetentionPeers peers) {
+    context.network().set(peers);
+  }
+
+  /** Returns the service that confirms documents to other nodes. */
+  public Keeper keeper() {
+    return new Keeper(context.database(), context.store(), context.feed());
+  }
+
+  /**
+   * Replaces the policy of a collection; {@code null} removes it. Throws COLLECTION_NOT_FOUND, and
+   * errors of category INVALID.
+   */
+  public void set(String collection, @Nullable RetentionPolicy policy) {
+    ConflictRetry.OWN.execute(
+        () -> {
+          try (Transaction transaction = context.database().begin(false)) {
+            CollectionVersion version = transaction.catalog().requireByName(collection);
+            if (policy != null) {
+              validate(transaction, version, policy);
+            }
+            new RetentionRecords(transaction, version).setPolicy(policy);
+            transaction.afterCommit(
+                () -> context.database().sizeLimits().clear(version.collectionId()));
+            transaction.commit();
+          }
+        });
+    wake.run();
+  }
+
+  private void validate(
+      Transaction transaction, CollectionVersion collection, RetentionPolicy policy) {
+    reject(policy.misfit(collection), collection);
+    context.peers().validate(policy.keepers());
+    if (!policy.filter().isEmpty()) {
+      context.filters().compile(collection, policy.filter(), transaction.catalog());
+    }
+    if (new RetentionRecords(transaction, collection).isKeeper()
+        && !policy.options().contains(RetentionPolicy.Option.ACCEPT_LIMITS)) {
+      reject(
+          Optional.of(
+              "other nodes rely on this node as their keeper, and cannot fetch back what it removes. Choose accept-limits to agree"),
+          collection);
+    }
+  }
+
+  private static void reject(Optional<String> reason, CollectionVersion collection) {
+    if (reason.isPresent()) {
+      throw new DefraException(
+          ErrorCode.UNSUPPORTED, reason.get(), "Collection", collection.name());
+    }
+  }
+
+  /** Returns the policies by the names of their collections. */
+  public Map<String, RetentionPolicy> policies() {
+    Map<String, RetentionPolicy> byName = new TreeMap<>();
+    try (Transaction transaction = context.database().begin(true)) {
+      readPolicies(transaction)
+          .forEach((collection, policy) -> byName.put(collection.name(), policy));
+    }
+    return byName;
+  }
+
+  private static Map<CollectionVersion, RetentionPolicy> readPolicies(Transaction transaction) {
+    Map<CollectionVersion, RetentionPolicy> policies = new LinkedHashMap<>();
+    if (RetentionRecords.hasPolicies(transaction.local())) {
+      for (CollectionVersion collection : transaction.catalog().active()) {
+        RetentionPolicy policy = new RetentionRecords(transaction, collection).policy();
+        if (policy != null) {
+          policies.put(collection, policy);
+        }
+      }
+    }
+    return policies;
+  }
+
+  /** Returns the status of a collection; empty if it has no policy. Waits for the keepers. */
+  public Optional<RetentionStatus> status(String collection) {
+    try (Transaction transaction = context.database().begin(true)) {
+      CollectionVersion version = transaction.catalog().requireByName(collection);
+      return Optional.ofNullable(new RetentionRecords(transaction, version).policy())
+          .map(policy -> new Preview(context, transaction, version, policy).run());
+    }
+  }
+
+  /**
+   * Returns what a policy would remove, and changes nothing. Waits for the keepers, and fails like
+   * {@link #set}.
+   */
+  public RetentionStatus preview(String collection, RetentionPolicy policy) {
+    try (Transaction transaction = context.database().begin(true)) {
+      CollectionVersion version = transaction.catalog().requireByName(collection);
+      validate(transaction, version, policy);
+      return new Preview(context, transaction, version, policy).run();
+    }
+  }
+
+  /** Measures all collections. Reads the whole store. */
+  public StorageReport storage() {
+    try (Transaction transaction = context.database().begin(true);
+        Snapshot snapshot = context.store().snapshot()) {
+      List<CollectionVersion> collections =
+          transaction.catalog().active().stream().filter(each -> !each.isView()).toList();
+      return new StorageReport(
+          context.store().sizeBytes(),
+          Garbage.bytes(transaction.local()),
+          new StorageScan(context, transaction, snapshot).measure(collections));
+    }
+  }
+
+  /**
+   * Removes the documents of a collection from this node, without events, and returns their number.
+   *
+   * @param isForced whether to remove documents that replicators, consumers of the feed or other
+   *     nodes still need
+   */
+  public long truncate(String collection, Principal principal, boolean isForced) {
+    CollectionVersion version;
+    try (Transaction transaction = context.database().begin(true)) {
+      version = transaction.catalog().requireByName(collection);
+    }
+    reject(RetentionPolicy.unsupported(version), version);
+    long removed = new Truncation(context, version).run(principal, isForced);
+    sizes.invalidate();
+    context.database().sizeLimits().clear(version.collectionId());
+    return removed;
+  }
+
+  /** Advances the time by which pauses are measured. */
+  public void round() {
+    rounds.incrementAndGet();
+  }
+
+  /** Does some work, and returns whether more can be done at once. */
+  public boolean step() {
+    Map<CollectionVersion, RetentionPolicy> policies;
+    try (Transaction transaction = context.database().begin(true)) {
+      policies = readPolicies(transaction);
+      retain(policies, transaction.catalog().generation());
+    }
+    Map<CollectionVersion, Long> limits = new LinkedHashMap<>();
+    policies.forEach(
+        (collection, policy) -> {
+          if (policy.maxBytes() > 0) {
+            limits.put(collection, policy.maxBytes());
+          }
+        });
+    long round = rounds.get();
+    sizes.update(limits, round);
+    boolean isMore = false;
+    for (CollectionVersion collection : policies.keySet()) {
+      isMore |=
+          Objects.requireNonNull(enforced.get(collection.collectionId()))
+              .step(collection, sizes, round);
+    }
+    return isMore;
+  }
+
+  /** Begins again where a policy or a type has changed. */
+  private void retain(Map<CollectionVersion, RetentionPolicy> policies, long newGeneration) {
+    Map<String, CollectionRetention> before = new HashMap<>(enforced);
+    enforced.clear();
+    policies.forEach(
+        (collection, policy) -> {
+          CollectionRetention known = before.remove(collection.collectionId());
+          if (known == null || !known.policy.equals(policy) || newGeneration != generation) {
+            known = new CollectionRetention(context, policy, wake);
+            sizes.invalidate();
+          }
+          enforced.put(collection.collectionId(), known);
+        });
+    before.keySet().forEach(context.database().sizeLimits()::clear);
+    generation = newGeneration;
+  }
+}

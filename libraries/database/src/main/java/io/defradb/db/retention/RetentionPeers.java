@@ -1,0 +1,67 @@
+package io.defradb.db.retention;
+
+import io.defradb.db.LocalState.Space;
+import io.defradb.db.Transaction;
+import io.defradb.db.keeper.Confirmation;
+import io.defradb.db.keeper.ConfirmationRequest;
+import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.document.DocId;
+import io.defradb.schema.CollectionVersion;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * What retention needs to know of other nodes. The defaults are those of a database whose
+ * replication is not running. Thread-safe.
+ */
+public interface RetentionPeers {
+  /** Reaches no peer. */
+  RetentionPeers NONE = new RetentionPeers() {};
+
+  /**
+   * The data that a reader of the log still needs.
+   *
+   * @param afterSeq it needs all later entries
+   * @param docIds it also needs these documents
+   * @param reason names the reader, for the operator
+   */
+  record Hold(long afterSeq, Set<String> docIds, String reason) {}
+
+  /**
+   * Throws INVALID_ARGUMENT if the names of keepers are malformed, repeat a node, or name this
+   * node.
+   */
+  default void validate(List<String> keepers) {}
+
+  /**
+   * Returns the responses of a policy's keepers, by their names. Never fails and does not block.
+   */
+  default CompletionStage<Map<String, Confirmation>> confirm(
+      RetentionPolicy policy, ConfirmationRequest request) {
+    return CompletableFuture.completedFuture(
+        Map.of(
+            policy.keepers().get(0),
+            Confirmation.refusal("replication is not running on this node")));
+  }
+
+  /** Returns what the replicators have not delivered of a collection. */
+  default List<Hold> holds(Transaction transaction, CollectionVersion collection) {
+    return transaction.local().list(Space.REPLICATOR, new byte[] {'r'}, 1).isEmpty()
+        ? List.of()
+        : List.of(
+            new Hold(0, Set.of(), "this node has replicators, and replication is not running"));
+  }
+
+  /**
+   * Returns whether this node compares the whole collection with its peers, to fetch what it lacks.
+   */
+  default boolean subscribes(Transaction transaction, CollectionVersion collection) {
+    return false;
+  }
+
+  /** Deletes what replication has stored about documents that are removed. */
+  default void forget(Transaction transaction, CollectionVersion collection, List<DocId> docIds) {}
+}

@@ -1,0 +1,233 @@
+package io.defradb.db.retention;
+
+import io.defradb.acp.Principal;
+import io.defradb.db.CommitReader.Tip;
+import io.defradb.db.EntryCollections;
+import io.defradb.db.Transaction;
+import io.defradb.db.feed.DocumentFilter;
+import io.defradb.db.keeper.ConfirmationRequest;
+import io.defradb.db.keys.StoredFields;
+import io.defradb.db.log.CommitPack;
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.LogKeys;
+import io.defradb.db.marker.MarkerIndex;
+import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.db.removal.Footprint;
+import io.defradb.document.DocId;
+import io.defradb.schema.CollectionVersion;
+import io.defradb.storage.Cursor;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the next part of the log, and selects the candidates of one rule. Not thread-safe. */
+final class Selection {
+  private static final int ENTRIES_MAX = 16_384;
+
+  /** The time in which subscriptions and announcements read an entry. */
+  private static final Duration AGE_MIN = Duration.ofSeconds(1);
+
+  private static final Duration RETURNED_FOR = Duration.ofHours(1);
+
+  /** The commits that a size limit leaves to a document, unless the policy has a number. */
+  private static final int KEPT_COMMITS = 100;
+
+  /** A size limit does not evict a longer history, because it might not fit again. */
+  private static final int EVICTED_HEIGHT_MAX = 10_000;
+
+  /**
+   * The commits up to this height create a document, or are increments that several hubs write
+   * alike.
+   */
+  private static final int FIRST_HEIGHTS = 2;
+
+  final CollectionVersion collection;
+  final RetentionPolicy policy;
+  final Rule rule;
+
+  /** The bytes after which the rule is satisfied. */
+  final long excess;
+
+  final Map<DocId, Candidate> candidates = new LinkedHashMap<>();
+
+  /** Entries without blocks whose documents are gone. */
+  final List<Long> leftovers = new ArrayList<>();
+
+  /** The last entry that was examined. */
+  long end;
+
+  /** The first entry that must be examined again later. */
+  long deferred = Long.MAX_VALUE;
+
+  int examined;
+  boolean isAtEnd = true;
+
+  private final Transaction transaction;
+  private final Instant now;
+  private final DocumentFilter.@Nullable Test filter;
+  private final Map<DocId, Optional<Tip>> tips = new HashMap<>();
+  private int selected;
+  private long bytes;
+
+  Selection(
+      RetentionContext context,
+      Transaction transaction,
+      CollectionVersion collection,
+      RetentionPolicy policy,
+      Rule rule,
+      long excess) {
+    this.transaction = transaction;
+    this.collection = collection;
+    this.policy = policy;
+    this.rule = rule;
+    this.excess = excess;
+    this.now = context.clock().instant();
+    this.filter =
+        policy.filter().isEmpty()
+            ? null
+            : context.filters().compile(collection, policy.filter(), transaction.catalog());
+  }
+
+  /** Examines the entries after a position. */
+  Selection read(long afterSeq) {
+    end = afterSeq;
+    long newest = transaction.log().newestSeq();
+    Instant due = now.minus(age());
+    try (Cursor values = transaction.log().valuesAfter(afterSeq)) {
+      while (isAtEnd && values.next()) {
+        byte[] value = values.value();
+        List<LogEntry> entries = CommitPack.entries(LogKeys.seq(values.key()), value);
+        LogEntry entry = entries.get(entries.size() - 1);
+        // An entry from before the clock was set back must not hold up the later entries.
+        boolean isFuture = entry.time().isAfter(now.plus(AGE_MIN));
+        if ((entry.time().isAfter(due) && !isFuture)
+            || (entry.kind() == LogEntry.Kind.GAP && entry.seq() == newest)) {
+          break;
+        }
+        if (isFuture && age().compareTo(AGE_MIN) > 0) {
+          defer(entry.seq());
+        } else {
+          examine(entry, value, Footprint.of(entries, value.length, null).total());
+        }
+        end = entry.seq();
+        isAtEnd =
+            ++examined < ENTRIES_MAX
+                && selected + leftovers.size() < ConfirmationRequest.CLAIMS_MAX
+                && bytes < excess;
+      }
+    }
+    return this;
+  }
+
+  private Duration age() {
+    Duration age =
+        rule == Rule.AGE ? policy.evictAfter() : rule == Rule.HISTORY ? policy.keepFor() : null;
+    return age == null || age.compareTo(AGE_MIN) < 0 ? AGE_MIN : age;
+  }
+
+  /** Leaves an entry and all later entries to the next selection. */
+  void endBefore(long seq) {
+    end = Math.min(end, seq - 1);
+    isAtEnd = false;
+  }
+
+  void defer(long seq) {
+    deferred = Math.min(deferred, seq);
+  }
+
+  private void examine(LogEntry entry, byte[] value, long size) {
+    DocId docId = entry.docId();
+    if (entry.kind() == LogEntry.Kind.GAP) {
+      leftovers.add(entry.seq());
+    }
+    if (docId == null
+        || entry.kind() == LogEntry.Kind.ERASURE
+        || !EntryCollections.of(transaction.catalog(), transaction.commits(), entry)
+            .equals(Optional.of(collection.collectionId()))) {
+      return;
+    }
+    Tip tip =
+        tips.computeIfAbsent(docId, any -> transaction.commits().tip(collection, docId))
+            .orElse(null);
+    if (tip == null) {
+      if (CommitPack.decode(value).size() == 0) {
+        leftovers.add(entry.seq());
+      }
+    } else if (!entry.kind().isDocumentCommit()) {
+      defer(entry.seq());
+    } else if (entry.seq() == tip.seq() && rule != Rule.HISTORY) {
+      examineDocument(entry, docId, tip, size);
+    } else if (cuts() && isRemovable(entry)) {
+      int kept =
+          rule == Rule.HISTORY || policy.keepCommits() > 0 ? policy.keepCommits() : KEPT_COMMITS;
+      if (entry.seq() == tip.seq() || entry.height() > tip.height() - kept) {
+        defer(entry.seq());
+      } else {
+        add(entry, docId, tip, true, size);
+      }
+    }
+  }
+
+  /** An unconfirmed cut would keep a document from ever reaching its keeper. */
+  private boolean cuts() {
+    return rule == Rule.HISTORY
+        || rule == Rule.SIZE
+        || (rule == Rule.DROP && policy.keepers().isEmpty());
+  }
+
+  private boolean isRemovable(LogEntry entry) {
+    return entry.height() > FIRST_HEIGHTS
+        && entry.op() != LogEntry.Op.DELETE
+        && entry.fields().stream()
+            .noneMatch(
+                name -> collection.field(name).map(StoredFields::isFloatCounter).orElse(true));
+  }
+
+  private void examineDocument(LogEntry entry, DocId docId, Tip tip, long size) {
+    boolean hasJustReturned =
+        rule == Rule.AGE
+            && entry.kind() == LogEntry.Kind.RETURN
+            && entry.time().plus(RETURNED_FOR).isAfter(now);
+    if (hasJustReturned
+        || candidates.containsKey(docId)
+        || (cuts() && tip.height() > EVICTED_HEIGHT_MAX)) {
+      defer(entry.seq());
+    } else if (matches(docId)) {
+      add(entry, docId, tip, false, size * Math.min(Math.max(1, tip.height() - 1), KEPT_COMMITS));
+    }
+  }
+
+  private boolean matches(DocId docId) {
+    DocumentFilter.Test test = filter;
+    return test == null
+        || transaction
+            .documents(Principal.NODE)
+            .get(collection, docId, true)
+            .filter(
+                document -> test.predicate().test(name -> document.value(collection.indexOf(name))))
+            .isPresent();
+  }
+
+  private void add(LogEntry entry, DocId docId, Tip tip, boolean isCut, long size) {
+    if (isCut
+        && entry.seq()
+            <= transaction
+                .markers()
+                .of(collection.collectionId(), docId)
+                .number(MarkerIndex.PROMISE)) {
+      return;
+    }
+    Candidate candidate =
+        candidates.computeIfAbsent(docId, any -> new Candidate(docId, tip, isCut));
+    candidate.seqs.add(entry.seq());
+    candidate.bytes += size;
+    bytes += size;
+    selected++;
+  }
+}

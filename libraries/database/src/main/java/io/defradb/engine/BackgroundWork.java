@@ -1,0 +1,83 @@
+package io.defradb.engine;
+
+import io.defradb.db.feed.Feed;
+import io.defradb.db.order.OrderLimits;
+import io.defradb.db.order.OrderMaintainer;
+import io.defradb.db.reclaim.Reclaimer;
+import io.defradb.db.retention.Retention;
+import io.defradb.db.txn.StoreDatabase;
+import io.defradb.storage.KeyValueStore;
+import java.time.Duration;
+import java.time.InstantSource;
+
+/**
+ * Runs the long work of a database on three threads: sorting indexes, enforcing retention and
+ * freeing disk space.
+ */
+final class BackgroundWork implements Retention.Worker, AutoCloseable {
+  private static final Duration SECOND = Duration.ofSeconds(1);
+
+  final Retention retention;
+  final Reclaimer reclaimer;
+  private final KeyValueStore store;
+  private final OrderMaintainer orders;
+  private final BackgroundWorker sorting = new BackgroundWorker("index-order", "Sorting indexes");
+  private final BackgroundWorker retaining = new BackgroundWorker("retention", "Retention");
+  private final BackgroundWorker reclaiming = new BackgroundWorker("reclaim", "Freeing disk space");
+
+  BackgroundWork(
+      StoreDatabase database,
+      KeyValueStore store,
+      Feed feed,
+      InstantSource clock,
+      Retention.Filters filters) {
+    this.store = store;
+    this.orders = new OrderMaintainer(database, store, OrderLimits.DEFAULT, sorting::requireOpen);
+    this.reclaimer = new Reclaimer(database, store, feed, orders, reclaiming::requireOpen);
+    this.retention = new Retention(database, store, feed, clock, filters, orders, this);
+  }
+
+  void schedule(StoreMaintenance timer) {
+    timer.every(
+        SECOND,
+        () -> {
+          sorting.request(this::sort);
+          reclaiming.request(reclaimer::run);
+        });
+    timer.every(
+        SECOND.dividedBy(Retention.ROUNDS_PER_SECOND),
+        () -> {
+          retention.round();
+          wake();
+        });
+  }
+
+  private void sort() {
+    if (store.failure().isEmpty()) {
+      orders.update();
+    }
+  }
+
+  @Override
+  public void wake() {
+    retaining.request(
+        () -> {
+          while (retention.step()) {
+            check();
+          }
+        });
+  }
+
+  @Override
+  public void check() {
+    retaining.requireOpen();
+  }
+
+  @Override
+  public void close() {
+    store.cancelCompactions();
+    sorting.close();
+    retaining.close();
+    reclaiming.close();
+  }
+}

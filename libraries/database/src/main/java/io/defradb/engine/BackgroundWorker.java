@@ -1,0 +1,77 @@
+package io.defradb.engine;
+
+import io.defradb.logging.Loggers;
+import java.time.Duration;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+
+/**
+ * Runs work that can take minutes on a thread of its own. The thread starts with the first request.
+ * Thread-safe.
+ */
+final class BackgroundWorker implements AutoCloseable {
+  private static final Logger LOG = Loggers.get("db");
+  private static final long END_SECONDS = 10;
+  private static final Duration BACKOFF = Duration.ofSeconds(30);
+
+  private final ExecutorService thread;
+  private final String activity;
+  private long resumeNanos = System.nanoTime();
+
+  /** {@code activity} begins the log messages. */
+  BackgroundWorker(String threadName, String activity) {
+    this.activity = activity;
+    this.thread =
+        new ThreadPoolExecutor(
+            1,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(1),
+            new DaemonThreads(threadName),
+            new ThreadPoolExecutor.DiscardPolicy());
+  }
+
+  /** Requests a run, unless one is waiting or one has failed recently. Returns at once. */
+  void request(Runnable work) {
+    thread.execute(() -> run(work));
+  }
+
+  private void run(Runnable work) {
+    if (System.nanoTime() - resumeNanos < 0 || thread.isShutdown()) {
+      return;
+    }
+    try {
+      work.run();
+    } catch (CancellationException closed) {
+      LOG.debug("{} continues at the next start", activity);
+    } catch (RuntimeException failure) {
+      resumeNanos = System.nanoTime() + BACKOFF.toNanos();
+      LOG.atWarn().addKeyValue("Error", failure.toString()).log(activity + " failed");
+    }
+  }
+
+  /** Throws once the worker is closed. Long work calls it often. */
+  void requireOpen() {
+    if (thread.isShutdown()) {
+      throw new CancellationException();
+    }
+  }
+
+  /** Cancels the running work, and waits for its end. */
+  @Override
+  public void close() {
+    thread.shutdown();
+    try {
+      if (!thread.awaitTermination(END_SECONDS, TimeUnit.SECONDS)) {
+        LOG.warn("{} does not stop", activity);
+      }
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

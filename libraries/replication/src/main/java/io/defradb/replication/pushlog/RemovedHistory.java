@@ -1,0 +1,42 @@
+package io.defradb.replication.pushlog;
+
+import io.defradb.document.DocId;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Cid;
+import io.defradb.schema.CollectionVersion;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Obtains from keepers what a commit needs of an evicted or cut document. Its methods read the
+ * store. Thread-safe.
+ */
+public interface RemovedHistory {
+  /** Knows no keeper, so such commits fail. */
+  RemovedHistory NONE = new RemovedHistory() {};
+
+  /**
+   * Completes when a commit of an evicted document is known to be old, or when the document has
+   * returned.
+   */
+  default CompletionStage<Void> prepare(
+      CollectionVersion collection, DocId docId, Cid commit, PeerId from) {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /** Records that an ancestor of a returning document's heads is merged first. */
+  default void noteAncestor(CollectionVersion collection, DocId docId, Cid commit) {}
+
+  /**
+   * Finds out which blocks this node has applied before it cut them, and returns whether it has
+   * learned anything.
+   *
+   * @param doubtful received blocks within the horizon of the cut
+   * @param unavailable linked blocks that no peer has sent
+   */
+  default CompletionStage<Boolean> decide(
+      CollectionVersion collection, DocId docId, Set<Cid> doubtful, Set<Cid> unavailable) {
+    return CompletableFuture.completedFuture(false);
+  }
+}
