@@ -4,10 +4,13 @@ import io.defradb.crdt.Delta;
 import io.defradb.crypto.KeyType;
 import io.defradb.crypto.PrivateKey;
 import io.defradb.dag.BlockCodec;
+import io.defradb.db.feed.Feed;
 import io.defradb.db.merge.DeferredChanges;
 import io.defradb.db.merge.MergeQueue;
 import io.defradb.db.merge.PendingCommit;
 import io.defradb.db.merge.Replica;
+import io.defradb.db.reclaim.Reclaimer;
+import io.defradb.db.retention.Retention;
 import io.defradb.db.write.WriteRandom;
 import io.defradb.document.DocId;
 import io.defradb.fleet.Fleet;
@@ -89,6 +92,8 @@ final class SimulatedNode {
   private @Nullable ByteArrayOutputStream sent;
   private @Nullable RunningServices running;
   private Sharing sharing = Sharing.ALL;
+  private boolean isForgetting;
+  private @Nullable SimulatedRetention background;
   private @Nullable FleetKeys fleetKeys;
   private @Nullable String joinToken;
   private CompletableFuture<Void> joined = new CompletableFuture<>();
@@ -204,6 +209,10 @@ final class SimulatedNode {
     if (isPlain || !hasHeadExchange) {
       host.removeHandler(HeadExchange.PROTOCOL);
     }
+    if (isForgetting) {
+      background = new SimulatedRetention(process, replica, clock, random);
+      services.links().serve(retention());
+    }
     if (fleet != null) {
       fleet.attach(services.links(), new Rollout(replica.database()));
       if (joinToken != null) {
@@ -227,6 +236,23 @@ final class SimulatedNode {
           task.run();
           maintain(process, task);
         });
+  }
+
+  /** Runs retention and serves as a keeper, from the next start on. */
+  void useRetention() {
+    isForgetting = true;
+  }
+
+  Retention retention() {
+    return Objects.requireNonNull(background).retention;
+  }
+
+  Reclaimer reclaimer() {
+    return Objects.requireNonNull(background).reclaimer;
+  }
+
+  Feed feed() {
+    return Objects.requireNonNull(background).feed;
   }
 
   /** Sets what the node shares outside a fleet, from the next start on. */

@@ -130,6 +130,10 @@ public final class Replica {
     }
   }
 
+  public StoreDatabase storeDatabase() {
+    return database;
+  }
+
   public Database database() {
     return database;
   }

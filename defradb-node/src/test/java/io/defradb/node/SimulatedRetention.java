@@ -1,0 +1,81 @@
+package io.defradb.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.defradb.db.feed.Feed;
+import io.defradb.db.feed.FeedState;
+import io.defradb.db.merge.Replica;
+import io.defradb.db.order.OrderLimits;
+import io.defradb.db.order.OrderMaintainer;
+import io.defradb.db.reclaim.Reclaimer;
+import io.defradb.db.retention.Retention;
+import io.defradb.db.txn.StoreDatabase;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.graphql.execution.JsonFilters;
+import io.defradb.storage.KeyValueStore.Durability;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Random;
+
+/** Runs the background work of a {@link SimulatedNode} on its simulated clock. */
+final class SimulatedRetention implements Retention.Worker {
+  final Feed feed;
+  final Retention retention;
+  final Reclaimer reclaimer;
+  private final SimulatedProcess process;
+  private long rounds;
+
+  SimulatedRetention(
+      SimulatedProcess process, Replica replica, InstantSource clock, Random random) {
+    this.process = process;
+    StoreDatabase database = replica.storeDatabase();
+    var orders = new OrderMaintainer(database, replica.store(), OrderLimits.DEFAULT, this::check);
+    feed =
+        new Feed(
+            database,
+            FeedState.open(replica.store(), Durability.SYNC, "", random),
+            replica.events(),
+            clock);
+    retention =
+        new Retention(database, replica.store(), feed, clock, JsonFilters::parse, orders, this);
+    reclaimer = new Reclaimer(database, replica.store(), feed, orders, this::check);
+    scheduleRound();
+  }
+
+  private void scheduleRound() {
+    process.schedule(
+        Duration.ofSeconds(1).dividedBy(Retention.ROUNDS_PER_SECOND),
+        () -> {
+          scheduleRound();
+          retention.round();
+          wake();
+          if (++rounds % Retention.ROUNDS_PER_SECOND == 0) {
+            reclaim();
+          }
+        });
+  }
+
+  private void reclaim() {
+    try {
+      reclaimer.run();
+    } catch (DefraException failure) {
+      assertThat(failure.code()).isEqualTo(ErrorCode.STORAGE_FULL);
+    }
+  }
+
+  @Override
+  public void wake() {
+    process
+        .workers()
+        .execute(
+            () -> {
+              if (retention.step()) {
+                wake();
+              }
+            });
+  }
+
+  @Override
+  public void check() {}
+}
