@@ -11,6 +11,7 @@ import io.defradb.connect.source.offset.SourcePartition;
 import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -29,6 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 final class HubFailover implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HubFailover.class);
+  private static final Duration RELEASE_INTERVAL = Duration.ofMinutes(1);
 
   /** A hub, and the offsets in its feed as far as they can be translated. */
   record Choice(DefraClient client, Map<SourcePartition, SourceOffset> offsets) {}
@@ -38,6 +40,7 @@ final class HubFailover implements AutoCloseable {
   private final Map<Map<String, ?>, Map<String, ?>> sent = new HashMap<>();
   private @Nullable Hub current;
   private String feedId = "";
+  private long releaseAt = System.nanoTime();
 
   HubFailover(
       SourceSettings settings, List<Integer> shards, List<SourcePartition> sourcePartitions) {
@@ -134,6 +137,7 @@ final class HubFailover implements AutoCloseable {
 
   private Choice chosen(Hub hub, String feed, Map<SourcePartition, SourceOffset> offsets) {
     current = hub;
+    releaseAt = System.nanoTime();
     feedId = feed;
     return new Choice(hub.client(), offsets);
   }
@@ -163,6 +167,10 @@ final class HubFailover implements AutoCloseable {
    * Removes the task's lease from hubs that it has left, where it would look like a stuck reader.
    */
   void releaseOthers(String consumer) throws InterruptedException {
+    if (System.nanoTime() - releaseAt < 0) {
+      return;
+    }
+    releaseAt = System.nanoTime() + RELEASE_INTERVAL.toNanos();
     for (Hub hub : hubs.responding()) {
       if (!hub.equals(current)) {
         hub.probes().releaseChanges(consumer);

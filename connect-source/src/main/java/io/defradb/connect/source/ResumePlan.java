@@ -26,13 +26,19 @@ final class ResumePlan {
    *
    * @param newest its largest sequence number
    * @param oldestImage entries before this number have lost their images and contain only commits
+   * @param isPartial whether the node has evicted entries
    */
-  record Feed(String id, long newest, long oldestImage) {
+  record Feed(String id, long newest, long oldestImage, boolean isPartial) {
+    Feed(String id, long newest, long oldestImage) {
+      this(id, newest, oldestImage, false);
+    }
+
     static Feed parse(JsonNode info) {
       return new Feed(
           info.path("feedId").asText(),
           info.path("newestSeq").asLong(),
-          info.path("oldestImageSeq").asLong());
+          info.path("oldestImageSeq").asLong(),
+          info.path("oldestSeq").asLong() > 1);
     }
   }
 
@@ -89,7 +95,8 @@ final class ResumePlan {
       return SourceOffset.INCOMPLETE;
     }
     if (start.completeAfter() != SourceOffset.INCOMPLETE) {
-      return start.completeAfter();
+      boolean skipsEvicted = start instanceof SourceOffset.Streaming at && at.seq() == 0;
+      return Math.max(start.completeAfter(), skipsEvicted ? feed.oldestImage() - 1 : 0);
     }
     if (start instanceof SourceOffset.Streaming at) {
       // The end of a partly sent transaction is unknown, and position 0 skips expired entries.

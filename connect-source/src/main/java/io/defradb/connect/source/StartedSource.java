@@ -362,6 +362,7 @@ final class StartedSource implements AutoCloseable {
     Map<SourcePartition, SourceOffset> translated =
         failover == null ? all : chooseHub(failover, latest);
     feed = ResumePlan.Feed.parse(client.changesInfo());
+    mapper.setFeedPartial(feed.isPartial());
     if (failover != null && failover.isFeedReplaced()) {
       throw new DefraException(ErrorCode.UNAVAILABLE, "the hub has restarted while it was chosen");
     }
@@ -455,9 +456,10 @@ final class StartedSource implements AutoCloseable {
   }
 
   private void addSnapshot(SourcePartition sourcePartition, SourceOffset.Snapshotting from) {
+    EventMapper own = mappers.get();
+    own.setFeedPartial(feed.isPartial());
     snapshots.add(
-        new PartitionSnapshot(
-            client, mappers.get(), rows, settings.filter(), sourcePartition, from));
+        new PartitionSnapshot(client, own, rows, settings.filter(), sourcePartition, from));
     if (!from.parts().isEmpty()) {
       LOG.info("Resuming the snapshot of {}", sourcePartition);
     }

@@ -27,6 +27,8 @@ final class FakeNode implements AutoCloseable {
   /** The newest position of the feed. */
   volatile LongSupplier newestSeq = () -> 9;
 
+  volatile long oldestSeq = 1;
+
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final HttpServer server;
 
@@ -35,7 +37,15 @@ final class FakeNode implements AutoCloseable {
     server.setExecutor(threads);
     on(
         "changes/info",
-        call -> send(call, 200, "{\"feedId\":\"f\",\"newestSeq\":" + newestSeq.getAsLong() + "}"));
+        call ->
+            send(
+                call,
+                200,
+                "{\"feedId\":\"f\",\"newestSeq\":"
+                    + newestSeq.getAsLong()
+                    + ",\"oldestSeq\":"
+                    + oldestSeq
+                    + "}"));
     on(
         "changes/consumers",
         call -> {

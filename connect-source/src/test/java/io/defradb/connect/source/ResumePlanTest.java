@@ -153,4 +153,16 @@ class ResumePlanTest {
     assertThat(plan(Map.of(), "output.format", "commit").streamed())
         .containsEntry(NEW, streaming("feed", 0));
   }
+
+  @Test
+  void givenPositionZeroInAFeedWithEvictedEntries_whenPlanned_thenTheyDoNotCountAsSent() {
+    Map<SourcePartition, SourceOffset> stored =
+        Map.of(OLD, streaming("feed", 0).withCompleteAfter(0));
+    assertThat(
+            plan(new ResumePlan.Feed("feed", 9, 6, true), false, stored)
+                .streamed()
+                .get(OLD)
+                .completeAfter())
+        .isEqualTo(5);
+  }
 }

@@ -26,6 +26,7 @@ import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.TransactionContext;
 import org.junit.jupiter.api.AfterEach;
@@ -613,5 +614,100 @@ class StreamingTaskTest {
         + collection
         + "\",\"height\":1,\"heads\":[],\"time\":\"2026-01-02T03:04:05Z\","
         + "\"origin\":{\"kind\":\"local\"},\"before\":null,\"after\":{\"n\":1}}";
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"envelope", "document", "commit"})
+  void givenSettingsThatOmitDeletes_whenADocumentIsErased_thenItsRecordsAreSentAnyway(
+      String format) {
+    node.newestSeq = () -> 10;
+    String excluded = "bae-1f0d7a52-3c4e-5b6a-9d8e-0123456789ab";
+    log = once(erasure(10).replace("d10", excluded));
+    goOnAt(new SourceOffset.Streaming("f", 9, 0, SnapshotParts.startedAt(10)), A, B);
+    List<SourceRecord> records =
+        read(
+            Map.of(
+                "output.format",
+                format,
+                "tombstones.on.delete",
+                "false",
+                "skipped.operations",
+                "d",
+                "document.exclude.list",
+                excluded,
+                "include.conflicts",
+                "true"),
+            all -> true);
+
+    assertThat(records)
+        .hasSize(format.equals("document") ? 2 : 3)
+        .allMatch(
+            record ->
+                docId(record).equals(excluded)
+                    && record.headers().lastWithName("defradb.erased") != null);
+    assertThat(records.get(0))
+        .extracting(SourceRecord::topic, SourceRecord::value)
+        .containsExactly("p.conflict", null);
+    SourceRecord tombstone = records.remove(records.size() - 1);
+    assertThat(tombstone.value()).isNull();
+    assertThat(tombstone.sourceOffset().get("seq")).isEqualTo(10L);
+    assertThat(records).allMatch(record -> record.sourceOffset().get("seq").equals(9L));
+    for (SourceRecord delete : records.subList(1, records.size())) {
+      ((Struct) delete.value()).validate();
+      assertThat(((Struct) delete.value()).get("op")).isEqualTo("d");
+    }
+  }
+
+  @Test
+  void givenAnErasureOnAnEvictingNode_whenASnapshotIsRepeated_thenItIsSentWithBothMarks() {
+    node.oldestSeq = 9;
+    node.on(
+        "changes/snapshot",
+        call ->
+            FakeNode.send(
+                call, 200, "{\"feedId\":\"f\",\"seq\":9}\n" + erasure(8) + "\n{\"end\":true}\n"));
+    goOnAt(at(7), A, B);
+    assertThat(read(Map.of("snapshot.mode", "always", "skipped.operations", "d"), all -> true))
+        .hasSize(2)
+        .allSatisfy(
+            record ->
+                assertThat(record.headers())
+                    .extracting(Header::key)
+                    .contains("defradb.erased", "defradb.partial"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void givenAPartlySentTransaction_whenASentEntryIsErased_thenExactlyTheRestFollows(int erased) {
+    List<String> entries = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      entries.add(entry("document", "A", 10 + i, 10, i, 5));
+    }
+    log = once(entries.toArray(String[]::new));
+    goOnAt(at(9), A, B);
+    stored.put(A.toPartition(), read(Map.of(), all -> true).get(1).sourceOffset());
+
+    entries.remove(erased);
+    log = once(entries.toArray(String[]::new));
+    assertThat(read(Map.of(), all -> true))
+        .extracting(StreamingTaskTest::docId)
+        .containsExactly("d12", "d13");
+  }
+
+  @Test
+  void givenThatTheLastSentEntryWasEvicted_whenRestarted_thenTheStreamResumes() {
+    goOnAt(seen(Instant.EPOCH), A, B);
+    isGone = true;
+    log = once(entry("document", "A", 10, 10, 0, 1));
+    assertThat(read(Map.of(), all -> true))
+        .extracting(StreamingTaskTest::docId)
+        .containsExactly("d10");
+  }
+
+  private static String erasure(long seq) {
+    return entry("document", "A", seq, seq, 0, 1)
+        .replace("\"create\"", "\"delete\",\"erased\":true")
+        .replace("\"height\":1", "\"height\":0")
+        .replace("{\"n\":1}", "null");
   }
 }

@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param block the commit's bytes, if requested
  * @param signature bytes of the block that signs it, if requested
  * @param fieldBlocks the blocks that it links, if requested
+ * @param isErased whether this delete erases the document and its history. It has no images, and
+ *     its CID names no block
  */
 public record Change<I>(
     Kind kind,
@@ -54,7 +56,62 @@ public record Change<I>(
     @Nullable I after,
     @Nullable Bytes block,
     @Nullable Bytes signature,
-    List<FieldBlock> fieldBlocks) {
+    List<FieldBlock> fieldBlocks,
+    boolean isErased) {
+
+  /** Creates an entry that is not an erasure. */
+  public Change(
+      Kind kind,
+      long seq,
+      Place place,
+      Op op,
+      String cid,
+      String docId,
+      String collection,
+      String schemaVersionId,
+      List<String> fields,
+      long height,
+      List<String> heads,
+      @Nullable Instant time,
+      @Nullable String origin,
+      @Nullable String peer,
+      @Nullable String sink,
+      @Nullable String signer,
+      boolean isDeleted,
+      @Nullable String winner,
+      List<FieldConflict> conflicts,
+      @Nullable I before,
+      @Nullable I after,
+      @Nullable Bytes block,
+      @Nullable Bytes signature,
+      List<FieldBlock> fieldBlocks) {
+    this(
+        kind,
+        seq,
+        place,
+        op,
+        cid,
+        docId,
+        collection,
+        schemaVersionId,
+        fields,
+        height,
+        heads,
+        time,
+        origin,
+        peer,
+        sink,
+        signer,
+        isDeleted,
+        winner,
+        conflicts,
+        before,
+        after,
+        block,
+        signature,
+        fieldBlocks,
+        false);
+  }
 
   /** The subject of an entry. */
   public enum Kind {

@@ -41,6 +41,7 @@ public final class ChangeParser<I> {
   private @Nullable String sink;
   private @Nullable String signer;
   private boolean isDeleted;
+  private boolean isErased;
   private @Nullable String winner;
   private List<FieldConflict> conflicts = List.of();
   private @Nullable I before;
@@ -125,7 +126,8 @@ public final class ChangeParser<I> {
         after,
         block,
         signature,
-        fieldBlocks);
+        fieldBlocks,
+        isErased);
   }
 
   private void member(String name, JsonParser json) throws IOException {
@@ -145,6 +147,7 @@ public final class ChangeParser<I> {
       case "origin" -> origin(json);
       case "signer" -> signer = json.getText();
       case "deleted" -> isDeleted = json.getBooleanValue();
+      case "erased" -> isErased = json.getBooleanValue();
       case "winner" -> winner = json.getText();
       case "conflicts" -> conflicts = conflicts(json);
       case "before" -> before = images.read(schemaVersionId, json);
@@ -173,6 +176,7 @@ public final class ChangeParser<I> {
     sink = null;
     signer = null;
     isDeleted = false;
+    isErased = false;
     winner = null;
     conflicts = List.of();
     before = null;

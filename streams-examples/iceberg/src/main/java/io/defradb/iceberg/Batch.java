@@ -23,6 +23,7 @@ final class Batch {
   private final Set<String> pastFeeds;
   private final Map<String, Change> changes = new LinkedHashMap<>();
   private final Map<String, JsonNode> schemas = new HashMap<>();
+  private final Set<String> erasures = new HashSet<>();
   private String feed;
   private long feedMillis;
 
@@ -37,6 +38,10 @@ final class Batch {
   /** Adds the record at {@code offset}. {@code change} is null for a tombstone. */
   void add(int partition, long offset, @Nullable Change change) {
     offsets.put(partition, offset + 1);
+    if (change != null && change.isErasure()) {
+      erasures.add(change.docId());
+      return;
+    }
     if (change == null || (!change.isOfHub() && pastFeeds.contains(change.feed()))) {
       return;
     }
@@ -73,6 +78,20 @@ final class Batch {
   /** Returns the last change of each document. */
   Collection<Change> changes() {
     return changes.values();
+  }
+
+  /** Returns the DocIDs of the documents to erase, whatever their feeds. */
+  Set<String> erasures() {
+    return erasures;
+  }
+
+  /** Returns the number of changes and erasures. */
+  int size() {
+    return changes.size() + erasures.size();
+  }
+
+  void discard(String docId) {
+    changes.remove(docId);
   }
 
   /** Returns the schema of the documents in each version of the collection that occurs. */

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * A DefraDB change event that was parsed from a Kafka record, to be applied to an Iceberg table.
  *
  * @param feed the feed that {@code seq} belongs to; changes if the node starts with a new store
- * @param isOfHub whether other feeds of the topic stay valid, as those of hubs and groups do
+ * @param isOfHub whether other feeds of the topic stay valid, as those of hubs, groups and evicting
+ *     nodes do
  * @param millis time at which the connector wrote it
  * @param version of the collection, which determines {@code schema}
  * @param schema of {@code document}, a struct as Connect's JsonConverter writes it
@@ -26,12 +27,17 @@ record Change(
     String cid,
     String version,
     JsonNode schema,
-    @Nullable JsonNode document) {
+    @Nullable JsonNode document,
+    boolean isErasure) {
 
-  /** Parses a record. Returns null for a tombstone, which follows its delete event. */
+  /** Parses a record. Returns null for an ordinary tombstone, which follows its delete event. */
   static @Nullable Change of(ConsumerRecord<byte[], byte[]> record, ObjectMapper json) {
-    if (record.value() == null) {
-      return null;
+    boolean isErasure = record.headers().lastHeader("defradb.erased") != null;
+    if (record.value() == null) { // compaction may have removed the delete event of an erasure
+      String docId = isErasure ? keyDocId(record, json) : "";
+      return docId.isEmpty()
+          ? null
+          : new Change(docId, "", false, 0, 0, "", "", json.missingNode(), null, true);
     }
     JsonNode message;
     try {
@@ -49,23 +55,35 @@ record Change(
     return new Change(
         source.path("docID").asText(),
         source.path("feedId").asText(),
-        record.headers().lastHeader("defradb.group") != null,
+        record.headers().lastHeader("defradb.group") != null
+            || record.headers().lastHeader("defradb.partial") != null,
         source.path("seq").asLong(),
         event.path("ts_ms").asLong(),
         source.path("cid").asText(),
         source.path("schemaVersion").asText(),
         schema,
-        after.isObject() ? after : null);
+        after.isObject() ? after : null,
+        isErasure);
   }
 
   /** Returns the same change with an equal schema, which many changes can share in memory. */
   Change withSchema(JsonNode equal) {
-    return new Change(docId, feed, isOfHub, seq, millis, cid, version, equal, document);
+    return new Change(docId, feed, isOfHub, seq, millis, cid, version, equal, document, isErasure);
   }
 
   /** Returns a value of the document; missing if the document is deleted. */
   JsonNode field(String name) {
     return document == null ? MissingNode.getInstance() : document.path(name);
+  }
+
+  /** Returns the DocID in the key of a tombstone; empty if the key is another field. */
+  private static String keyDocId(ConsumerRecord<byte[], byte[]> record, ObjectMapper json) {
+    try {
+      JsonNode key = record.key() == null ? json.missingNode() : json.readTree(record.key());
+      return (key.has("payload") ? key.path("payload") : key).path("docID").asText();
+    } catch (IOException notJson) {
+      return "";
+    }
   }
 
   private static JsonNode after(JsonNode schema) {

@@ -94,7 +94,7 @@ final class TableWriter implements AutoCloseable {
     place(partitions, start);
     while (isWanted.getAsBoolean()
         && System.nanoTime() < end
-        && batch.changes().size() < documentsMax
+        && batch.size() < documentsMax
         && (ends.isEmpty() || !hasReached(ends))) {
       for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
         batch.add(record.partition(), record.offset(), Change.of(record, json));
@@ -132,7 +132,7 @@ final class TableWriter implements AutoCloseable {
   }
 
   private void commit(Batch batch) throws IOException {
-    if (batch.changes().isEmpty()) {
+    if (batch.size() == 0) {
       return;
     }
     try {
@@ -141,7 +141,7 @@ final class TableWriter implements AutoCloseable {
       throw new TableException("Another writer has changed the table meanwhile", e);
     }
     reached = batch.end();
-    LOG.info("{}: {} documents, up to {}", topic, batch.changes().size(), batch.end().offsets());
+    LOG.info("{}: {} documents, up to {}", topic, batch.size(), batch.end().offsets());
   }
 
   private List<TopicPartition> partitions() {

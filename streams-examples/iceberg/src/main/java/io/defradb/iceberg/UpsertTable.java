@@ -3,6 +3,7 @@ package io.defradb.iceberg;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -28,6 +29,7 @@ import org.apache.iceberg.data.Record;
 import org.apache.iceberg.data.parquet.GenericParquetWriter;
 import org.apache.iceberg.deletes.EqualityDeleteWriter;
 import org.apache.iceberg.encryption.EncryptedOutputFile;
+import org.apache.iceberg.exceptions.ValidationException;
 import org.apache.iceberg.io.CloseableIterable;
 import org.apache.iceberg.io.DataWriter;
 import org.apache.iceberg.io.OutputFileFactory;
@@ -38,7 +40,7 @@ import org.apache.iceberg.util.PropertyUtil;
  * An Iceberg table that mirrors the documents of a DefraDB collection, and applies batches of
  * changes as upserts and deletes. Each batch creates one snapshot with a delete by DocID for every
  * changed document, which affects the rows of older snapshots, the rows of the documents that still
- * exist, and the position. Writing reads no data of the table. Not thread-safe.
+ * exist, and the position. Only erasures read data of the table. Not thread-safe.
  */
 final class UpsertTable {
   /** The age at which the snapshots of a new table expire. Each one enlarges all later metadata. */
@@ -86,7 +88,7 @@ final class UpsertTable {
         OutputFileFactory.builderFor(table, 0, 0).format(FileFormat.PARQUET).build();
     RowDelta delta = table.newRowDelta();
     boolean isFirst = table.currentSnapshot() == null;
-    if (!isFirst) {
+    if (!isFirst && !batch.changes().isEmpty()) {
       Stream<String> docIds = batch.changes().stream().map(Change::docId);
       delta.addDeletes(deletes(files.newOutputFile(), Columns.DOC_ID, docIds));
     }
@@ -109,7 +111,17 @@ final class UpsertTable {
    * @throws org.apache.iceberg.exceptions.ValidationException if another writer was first
    */
   void commit(Batch batch) throws IOException {
-    stage(batch).commit();
+    var folder = new TableFolder(table);
+    try (FileChannel lock = folder.lockFile()) {
+      lock.lock(); // an erasure deletes the files that another writer has staged
+      if (!batch.erasures().isEmpty()) { // first, because the commit moves the position past them
+        ValidationException.check(position().equals(batch.start()), "the position has changed");
+        folder.addErased(batch.erasures());
+        new TableErasure(table, folder, batch).run();
+      }
+      folder.forEachErased(batch::discard);
+      stage(batch).commit();
+    }
     if (commits++ % COMMITS_PER_EXPIRY == 0) {
       deleteOldMetadataFiles();
       expireSnapshots();

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * event's own data come first, in columns that begin with two underscores, then the document's
  * fields. The row of a delete contains the deleted document.
  */
-record Change(ObjectNode row, Columns columns) {
+record Change(ObjectNode row, Columns columns, boolean isErasure) {
   static final String DOC_ID = "_docID";
 
   /** The prefix of schema names that belong to the connector instead of a collection. */
@@ -25,12 +25,17 @@ record Change(ObjectNode row, Columns columns) {
   static final Map<String, String> EVENT_COLUMNS = eventColumns();
 
   /**
-   * Parses a record. Returns null for a tombstone, which follows its delete event, and for a
-   * connector's record about something else, such as a notification.
+   * Parses a record. Returns null for an ordinary tombstone, which follows its delete event, and
+   * for a connector's record about something else, such as a notification.
    */
   static @Nullable Change of(ConsumerRecord<byte[], byte[]> record, ObjectMapper json) {
-    if (record.value() == null) {
-      return null;
+    boolean isErasure = record.headers().lastHeader("defradb.erased") != null;
+    if (record.value() == null) { // compaction may have removed the delete event of an erasure
+      String docId = isErasure ? keyDocId(record, json) : "";
+      return docId.isEmpty()
+          ? null
+          : new Change(
+              json.createObjectNode().put(DOC_ID, docId), new Columns(EVENT_COLUMNS), true);
     }
     JsonNode message;
     try {
@@ -52,7 +57,9 @@ record Change(ObjectNode row, Columns columns) {
     row.put("__op", event.path("op").asText());
     row.put("__seq", source.path("seq").asLong());
     Header group = record.headers().lastHeader("defradb.group");
-    row.put("__feed", (group == null ? "" : name(group) + "/") + source.path("feedId").asText());
+    String partial = record.headers().lastHeader("defradb.partial") == null ? "" : "/";
+    row.put(
+        "__feed", (group == null ? partial : name(group) + "/") + source.path("feedId").asText());
     row.put("__cid", source.path("cid").asText());
     row.put("__height", source.path("height").asLong());
     row.put("__schema", source.path("schemaVersion").asText());
@@ -67,7 +74,17 @@ record Change(ObjectNode row, Columns columns) {
         row.set(names.getOrDefault(name, name), Columns.value(field, document.path(name)));
       }
     }
-    return new Change(row, new Columns(EVENT_COLUMNS).and(Columns.of(fields, names)));
+    return new Change(row, new Columns(EVENT_COLUMNS).and(Columns.of(fields, names)), isErasure);
+  }
+
+  /** Returns the DocID in the key of a tombstone; empty if the key is another field. */
+  private static String keyDocId(ConsumerRecord<byte[], byte[]> record, ObjectMapper json) {
+    try {
+      JsonNode key = record.key() == null ? json.missingNode() : json.readTree(record.key());
+      return (key.has("payload") ? key.path("payload") : key).path("docID").asText();
+    } catch (IOException notJson) {
+      return "";
+    }
   }
 
   private static String name(Header group) {

@@ -16,7 +16,9 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,10 +43,14 @@ final class Changelog implements AutoCloseable {
    */
   private static final int FILES_DESCRIBED = 1000;
 
+  private static final int ERASURES_MAX = 10_000;
+
   private final Path folder;
   private final Connection duck;
   private final ObjectMapper json;
   private final FileChannel lock;
+  private final ErasedDocuments erased;
+  private final Set<String> erasures = new HashSet<>();
   private long next;
   private long first;
   private long rows;
@@ -61,6 +67,7 @@ final class Changelog implements AutoCloseable {
     this.folder = Files.createDirectories(folder);
     this.duck = duck;
     this.json = json;
+    this.erased = new ErasedDocuments(folder.toAbsolutePath().resolveSibling(""), duck);
     this.lock = locked(folder.resolve(LOCK));
     Files.deleteIfExists(folder.resolve(ROWS));
     Files.deleteIfExists(folder.resolve(WRITING));
@@ -81,8 +88,12 @@ final class Changelog implements AutoCloseable {
   /** Adds the row of the record at {@code offset}. {@code change} is null if it has none. */
   void add(long offset, @Nullable Change change) throws IOException, SQLException {
     if (change != null) {
-      if (columns != null && !columns.fitsWith(change.columns())) {
+      if (erasures.size() >= ERASURES_MAX
+          || (columns != null && !columns.fitsWith(change.columns()))) {
         finish();
+      }
+      if (change.isErasure()) {
+        erasures.add(change.row().path(Change.DOC_ID).asText());
       }
       columns = columns == null ? change.columns() : columns.and(change.columns());
       if (gathered == null) {
@@ -111,6 +122,10 @@ final class Changelog implements AutoCloseable {
     }
     gathered.close();
     Path writing = folder.resolve(WRITING);
+    if (!erasures.isEmpty()) { // first, because the new file moves the position past them
+      erased.erase(erasures, writing);
+      erasures.clear();
+    }
     try (Statement statement = duck.createStatement()) {
       statement.execute(
           "COPY (SELECT *"
@@ -119,7 +134,9 @@ final class Changelog implements AutoCloseable {
               + Sql.text(folder.resolve(ROWS).toString())
               + ", format = 'newline_delimited', hive_partitioning = false, columns = "
               + columns.toSql()
-              + ")) TO "
+              + ")"
+              + erased.exclusion()
+              + ") TO "
               + Sql.text(writing.toString())
               + " (FORMAT parquet, COMPRESSION zstd)");
     }
@@ -198,7 +215,7 @@ final class Changelog implements AutoCloseable {
     }
   }
 
-  private static void sync(Path path) throws IOException {
+  static void sync(Path path) throws IOException {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       channel.force(true);
     }

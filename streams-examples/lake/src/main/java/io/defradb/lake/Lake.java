@@ -63,6 +63,7 @@ final class Lake implements AutoCloseable {
     try (Statement statement = duck.createStatement()) {
       statement.execute("SET TimeZone = 'UTC'");
       statement.execute("SET threads = 2");
+      statement.execute("SET enable_external_file_cache = false"); // erasures replace files
     }
     return duck;
   }
@@ -86,7 +87,7 @@ final class Lake implements AutoCloseable {
     return names;
   }
 
-  private static List<Path> files(Path collection) throws IOException {
+  static List<Path> files(Path collection) throws IOException {
     List<Path> files = new ArrayList<>();
     try (var partitions = Files.newDirectoryStream(collection, Lake::isPartition)) {
       for (Path partition : partitions) {

@@ -4,9 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.dag.CommitClaim;
 import io.defradb.multiformats.Bytes;
 import io.defradb.streams.events.ChangeEvent;
+import io.defradb.streams.events.Erasures;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import org.apache.kafka.streams.processor.api.Record;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +64,21 @@ public record CommitRecord(
         text(commit, "peer"),
         text(commit, "winner"),
         commit.path("ts_ms").asLong());
+  }
+
+  /**
+   * Returns whether a record is the delete or the tombstone of an erasure. A record with blocks is
+   * a commit, whatever its headers say.
+   */
+  public static boolean isErasure(Record<JsonNode, JsonNode> record) {
+    if (!Erasures.isMarked(record.headers())) {
+      return false;
+    }
+    JsonNode commit = record.value() == null ? null : ChangeEvent.payload(record.value());
+    return commit == null
+        || (commit.path("op").asText().equals("d")
+            && "".equals(text(commit, "block"))
+            && commit.path("fields").isEmpty());
   }
 
   private static Bytes block(JsonNode of) {

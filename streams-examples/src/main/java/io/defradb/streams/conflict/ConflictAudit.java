@@ -51,6 +51,7 @@ public final class ConflictAudit {
             .process(ConflictFinder::new, ConflictFinder.REGISTERS, ConflictFinder.SEEN);
     found.to(conflicts, Produced.with(Serdes.String(), json));
     found
+        .filter((docId, conflict) -> conflict != null)
         .groupBy(
             (docId, conflict) -> pair(conflict, window),
             Grouped.with("by-pair-and-window", json, json))

@@ -15,6 +15,7 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.streams.commits.CommitRecord;
 import io.defradb.streams.events.ChangeEvent;
+import io.defradb.streams.events.Erasures;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -39,6 +40,7 @@ final class ConflictFinder implements Processor<JsonNode, JsonNode, String, Json
 
   private static final Logger LOG = LoggerFactory.getLogger(ConflictFinder.class);
   private static final String STATUS = "";
+  private static final String ERASED = "/erased";
 
   private final ObjectMapper json = new ObjectMapper();
   private final CommitCheck check = new CommitCheck(false, Set.of());
@@ -55,7 +57,13 @@ final class ConflictFinder implements Processor<JsonNode, JsonNode, String, Json
 
   @Override
   public void process(Record<JsonNode, JsonNode> record) {
-    if (record.value() == null || seen == null) {
+    if (CommitRecord.isErasure(record)) {
+      erase(ChangeEvent.docId(record.key()), record);
+      return;
+    }
+    if (record.value() == null
+        || seen == null
+        || seen.get(ChangeEvent.docId(record.key()) + ERASED) != null) {
       return;
     }
     CommitRecord commit = CommitRecord.parse(record.value());
@@ -72,6 +80,16 @@ final class ConflictFinder implements Processor<JsonNode, JsonNode, String, Json
     seen.put(id, "");
     String peer = commit.peer() == null ? "local" : commit.peer();
     take(commit, verdict.signer() == null ? peer : verdict.signer(), record);
+  }
+
+  /** Removes the document's values, and emits a tombstone for its conflicts. */
+  private void erase(String docId, Record<JsonNode, JsonNode> record) {
+    if (registers != null && seen != null && context != null) {
+      Erasures.remove(registers, docId);
+      Erasures.remove(seen, docId);
+      seen.put(docId + ERASED, "");
+      context.forward(record.withKey(docId).withValue((JsonNode) null));
+    }
   }
 
   private void take(CommitRecord commit, String author, Record<JsonNode, JsonNode> record) {

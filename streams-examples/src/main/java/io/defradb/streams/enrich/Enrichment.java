@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * another system's table and writing updates for the sink connector. The join is by one of the
  * document's fields. An update contains the differences: key {@code {"docID"}}, value the fields to
  * set. A document that already has the values produces no update, so the cycle of node, topic and
- * sink ends. Deleted documents produce none either.
+ * sink ends. Deleted documents produce none either, and erased documents produce a tombstone.
  */
 public final class Enrichment {
   private static final String DOCUMENTS = "documents-to-enrich";
@@ -52,7 +52,8 @@ public final class Enrichment {
         builder.stream(reference, Consumed.with(Serdes.String(), json))
             .mapValues(row -> row == null ? JsonNodeFactory.instance.nullNode() : row)
             .toTable(Materialized.with(Serdes.String(), json));
-    DocumentTable.of(builder, events, DOCUMENTS)
+    KTable<String, JsonNode> documents = DocumentTable.of(builder, events, DOCUMENTS);
+    documents
         .mapValues(DocumentTable::document, Materialized.with(Serdes.String(), json))
         .leftJoin(
             rows,
@@ -62,6 +63,11 @@ public final class Enrichment {
         .toStream()
         .filter((docId, update) -> update != null && !update.isEmpty())
         .map((docId, update) -> KeyValue.pair(key(docId), update))
+        .to(updates, Produced.with(json, json));
+    documents
+        .toStream()
+        .filter((docId, row) -> DocumentTable.isErased(row))
+        .map((docId, row) -> KeyValue.pair(key(docId), (JsonNode) null))
         .to(updates, Produced.with(json, json));
     return builder.build();
   }

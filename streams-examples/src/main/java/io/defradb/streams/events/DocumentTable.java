@@ -45,12 +45,9 @@ public final class DocumentTable {
     Serde<JsonNode> json = JsonSerde.create();
     KStream<String, JsonNode> byDocId =
         builder.stream(events, Consumed.with(json, json))
-            .filter(
-                (key, value) ->
-                    value
-                        != null) // Tombstones only repeat the delete event. The explicit name keeps
-            // the generated names of later stores stable.
+            // The explicit name keeps the generated names of later stores stable.
             .processValues(OmittedFieldsProcessor::new, Named.as("left-out-values"))
+            .filter((key, value) -> value != null) // tombstones only repeat the delete event
             .selectKey((key, value) -> ChangeEvent.parse(value).docId());
     return byDocId
         .groupByKey(Grouped.with("by-docid", Serdes.String(), json))
@@ -67,6 +64,11 @@ public final class DocumentTable {
     return row == null ? null : row.get(DOCUMENT);
   }
 
+  /** Returns whether the row's document was erased. No later event restores it. */
+  public static boolean isErased(@Nullable JsonNode row) {
+    return row != null && row.has(Erasures.HEADER);
+  }
+
   /** Returns the collection version of a row's document. */
   public static String version(JsonNode row) {
     return row.path(VERSION).asText();
@@ -74,6 +76,9 @@ public final class DocumentTable {
 
   /** Returns the newer of the row and the event. */
   private static JsonNode fold(JsonNode value, JsonNode row) {
+    if (value.has(Erasures.HEADER) || isErased(row)) {
+      return JsonNodeFactory.instance.objectNode().put(Erasures.HEADER, true);
+    }
     ChangeEvent event = ChangeEvent.parse(value);
     boolean isOfOtherHub =
         value.has(OmittedFieldsProcessor.GROUP) && !row.path(FEED).asText().equals(event.feedId());

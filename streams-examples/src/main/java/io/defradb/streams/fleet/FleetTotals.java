@@ -17,6 +17,7 @@ import org.apache.kafka.streams.kstream.Grouped;
 import org.apache.kafka.streams.kstream.Materialized;
 import org.apache.kafka.streams.kstream.Produced;
 import org.apache.kafka.streams.state.KeyValueStore;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the example Kafka Streams topology that groups a collection's documents by a field, and
@@ -74,7 +75,8 @@ public final class FleetTotals {
     return amounts;
   }
 
-  private static JsonNode sum(JsonNode total, JsonNode amounts, int sign) {
+  /** Returns null for a group without documents, because its name may be an erased value. */
+  private static @Nullable JsonNode sum(JsonNode total, JsonNode amounts, int sign) {
     ObjectNode sum = total.deepCopy();
     amounts
         .properties()
@@ -84,6 +86,6 @@ public final class FleetTotals {
               BigDecimal change = amount.getValue().decimalValue();
               sum.put(amount.getKey(), sign > 0 ? before.add(change) : before.subtract(change));
             });
-    return sum;
+    return sum.path("documents").asLong() == 0 ? null : sum;
   }
 }

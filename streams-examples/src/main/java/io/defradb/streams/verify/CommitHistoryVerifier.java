@@ -9,6 +9,7 @@ import io.defradb.dag.CommitCheck;
 import io.defradb.dag.CommitClaim;
 import io.defradb.streams.commits.CommitRecord;
 import io.defradb.streams.events.ChangeEvent;
+import io.defradb.streams.events.Erasures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,7 @@ final class CommitHistoryVerifier implements Processor<JsonNode, JsonNode, Strin
   static final String WANTED = "wanted-commits";
 
   private static final String DELETE = "deleted";
+  private static final String ERASED = "erased";
   private static final Duration TICK_MAX = Duration.ofSeconds(5);
 
   private final CommitCheck check;
@@ -57,7 +59,17 @@ final class CommitHistoryVerifier implements Processor<JsonNode, JsonNode, Strin
 
   @Override
   public void process(Record<JsonNode, JsonNode> record) {
-    if (record.value() == null || seen == null || wanted == null || context == null) {
+    if (seen == null || wanted == null || context == null) {
+      return;
+    }
+    if (CommitRecord.isErasure(record)) {
+      String erased = ChangeEvent.docId(record.key());
+      Erasures.remove(seen, erased);
+      Erasures.remove(wanted, erased);
+      seen.put(id(erased, ERASED), JsonNodeFactory.instance.objectNode());
+      return;
+    }
+    if (record.value() == null) {
       return;
     }
     CommitRecord commit = CommitRecord.parse(record.value());
@@ -72,7 +84,7 @@ final class CommitHistoryVerifier implements Processor<JsonNode, JsonNode, Strin
       report("forged", docId, claim.cid(), problem, commit.millis());
       return;
     }
-    if (seen.get(id(docId, claim.cid())) != null) {
+    if (seen.get(id(docId, claim.cid())) != null || seen.get(id(docId, ERASED)) != null) {
       return; // delivered again
     }
     ObjectNode known = JsonNodeFactory.instance.objectNode();

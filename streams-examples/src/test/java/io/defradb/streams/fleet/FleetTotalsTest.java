@@ -56,8 +56,7 @@ class FleetTotalsTest {
     send("a", null);
     send("a", event("u", 3, "{'region':'north','trips':7}"));
     send("a", event("c", 1, "{'region':'north','trips':2}"));
-    assertThat(pipe.table("totals").get("north"))
-        .isEqualTo(json("{'documents':0,'trips':0,'km':0}"));
+    assertThat(pipe.table("totals").get("north")).isNull();
   }
 
   @Test

@@ -57,6 +57,14 @@ final class MappingWarnings {
     }
   }
 
+  /** Warns that an erasure leaves values in the target node. */
+  void erased(String topic) {
+    once(
+        "Documents of {} were erased at their source, and {}: erase their copies at the target node",
+        topic,
+        settings.isDeleteEnabled() ? "a delete keeps their history" : "delete.enabled is false");
+  }
+
   private void checkOverlap(String topic, Change change, Operation operation) {
     if (change.isSnapshotEvent() && !operation.increments().isEmpty()) {
       once(

@@ -42,6 +42,9 @@ public final class RecordMapper {
   /** The header of events from this product's source that can repeat after a switch of hubs. */
   private static final String GROUP = "defradb.group";
 
+  /** The header of the records with which this product's source erases a document. */
+  private static final String ERASED = "defradb.erased";
+
   private static final String AFTER = "after.";
 
   private final SinkSettings settings;
@@ -101,6 +104,10 @@ public final class RecordMapper {
     if (received == null || isIgnoredMetadata(record, received)) {
       return Optional.empty();
     }
+    boolean isErasure = record.headers().lastWithName(ERASED) != null;
+    if (isErasure) {
+      warnings.erased(record.originalTopic());
+    }
     Change renamed =
         selection
             .selected(record, withoutDeletedValues(received))
@@ -118,6 +125,10 @@ public final class RecordMapper {
     String collection = target.collection();
     if (change.isDelete() && settings.isCreating() && shapes.find(collection) == null) {
       return Optional.empty(); // it would create the collection with only the key's fields
+    }
+    if (isErasure && settings.keyMode() == KeyMode.RECORD_VALUE) {
+      throw new UnmappableRecordException(
+          "an erasure has no values that identify its document: erase the copy at the node, or use primary.key.mode=record_key");
     }
     boolean isByDocId = settings.keyMode() == KeyMode.DOCID;
     @Nullable RecordFields keyFields = isByDocId ? null : keys.fields(record, change);

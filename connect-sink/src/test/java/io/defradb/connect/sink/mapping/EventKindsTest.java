@@ -128,4 +128,30 @@ class EventKindsTest {
   private static String json(String text) {
     return text.replace('\'', '"');
   }
+
+  @Test
+  void givenAnErasure_whenMapped_thenItDeletesByItsKeyOrIsRejectedWithTheCause() {
+    var node = new RecordMapperTest.FixedCollections(RecordMapperTest.SHAPE);
+    var erasure =
+        RecordMapperTest.record(
+            Map.of("docID", "bae-1"), json("{'op':'d','before':null,'after':null,'source':{}}"));
+    erasure.headers().addBoolean("defradb.erased", true);
+
+    RecordMapper byKey =
+        RecordMapperTest.mapper(Map.of("delete.enabled", "true", "field.rename", "docID:id"), node);
+    assertThat(byKey.map(erasure).orElseThrow().op()).isEqualTo("delete");
+    RecordMapper byValue =
+        RecordMapperTest.mapper(
+            Map.of(
+                "delete.enabled",
+                "true",
+                "primary.key.mode",
+                "record_value",
+                "primary.key.fields",
+                "id"),
+            node);
+    assertThatThrownBy(() -> byValue.map(erasure))
+        .isInstanceOf(UnmappableRecordException.class)
+        .hasMessageContaining("an erasure has no values");
+  }
 }

@@ -10,6 +10,7 @@ import java.util.Map;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.header.ConnectHeaders;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
@@ -95,6 +96,21 @@ public final class ConflictEvents {
         VALUE,
         value,
         System.currentTimeMillis());
+  }
+
+  /** Creates the tombstone for the conflicts of an erased document. */
+  SourceRecord tombstone(SourcePartition sourcePartition, Change<?> entry, Map<String, ?> offset) {
+    return new SourceRecord(
+        sourcePartition.toPartition(),
+        offset,
+        settings.topics().conflictTopic(),
+        null,
+        KEY,
+        new Struct(KEY).put("docID", entry.docId()),
+        null,
+        null,
+        System.currentTimeMillis(),
+        new ConnectHeaders().addBoolean(EventMapper.ERASED, true));
   }
 
   private static Struct side(Side side) {

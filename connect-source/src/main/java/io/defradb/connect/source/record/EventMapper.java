@@ -23,6 +23,15 @@ public final class EventMapper {
   /** The header with the entry's number. */
   public static final String SEQ = "defradb.seq";
 
+  /** The header of the records that erase a document. */
+  public static final String ERASED = "defradb.erased";
+
+  /**
+   * The header of events from a node that has evicted documents, so that its feed replaces no
+   * earlier feed.
+   */
+  private static final String PARTIAL = "defradb.partial";
+
   /** The header with the group's name, in topics whose events can come from several feeds. */
   private static final String GROUP = "defradb.group";
 
@@ -38,6 +47,7 @@ public final class EventMapper {
   private final Clock clock;
   private final VersionSchemas schemas;
   private final ClaimCheck claimCheck;
+  private boolean isFeedPartial;
   private @Nullable SourcePartition lastSourcePartition;
   private Map<String, Object> lastPartition = Map.of();
 
@@ -54,6 +64,11 @@ public final class EventMapper {
     this.claimCheck = new ClaimCheck(settings.eventFormat().oversize());
   }
 
+  /** Sets whether the node has evicted entries of the feed that is read. */
+  public void setFeedPartial(boolean isPartial) {
+    isFeedPartial = isPartial;
+  }
+
   /**
    * Adds the records of one change: one, or two if a tombstone follows a delete.
    *
@@ -67,7 +82,7 @@ public final class EventMapper {
       SourceOffset reached,
       SourceOffset after,
       List<SourceRecord> records) {
-    if (settings.format() != OutputFormat.COMMIT) {
+    if (settings.format() != OutputFormat.COMMIT || change.last().isErased()) {
       add(sourcePartition, feedId, change, STREAMED, reached, after, records);
       return;
     }
@@ -105,6 +120,10 @@ public final class EventMapper {
       List<SourceRecord> records) {
     Change<Struct> entry = change.last();
     EventSchemas types = schemas.of(entry.schemaVersionId());
+    if (entry.isErased()) {
+      erase(sourcePartition, feedId, change, snapshot, reached, after, records);
+      return;
+    }
     boolean isDelete = change.op().equals("d");
     if (settings.format() == OutputFormat.DOCUMENT) {
       ClaimCheck.Fitted fitted = claimCheck.fit(entry, null, entry.after());
@@ -136,6 +155,39 @@ public final class EventMapper {
     if (isFollowed) {
       records.add(record(sourcePartition, types, entry, after, null, null));
     }
+  }
+
+  /**
+   * Adds a delete without values, and a tombstone for each topic that may have values of the
+   * document.
+   */
+  private void erase(
+      SourcePartition sourcePartition,
+      String feedId,
+      DocumentChange change,
+      String snapshot,
+      SourceOffset reached,
+      SourceOffset after,
+      List<SourceRecord> records) {
+    Change<Struct> entry = change.last();
+    EventSchemas types = schemas.of(entry.schemaVersionId());
+    if (settings.hasConflictEvents()) {
+      records.add(new ConflictEvents(settings).tombstone(sourcePartition, entry, reached.toMap()));
+    }
+    Struct value =
+        switch (settings.format()) {
+          case DOCUMENT -> null;
+          case COMMIT -> CommitRows.row(types.commit(), feedId, entry, time(entry).toEpochMilli());
+          case ENVELOPE ->
+              envelope(types, "d", source(types, feedId, entry, snapshot, time(entry)), null, null)
+                  .put(
+                      "transaction",
+                      snapshot.equals(STREAMED) ? transaction(types, feedId, change) : null);
+        };
+    if (value != null) {
+      records.add(record(sourcePartition, types, entry, reached, value.schema(), value));
+    }
+    records.add(record(sourcePartition, types, entry, after, null, null));
   }
 
   private static Struct transaction(EventSchemas types, String feedId, DocumentChange change) {
@@ -211,6 +263,12 @@ public final class EventMapper {
     headers.addLong(SEQ, entry.seq());
     headers.addString("defradb.cid", entry.cid());
     headers.addString("defradb.schemaVersionID", entry.schemaVersionId());
+    if (entry.isErased()) {
+      headers.addBoolean(ERASED, true);
+    }
+    if (isFeedPartial) {
+      headers.addBoolean(PARTIAL, true);
+    }
     if (settings.isOneOfMany() || offset.isTranslated()) {
       headers.addString(GROUP, settings.group());
     }

@@ -179,6 +179,9 @@ public final class PartitionSnapshot implements AutoCloseable {
   }
 
   private boolean isIncluded(Change<Struct> line) {
+    if (line.isErased()) {
+      return true;
+    }
     boolean isSkipped = line.op() == Op.DELETE && filter.skippedOps().contains("d");
     return !isSkipped
         && !from.parts().isSentBefore(line.docId())

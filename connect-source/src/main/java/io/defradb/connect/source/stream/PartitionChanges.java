@@ -97,7 +97,10 @@ final class PartitionChanges {
     }
     Integer place = isDelete ? open.remove(entry.docId()) : open.put(entry.docId(), places.size());
     Fold known = place == null ? null : places.get(place);
-    if (place == null || known == null || isDelete && known.first().op() == Op.CREATE) {
+    if (place == null
+        || known == null
+        || entry.isErased()
+        || isDelete && known.first().op() == Op.CREATE) {
       places.add(new Fold(entry));
     } else {
       places.set(place, null);

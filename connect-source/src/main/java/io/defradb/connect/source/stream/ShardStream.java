@@ -241,24 +241,26 @@ public final class ShardStream implements AutoCloseable {
     boolean isDone = lastSeq <= offset.seq();
     List<DocumentChange> changes =
         areCommits ? PartitionChanges.each(entries) : PartitionChanges.fold(entries);
-    SourceOffset.Streaming end = offset.readTo(lastSeq, 0, seen(entries, offset));
+    SourceOffset.Streaming end =
+        offset.readTo(lastSeq, 0, seen(entries.get(entries.size() - 1), offset));
     SourceOffset reached = offset;
+    int sent = sentChanges(offset, changes);
     for (int i = 0; i < changes.size(); i++) {
       DocumentChange change = changes.get(i);
       Change<Struct> last = change.last();
-      boolean isSent = isDone || i < offset.index();
+      boolean isSent = isDone || i < sent;
       boolean isCovered = offset.parts().covers(last.docId(), last.seq());
-      if (isCovered || !filter.hasDocument(last.docId())) {
+      if (!last.isErased() && (isCovered || !filter.hasDocument(last.docId()))) {
         continue;
       }
       boolean isOfDocument = isOfDocument(change);
-      boolean isEvent = isOfDocument && !isFilteredOut(change);
+      boolean isEvent = isOfDocument && (last.isErased() || !isFilteredOut(change));
       DocumentChange numbered = isEvent ? marks.count(sourcePartition, change) : change;
       if (isSent) {
         continue;
       }
       boolean isEnd = i == changes.size() - 1;
-      SourceOffset after = isEnd ? end : offset.readTo(offset.seq(), i + 1, offset.seen());
+      SourceOffset after = isEnd ? end : offset.readTo(offset.seq(), i + 1, seen(last, offset));
       boolean hasAuxiliaryEvents =
           auxiliaryEvents.add(
               sourcePartition, feedId, change, reached, isEvent ? reached : after, records);
@@ -276,9 +278,30 @@ public final class ShardStream implements AutoCloseable {
     }
   }
 
+  /**
+   * Returns how many changes of a transaction were sent before a restart. They are found by the
+   * last sent entry, because an erasure may have removed changes since they were counted.
+   */
+  private static int sentChanges(SourceOffset.Streaming offset, List<DocumentChange> changes) {
+    SourceOffset.Seen seen = offset.seen();
+    if (offset.index() == 0 || seen == null || seen.seq() <= offset.seq()) {
+      return offset.index();
+    }
+    int earlier = 0;
+    for (int i = 0; i < changes.size(); i++) {
+      long seq = changes.get(i).last().seq();
+      if (seq == seen.seq()) {
+        return i + 1;
+      }
+      if (seq < seen.seq() && isOfDocument(changes.get(i))) {
+        earlier++;
+      }
+    }
+    return earlier;
+  }
+
   private static SourceOffset.@Nullable Seen seen(
-      List<Change<Struct>> entries, SourceOffset.Streaming before) {
-    Change<Struct> last = entries.get(entries.size() - 1);
+      Change<Struct> last, SourceOffset.Streaming before) {
     Instant time = last.time();
     return time == null ? before.seen() : SourceOffset.Seen.of(last.seq(), time);
   }

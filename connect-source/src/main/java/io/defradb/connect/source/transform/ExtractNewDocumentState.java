@@ -2,6 +2,7 @@ package io.defradb.connect.source.transform;
 
 import io.defradb.connect.settings.AllowedValues;
 import io.defradb.connect.settings.Version;
+import io.defradb.connect.source.record.EventMapper;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -138,8 +139,11 @@ public final class ExtractNewDocumentState<R extends ConnectRecord<R>>
   @Override
   public @Nullable R apply(R record) {
     Object value = record.value();
+    boolean isErasure = record.headers().lastWithName(EventMapper.ERASED) != null;
     if (value == null) { // usually preceded by its delete event
-      return deletes.equals("rewrite-with-tombstone") ? record : null;
+      // A rewritten erasure replaces the values itself, and later transforms expect no tombstone.
+      boolean isReplaced = isRewritten() && record.headers().lastWithName(EventMapper.SEQ) != null;
+      return (isErasure && !isReplaced) || deletes.equals("rewrite-with-tombstone") ? record : null;
     }
     RecordValueAccessor envelope = Envelopes.of(value);
     if (envelope == null) {
@@ -153,6 +157,9 @@ public final class ExtractNewDocumentState<R extends ConnectRecord<R>>
       return with(record, envelope, null, null);
     }
     Object row = envelope.get(isDelete ? "before" : "after");
+    if (row == null && isErasure && value instanceof Struct event) {
+      row = new Struct(event.schema().field("before").schema());
+    }
     if (row instanceof Struct struct) {
       Struct document = document(struct, (Struct) value, isDelete);
       return with(record, envelope, document.schema(), document);

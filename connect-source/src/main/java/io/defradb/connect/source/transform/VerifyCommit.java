@@ -2,6 +2,7 @@ package io.defradb.connect.source.transform;
 
 import io.defradb.connect.settings.AllowedValues;
 import io.defradb.connect.settings.Version;
+import io.defradb.connect.source.record.EventMapper;
 import io.defradb.dag.CommitCheck;
 import java.util.Locale;
 import java.util.Map;
@@ -85,6 +86,9 @@ public final class VerifyCommit<R extends ConnectRecord<R>>
     if (record.value() == null || isBesideCommits(record)) {
       return record;
     }
+    if (isErasure(record)) {
+      return marked(record, false);
+    }
     String fault = fault(record.value());
     if (fault == null) {
       return marked(record, true);
@@ -118,6 +122,26 @@ public final class VerifyCommit<R extends ConnectRecord<R>>
         && schema.name().startsWith(CONNECTOR)
         && schema.type() == Schema.Type.STRUCT
         && schema.field("block") == null; // a topic prefix may be equal
+  }
+
+  /**
+   * Returns whether a record is an erasure, which has nothing to verify. The header alone exempts
+   * no commit.
+   */
+  private static boolean isErasure(ConnectRecord<?> record) {
+    if (record.headers().lastWithName(EventMapper.ERASED) == null) {
+      return false;
+    }
+    try {
+      RecordValueAccessor commit = RecordValueAccessor.of(record.value());
+      byte[] block = commit.bytes("block");
+      return commit.text("op").equals("d")
+          && block != null
+          && block.length == 0
+          && commit.parts("fields").isEmpty();
+    } catch (DataException malformed) {
+      return false;
+    }
   }
 
   private @Nullable String fault(Object value) {

@@ -193,4 +193,20 @@ class ExtractNewDocumentStateTest {
           new SourceRecord(Map.of(), Map.of(), "t", null, null, "k", schema, value));
     }
   }
+
+  @Test
+  void givenAnErasure_whenExtracted_thenAnEmptyRowOrATombstoneReplacesTheDocument() {
+    var delete =
+        new SourceRecord(Map.of(), Map.of(), "t", ENVELOPE, envelope("d").put("before", null));
+    delete.headers().addBoolean("defradb.erased", true).addLong("defradb.seq", 7);
+    SourceRecord tombstone = delete.newRecord("t", null, null, null, null, null, null);
+    try (var transform = new ExtractNewDocumentState<SourceRecord>()) {
+      transform.configure(mode("rewrite"));
+      assertThat(transform.apply(delete).valueSchema())
+          .isEqualTo(apply(envelope("u"), ENVELOPE, mode("rewrite")).valueSchema());
+      assertThat(transform.apply(tombstone)).isNull();
+      transform.configure(mode("drop"));
+      assertThat(transform.apply(tombstone)).isSameAs(tombstone);
+    }
+  }
 }

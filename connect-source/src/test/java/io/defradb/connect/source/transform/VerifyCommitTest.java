@@ -208,4 +208,19 @@ class VerifyCommitTest {
   private static String base64(byte[] bytes) {
     return Base64.getEncoder().encodeToString(bytes);
   }
+
+  @Test
+  void givenTheHeaderOfAnErasure_whenVerified_thenOnlyARecordWithoutBlocksIsExempt() {
+    SourceRecord erasure = record(null, Map.of("op", "d", "block", "", "fields", List.of()));
+    erasure.headers().addBoolean("defradb.erased", true);
+    assertThat(apply(erasure, Map.of()).headers().lastWithName(VerifyCommit.VERIFIED).value())
+        .isEqualTo(false);
+
+    Map<String, Object> commit = commit(ANN);
+    forge(commit, Forgery.BLOCK);
+    commit.put("op", "d");
+    assertThatThrownBy(
+            () -> apply(erasure.newRecord("t", null, null, "k", null, commit, null), Map.of()))
+        .isInstanceOf(DataException.class);
+  }
 }

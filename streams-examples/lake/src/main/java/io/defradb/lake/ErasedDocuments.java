@@ -1,0 +1,109 @@
+package io.defradb.lake;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Removes erased documents from the Parquet files of a collection, and keeps their DocIDs so that
+ * repeated events cannot restore them. Not thread-safe.
+ */
+final class ErasedDocuments {
+  private static final int FILES_PER_SEARCH = 500;
+
+  private final Path collection;
+  private final Path list;
+  private final Connection duck;
+
+  ErasedDocuments(Path collection, Connection duck) {
+    this.collection = collection;
+    this.list = collection.resolve(".erased");
+    this.duck = duck;
+  }
+
+  /** Returns the SQL clause that removes erased documents from the table before it. */
+  String exclusion() {
+    return Files.exists(list)
+        ? " ANTI JOIN read_json("
+            + Sql.text(list.toString())
+            + ", format = 'newline_delimited', ignore_errors = true, hive_partitioning = false,"
+            + " columns = {_docID: 'VARCHAR'}) erased USING (_docID)"
+        : "";
+  }
+
+  /**
+   * Atomically replaces each file that contains any of the documents. A file stays even without
+   * rows, because its name is a position. After a crash, the call can be repeated.
+   *
+   * @param writing temporary file in the same file system
+   */
+  void erase(Set<String> docIds, Path writing) throws IOException, SQLException {
+    remember(docIds);
+    String isErased = "_docID IN (" + literals(docIds) + ")";
+    List<Path> files =
+        Lake.files(collection); // of all partitions, because their number may have changed
+    for (int from = 0; from < files.size(); from += FILES_PER_SEARCH) {
+      for (Path file :
+          search(files.subList(from, Math.min(files.size(), from + FILES_PER_SEARCH)), isErased)) {
+        try (Statement statement = duck.createStatement()) {
+          statement.execute(
+              "COPY (SELECT * FROM read_parquet("
+                  + Sql.text(file.toString())
+                  + ", hive_partitioning = false) WHERE NOT "
+                  + isErased
+                  + ") TO "
+                  + Sql.text(writing.toString())
+                  + " (FORMAT parquet, COMPRESSION zstd)");
+        }
+        Changelog.sync(writing);
+        Files.move(writing, file, StandardCopyOption.ATOMIC_MOVE);
+        Changelog.sync(file.resolveSibling("."));
+      }
+    }
+  }
+
+  private void remember(Set<String> docIds) throws IOException {
+    List<String> lines = new ArrayList<>(List.of("")); // ends a line that a crash has truncated
+    docIds.forEach(
+        docId ->
+            lines.add(JsonNodeFactory.instance.objectNode().put(Change.DOC_ID, docId).toString()));
+    Files.write(list, lines, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    Changelog.sync(list);
+    Changelog.sync(collection);
+  }
+
+  /** Returns the files with matching rows. Only their DocIDs are read. */
+  private List<Path> search(List<Path> files, String condition) throws SQLException {
+    List<Path> found = new ArrayList<>();
+    try (Statement statement = duck.createStatement();
+        ResultSet names =
+            statement.executeQuery(
+                "SELECT DISTINCT \"the file\" FROM read_parquet(["
+                    + literals(files)
+                    + "], hive_partitioning = false, filename = 'the file') WHERE "
+                    + condition)) {
+      while (names.next()) {
+        found.add(Path.of(names.getString(1)));
+      }
+    }
+    return found;
+  }
+
+  private static String literals(Collection<?> values) {
+    return values.stream()
+        .map(value -> Sql.text(value.toString()))
+        .collect(Collectors.joining(", "));
+  }
+}
