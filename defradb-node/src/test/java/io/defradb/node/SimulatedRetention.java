@@ -49,7 +49,6 @@ final class SimulatedRetention implements Retention.Worker {
         () -> {
           scheduleRound();
           retention.round();
-          wake();
           if (++rounds % Retention.ROUNDS_PER_SECOND == 0) {
             reclaim();
           }

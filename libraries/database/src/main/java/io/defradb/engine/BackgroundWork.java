@@ -44,12 +44,7 @@ final class BackgroundWork implements Retention.Worker, AutoCloseable {
           sorting.request(this::sort);
           reclaiming.request(reclaimer::run);
         });
-    timer.every(
-        SECOND.dividedBy(Retention.ROUNDS_PER_SECOND),
-        () -> {
-          retention.round();
-          wake();
-        });
+    timer.every(SECOND.dividedBy(Retention.ROUNDS_PER_SECOND), retention::round);
   }
 
   private void sort() {

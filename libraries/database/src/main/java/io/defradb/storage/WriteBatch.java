@@ -25,6 +25,17 @@ public final class WriteBatch {
 
   private final List<Operation> operations = new ArrayList<>();
 
+  private boolean isFreeingSpace;
+
+  /** Lets a store write this batch on a nearly full disk, because it removes data. */
+  public void setFreeingSpace(boolean isFreeing) {
+    isFreeingSpace = isFreeing;
+  }
+
+  public boolean isFreeingSpace() {
+    return isFreeingSpace;
+  }
+
   public WriteBatch put(ColumnFamily columnFamily, byte[] key, byte[] value) {
     operations.add(new Operation(Kind.PUT, columnFamily, key, value));
     return this;

@@ -2,6 +2,7 @@ package io.defradb.http.endpoint.hub;
 
 import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.db.feed.FeedMarks;
+import io.defradb.document.DocId;
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -20,11 +21,12 @@ import java.util.List;
  */
 record LocateCommitsEndpoint(FeedMarks marks) implements Endpoint {
   private static final int COMMITS_MAX = 10_000;
-  private static final JsonShape SHAPE = JsonShape.of("http.locateRequest").texts("cids");
+  private static final JsonShape SHAPE =
+      JsonShape.of("http.locateRequest").texts("cids").texts("docIDs");
   private static final String BODY_SCHEMA =
       """
       {"type":"object","properties":{"cids":{"type":"array","maxItems":10000,
-      "items":{"type":"string"}}}}\
+      "items":{"type":"string"}},"docIDs":{"type":"array","items":{"type":"string"}}}}\
       """;
   private static final String ANSWER_SCHEMA =
       """
@@ -48,13 +50,16 @@ record LocateCommitsEndpoint(FeedMarks marks) implements Endpoint {
 
   @Override
   public Response handle(HttpCall call) {
-    List<String> cids = call.bodyJson(SHAPE).texts("cids");
+    var body = call.bodyJson(SHAPE);
+    List<String> cids = body.texts("cids");
+    List<DocId> docIds = body.texts("docIDs").stream().map(DocId::new).toList();
     if (cids.size() > COMMITS_MAX) {
       throw new DefraException(ErrorCode.TOO_LARGE, "too many commits", "Max", COMMITS_MAX);
     }
     var json = new JsonWriter().beginObject().name("feedId").string(marks.feedId());
     json.name("seqs").beginArray();
-    for (long seq : marks.locate(cids.stream().map(Cid::fromText).toList(), call.principal())) {
+    for (long seq :
+        marks.locate(cids.stream().map(Cid::fromText).toList(), docIds, call.principal())) {
       json.number(seq);
     }
     return Response.json(json.endArray().endObject());

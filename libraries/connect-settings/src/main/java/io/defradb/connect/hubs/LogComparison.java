@@ -136,8 +136,7 @@ public final class LogComparison {
         own.add(entry);
       }
     }
-    Map<String, Long> located =
-        locate(entries.values().stream().flatMap(List::stream).map(LogComparison::cid).toList());
+    Map<String, Long> located = locate(entries.values().stream().flatMap(List::stream).toList());
     long end = page.path("lastSeq").asLong();
     Map<String, Mark> advanced = new HashMap<>();
     entries.forEach(
@@ -182,12 +181,15 @@ public final class LogComparison {
     return entry.path("cid").asText();
   }
 
-  private Map<String, Long> locate(List<String> cids) throws InterruptedException {
+  private Map<String, Long> locate(List<JsonNode> entries) throws InterruptedException {
     Map<String, Long> located = new HashMap<>();
-    for (int from = 0; from < cids.size(); from += LOCATED_MAX) {
-      List<String> part = cids.subList(from, Math.min(cids.size(), from + LOCATED_MAX));
+    for (int from = 0; from < entries.size(); from += LOCATED_MAX) {
+      List<JsonNode> part = entries.subList(from, Math.min(entries.size(), from + LOCATED_MAX));
       ObjectNode body = JsonNodeFactory.instance.objectNode();
-      part.forEach(body.putArray("cids")::add);
+      part.stream().map(LogComparison::cid).forEachOrdered(body.putArray("cids")::add);
+      part.stream()
+          .map(entry -> entry.path("docID").asText())
+          .forEachOrdered(body.putArray("docIDs")::add);
       JsonNode response =
           other
               .client()
@@ -196,7 +198,7 @@ public final class LogComparison {
         throw new DefraException(ErrorCode.FEED_GONE, "the hub has a new feed", "URL", other);
       }
       for (int i = 0; i < part.size(); i++) {
-        located.put(part.get(i), response.path("seqs").path(i).asLong());
+        located.put(cid(part.get(i)), response.path("seqs").path(i).asLong());
       }
     }
     return located;

@@ -11,6 +11,8 @@ import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
+import io.defradb.db.marker.ForgottenCommits;
+import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Cid;
@@ -53,23 +55,46 @@ public final class FeedMarks {
 
   /** Returns the sequence number of each commit; 0 if it is not applied, or not visible. */
   public List<Long> locate(List<Cid> commits, Principal principal) {
+    return locate(commits, List.of(), principal);
+  }
+
+  /**
+   * Also finds erasures and removed commits, with the end of the log as their number.
+   *
+   * @param docIds the document of each commit; may be empty
+   */
+  public List<Long> locate(List<Cid> commits, List<DocId> docIds, Principal principal) {
     try (Transaction transaction = database.begin(true)) {
       var access = new CommitAccess(transaction, principal);
-      return commits.stream()
-          .map(
-              cid ->
-                  transaction
-                      .commits()
-                      .entry(cid)
-                      .filter(
-                          entry ->
-                              cid.equals(entry.cid())
-                                  && entry.docId() != null
-                                  && access.isVisible(entry.docId()))
-                      .map(LogEntry::seq)
-                      .orElse(0L))
-          .toList();
+      long newest = transaction.log().newestSeq();
+      List<Long> seqs = new ArrayList<>();
+      for (int i = 0; i < commits.size(); i++) {
+        Cid cid = commits.get(i);
+        LogEntry entry = transaction.commits().entry(cid).orElse(null);
+        if (entry != null) {
+          seqs.add(
+              cid.equals(entry.cid()) && entry.docId() != null && access.isVisible(entry.docId())
+                  ? entry.seq()
+                  : 0);
+        } else {
+          seqs.add(
+              i < docIds.size()
+                      && isRemoved(transaction, docIds.get(i), cid)
+                      && access.isVisible(docIds.get(i))
+                  ? newest
+                  : 0);
+        }
+      }
+      return seqs;
     }
+  }
+
+  private static boolean isRemoved(Transaction transaction, DocId docId, Cid commit) {
+    return transaction.catalog().active().stream()
+        .anyMatch(
+            collection ->
+                ForgottenCommits.of(transaction.markers().of(collection.collectionId(), docId))
+                    .contains(commit));
   }
 
   /** Returns the marks that relate to another feed, by their scope, such as a collection. */

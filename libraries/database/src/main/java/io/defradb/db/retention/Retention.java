@@ -41,6 +41,7 @@ public final class Retention {
   private final Runnable wake;
   private final CollectionSizes sizes;
   private final Map<String, CollectionRetention> enforced = new HashMap<>();
+  private volatile boolean isIdle;
   private long generation;
   private final AtomicLong rounds = new AtomicLong();
 
@@ -113,6 +114,7 @@ public final class Retention {
             transaction.commit();
           }
         });
+    isIdle = false;
     wake.run();
   }
 
@@ -214,15 +216,19 @@ public final class Retention {
     return removed;
   }
 
-  /** Advances the time by which pauses are measured. */
+  /** Advances the time by which pauses are measured, and requests a step if there is a policy. */
   public void round() {
     rounds.incrementAndGet();
+    if (!isIdle) {
+      wake.run();
+    }
   }
 
   /** Does some work, and returns whether more can be done at once. */
   public boolean step() {
     Map<CollectionVersion, RetentionPolicy> policies;
     try (Transaction transaction = context.database().begin(true)) {
+      isIdle = !RetentionRecords.hasPolicies(transaction.local());
       policies = readPolicies(transaction);
       retain(policies, transaction.catalog().generation());
     }

@@ -87,6 +87,7 @@ record StorageScan(RetentionContext context, Transaction transaction, Snapshot s
         Footprint footprint =
             Footprint.of(entries, value.length, imageSeq == seq ? images.value() : null);
         EntryCollections.of(transaction.catalog(), transaction.commits(), entries.get(0))
+            .filter(id -> entries.get(0).kind() != LogEntry.Kind.SCHEMA)
             .ifPresent(id -> visitor.accept(id, footprint));
       }
     }

@@ -193,6 +193,10 @@ final class StoreTransaction implements Transaction {
     return removal;
   }
 
+  boolean isRemoval() {
+    return removal != null;
+  }
+
   /** Returns the blocks of the log values that this transaction deletes, by sequence number. */
   Map<Long, List<Cid>> removedValues() {
     return removal == null ? Map.of() : removal.log().values();

@@ -8,6 +8,7 @@ import io.defradb.db.location.BlockLocationIndex;
 import io.defradb.db.log.CommitPack;
 import io.defradb.db.log.LogKeys;
 import io.defradb.db.log.LogReader;
+import io.defradb.logging.Loggers;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.KeyValueStore.Durability;
@@ -29,6 +30,7 @@ final class SharedBlocksStep implements FormatStep {
       if (!catalog.hasRecreated()) {
         return;
       }
+      Loggers.get("db").info("Upgrading the locations of blocks to store format 2");
       long firstDrop = Collections.min(catalog.removedUpTo().values());
       try (BlockLocationIndex locations = BlockLocationIndex.open(store, Runnable::run)) {
         locations.share();

@@ -3,15 +3,15 @@ package io.defradb.db.upgrade;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import io.defradb.logging.Loggers;
+import io.defradb.storage.ColumnFamily;
+import io.defradb.storage.Cursor;
+import io.defradb.storage.KeyRange;
 import io.defradb.storage.KeyValueStore;
-import io.defradb.storage.KeyValueStore.Durability;
 import io.defradb.storage.Snapshot;
 import io.defradb.storage.WriteBatch;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.IntConsumer;
-import org.slf4j.Logger;
 
 /**
  * Checks the on-disk format version of the database's key-value store, and upgrades an older store
@@ -26,7 +26,6 @@ import org.slf4j.Logger;
 public record StoreFormat(List<FormatStep> steps) {
   public static final StoreFormat CURRENT = new StoreFormat(List.of(new SharedBlocksStep()));
 
-  private static final Logger LOG = Loggers.get("db");
   private static final byte[] VERSION_KEY = {'f'};
 
   public StoreFormat {
@@ -49,11 +48,11 @@ public record StoreFormat(List<FormatStep> steps) {
     int version = read(store);
     requireReadable(version);
     announce.accept(version());
-    for (; version < version(); version++) {
-      LOG.info("Upgrading the store from format {} to {}", version, version + 1);
+    // A new store records its version at its next opening, which keeps a first start short.
+    for (; version < version() && !isEmpty(store); version++) {
       steps.get(version - 1).run(store);
       byte[] next = ByteBuffer.allocate(Integer.BYTES).putInt(version + 1).array();
-      store.write(new WriteBatch().put(ColumnFamilies.SYSTEM, VERSION_KEY, next), Durability.SYNC);
+      store.writeBeforeOthers(new WriteBatch().put(ColumnFamilies.SYSTEM, VERSION_KEY, next));
     }
   }
 
@@ -73,6 +72,19 @@ public record StoreFormat(List<FormatStep> steps) {
           "NewestKnown",
           version());
     }
+  }
+
+  private static boolean isEmpty(KeyValueStore store) {
+    try (Snapshot snapshot = store.snapshot()) {
+      for (ColumnFamily column : ColumnFamilies.ALL) {
+        try (Cursor entries = snapshot.cursor(column, KeyRange.ALL, false)) {
+          if (entries.next()) {
+            return false;
+          }
+        }
+      }
+    }
+    return true;
   }
 
   private static int read(KeyValueStore store) {

@@ -119,7 +119,9 @@ public final class RocksDbStore implements KeyValueStore {
     change(
         instance -> {
           byte[] encoded = instance.encode(batch);
-          space.check(encoded.length);
+          if (!batch.isFreeingSpace() || !space.hasHalfReserve(encoded.length)) {
+            space.check(encoded.length);
+          }
           long before = instance.sequence();
           instance.write(encoded, durability);
           if (hasData(batch)) {

@@ -46,6 +46,11 @@ final class SpaceGuard {
     bytesUntilCheck.set(LOOK_EVERY_BYTES);
   }
 
+  /** Returns whether half of the reserve remains after a batch. Removals may use the other half. */
+  boolean hasHalfReserve(long batchBytes) {
+    return usableBytes.getAsLong() >= reserveBytes / 2 + batchBytes;
+  }
+
   /** Reads the free space. Returns the error for a batch that would use the reserve, or null. */
   @Nullable DefraException shortage(long batchBytes) {
     long usable = usableBytes.getAsLong();

@@ -69,6 +69,7 @@ public final class SealedStore implements KeyValueStore {
 
   private WriteBatch seal(WriteBatch batch) {
     var sealed = new WriteBatch();
+    sealed.setFreeingSpace(batch.isFreeingSpace());
     for (WriteBatch.Operation operation : batch.operations()) {
       ColumnFamily columnFamily = operation.columnFamily();
       byte[] key = operation.key();

@@ -127,7 +127,7 @@ class StoreFormatTest {
   }
 
   /** Fails all writes after a number of them. */
-  private static final class DyingStore implements KeyValueStore {
+  static final class DyingStore implements KeyValueStore {
     private final KeyValueStore store;
     private int writesLeft;
 

@@ -132,6 +132,10 @@ public final class NetworkRetention implements RetentionPeers {
                 "A keeper was restored from an older copy, and may lack data that this node has removed");
       }
       transaction.commit();
+    } catch (DefraException failure) {
+      if (failure.code() != ErrorCode.STORAGE_FULL) { // only this confirmation can free the disk
+        throw failure;
+      }
     }
   }
 
