@@ -64,6 +64,7 @@ final class DatabaseServices implements AutoCloseable {
         new HttpApiFactory(
             engine.database(),
             engine.feedState(),
+            engine::retention,
             events,
             memory,
             sessions,

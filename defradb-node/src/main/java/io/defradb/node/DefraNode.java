@@ -474,6 +474,7 @@ public final class DefraNode implements AutoCloseable {
                 () -> databaseServices.store(),
                 () -> databaseServices.lastSeq(),
                 () -> databaseServices.consumers(),
+                () -> databaseServices.retention().summaries(),
                 DefraNode.this::peers,
                 () -> fleet().status());
         metrics = page;

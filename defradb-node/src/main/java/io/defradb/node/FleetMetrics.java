@@ -6,19 +6,13 @@ import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.MemberStatus.State;
 import io.defradb.telemetry.MetricNames;
 import io.prometheus.metrics.model.registry.MultiCollector;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -47,10 +41,7 @@ final class FleetMetrics implements MultiCollector {
   }
 
   /** Collects the values of one scrape. */
-  private static final class Scrape {
-    private final Map<String, GaugeSnapshot.Builder> gauges = new LinkedHashMap<>();
-    private final Map<String, CounterSnapshot.Builder> counters = new LinkedHashMap<>();
-
+  private static final class Scrape extends ScrapedValues {
     void add(FleetStatus fleet) {
       List<MemberStatus> members = fleet.members();
       gauge(MetricNames.FLEET_DESCRIPTION, Labels.EMPTY, fleet.description());
@@ -98,35 +89,6 @@ final class FleetMetrics implements MultiCollector {
       return version
           .substring(0, Math.min(version.length(), VERSION_LENGTH_MAX))
           .replaceAll("[^ -~]", "?");
-    }
-
-    private void gauge(String name, Labels labels, long value) {
-      gauges
-          .computeIfAbsent(name, it -> GaugeSnapshot.builder().name(exported(it)).help(help(it)))
-          .dataPoint(GaugeDataPointSnapshot.builder().labels(labels).value((double) value).build());
-    }
-
-    /** Adds a counter. A negative value, which only a faulty member reports, counts as 0. */
-    private void counter(String name, Labels labels, long value) {
-      double count = (double) Math.max(0, value);
-      counters
-          .computeIfAbsent(name, it -> CounterSnapshot.builder().name(exported(it)).help(help(it)))
-          .dataPoint(CounterDataPointSnapshot.builder().labels(labels).value(count).build());
-    }
-
-    private static String exported(String name) {
-      return name.replace('.', '_');
-    }
-
-    private static String help(String name) {
-      return MetricNames.description(name);
-    }
-
-    MetricSnapshots snapshots() {
-      MetricSnapshots.Builder all = MetricSnapshots.builder();
-      gauges.values().forEach(gauge -> all.metricSnapshot(gauge.build()));
-      counters.values().forEach(counter -> all.metricSnapshot(counter.build()));
-      return all.build();
     }
   }
 }

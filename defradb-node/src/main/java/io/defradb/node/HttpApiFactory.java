@@ -8,6 +8,7 @@ import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.FeedMarks;
 import io.defradb.db.feed.FeedState;
 import io.defradb.db.ingest.Ingest;
+import io.defradb.db.retention.Retention;
 import io.defradb.ddl.CollectionEditor;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -41,6 +42,7 @@ import io.defradb.http.endpoint.lens.LensEndpoints;
 import io.defradb.http.endpoint.node.NodeControl;
 import io.defradb.http.endpoint.node.NodeEndpoints;
 import io.defradb.http.endpoint.p2p.P2pEndpoints;
+import io.defradb.http.endpoint.retention.RetentionEndpoints;
 import io.defradb.http.endpoint.schema.SchemaEndpoints;
 import io.defradb.http.endpoint.tx.TxEndpoints;
 import io.defradb.http.endpoint.view.ViewEndpoints;
@@ -51,12 +53,14 @@ import io.defradb.v019.Dialect;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Assembles a node's HTTP API: creates the endpoints for its database, and their access checks. */
 record HttpApiFactory(
     Database database,
     FeedState feedState,
+    Supplier<Retention> retention,
     EventBus events,
     HeapBudget memory,
     TransactionSessions sessions,
@@ -121,6 +125,7 @@ record HttpApiFactory(
     endpoints.addAll(CollectionEndpoints.all(editor, replication));
     endpoints.addAll(SchemaEndpoints.all(editor, lenses, database, replication));
     endpoints.addAll(IndexEndpoints.all(editor));
+    endpoints.addAll(new RetentionEndpoints(retention, replication).all());
     endpoints.addAll(TxEndpoints.all(sessions));
     endpoints.addAll(ChangesEndpoints.all(feed(), graphqlParser, clock));
     endpoints.addAll(

@@ -1,6 +1,7 @@
 package io.defradb.node;
 
 import io.defradb.db.feed.FeedConsumer;
+import io.defradb.db.retention.RetentionSummary;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.FleetStatus;
@@ -49,6 +50,7 @@ final class MetricsPage {
       Supplier<KeyValueStore> store,
       LongSupplier lastSeq,
       Supplier<List<FeedConsumer>> consumers,
+      Supplier<List<RetentionSummary>> retention,
       Supplier<@Nullable PeerServices> peers,
       Supplier<Optional<FleetStatus>> fleet) {
     this.http = http;
@@ -59,6 +61,7 @@ final class MetricsPage {
     this.consumerLag = MultiGauge.builder(MetricNames.CONSUMER_LAG).register(registry);
     this.peerMetrics = PeerMetrics.register(peers, registry);
     registry.getPrometheusRegistry().register(new FleetMetrics(fleet));
+    registry.getPrometheusRegistry().register(new RetentionMetrics(retention));
   }
 
   synchronized String print() {

@@ -32,6 +32,12 @@ public final class MetricNames {
   /** The label for the name of a registered consumer of the change feed. */
   public static final String CONSUMER = "consumer";
 
+  public static final String RETENTION_EVICTED = "defradb.retention.evicted.documents";
+  public static final String RETENTION_CUT = "defradb.retention.cut.commits";
+  public static final String RETENTION_DROPPED = "defradb.retention.dropped.documents";
+  public static final String RETENTION_FULL = "defradb.retention.full";
+  public static final String RETENTION_ALARM = "defradb.retention.alarm";
+
   public static final String HEAP_BYTES = "defradb.heap.used.bytes";
   public static final String UPTIME = "defradb.uptime";
   public static final String PEER_CONNECTIONS = "defradb.peer.connections";
@@ -120,6 +126,11 @@ public final class MetricNames {
           entry(STORE_ERROR, "Whether the store is full, has failed or is corrupt, 0 or 1"),
           entry(LOG_SEQ, "Latest sequence number of the log"),
           entry(CONSUMER_LAG, "Log entries after the position that the consumer registered"),
+          entry(RETENTION_EVICTED, "Documents that were evicted after a confirmation"),
+          entry(RETENTION_CUT, "Commits that were cut from histories"),
+          entry(RETENTION_DROPPED, "Documents that were removed without a confirmation"),
+          entry(RETENTION_FULL, "1 while the collection rejects writes at its size limit"),
+          entry(RETENTION_ALARM, "1 if a keeper may have lost data that it had confirmed"),
           entry(HEAP_BYTES, "Used Java heap in bytes"),
           entry(UPTIME, "Seconds since the process started"),
           entry(PEER_CONNECTIONS, "Open connections to peers"),

@@ -44,7 +44,13 @@ public final class ClientGroup {
         new Group("p2p", "The peer-to-peer network of the node", P2pCommands::entries),
         purge(),
         QueryCommand.command(),
+        new Group(
+            "retention",
+            "Evict documents and cut history to bound the disk space",
+            RetentionCommands::entries),
         new Group("schema", "Add types, change them, show them", SchemaCommands::entries),
+        Command.named(
+            "storage", "Show the disk space of each collection", RetentionCommands::storage),
         new Group("tx", "Open, commit and discard transactions", TransactionCommands::entries),
         new Group("view", "Views: collections made of queries", ViewCommands::entries));
   }

@@ -87,6 +87,11 @@ final class CollectionCommands {
             .taking(Arguments.between(0, 1, "[patch | -]"))
             .with(Flag.text("patch-file", "File that holds the patch").withShorthand('p')),
         Command.named(
+                "truncate",
+                "Remove all documents from this node only, and keep the collection",
+                CollectionCommands::truncate)
+            .with(Flag.on("force", "Also documents that peers or consumers still need")),
+        Command.named(
                 "update",
                 "Change a document, or all that match a filter",
                 CollectionCommands::update)
@@ -194,6 +199,19 @@ final class CollectionCommands {
           .path("Warnings")
           .forEach(warning -> call.console().err().println("Warning: " + warning.asText()));
     }
+  }
+
+  private static void truncate(Call call) throws IOException {
+    String name =
+        call.text("name")
+            .orElseThrow(() -> new CommandException("missing required flag. Flag: name"));
+    NodeCall node = NodeCall.of(call);
+    node.print(
+        node.send(
+            "POST",
+            "/collections/" + OneShotClient.escape(name) + "/truncate",
+            Map.of("force", Boolean.toString(call.isOn("force"))),
+            null));
   }
 
   private static void describe(Call call) throws IOException {

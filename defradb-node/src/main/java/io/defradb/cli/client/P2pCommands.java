@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.cli.command.Arguments;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Command;
+import io.defradb.cli.command.CommandException;
 import io.defradb.cli.command.Entry;
 import io.defradb.cli.command.Flag;
 import io.defradb.cli.command.Group;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The CLI commands {@code defradb client p2p}, which configure and inspect replication between
@@ -80,8 +82,12 @@ final class P2pCommands {
         listed("/p2p/documents", "List the subscribed documents"),
         followed("remove", "DELETE", "/p2p/documents", "Unsubscribe from documents"),
         Command.named("sync", "Fetch documents from peers now", P2pCommands::sync)
-            .taking(Arguments.atLeast(2, "<collection> <docID>..."))
-            .with(Flag.duration("timeout", "How long to wait").withDefault("5s")));
+            .taking(Arguments.atLeast(1, "<collection> [docID...]"))
+            .with(
+                Flag.text(
+                    "filter",
+                    "Instead of DocIDs, all documents that match, in JSON or as in GraphQL; waits up to 10m"),
+                Flag.duration("timeout", "How long to wait").withDefault("5s")));
   }
 
   private static List<Entry> replicators() {
@@ -187,15 +193,26 @@ final class P2pCommands {
         .taking(path.equals("/p2p/replicators") ? Arguments.free("") : Arguments.none());
   }
 
-  private static void sync(Call call) {
+  private static void sync(Call call) throws IOException {
     List<String> given = call.arguments();
-    NodeCall.of(call)
-        .post(
-            "/p2p/documents/sync",
-            JsonBody.object()
-                .text("collectionName", given.get(0))
-                .texts("docIDs", given.subList(1, given.size()))
-                .text("timeout", call.text("timeout").orElse("5s")));
+    Optional<String> filter = call.word("filter");
+    if (filter.isEmpty() && given.size() < 2) {
+      throw new CommandException("requires at least 2 arg(s), only received 1");
+    }
+    JsonBody body =
+        JsonBody.object()
+            .text("collectionName", given.get(0))
+            .texts("docIDs", given.subList(1, given.size()))
+            .text("timeout", call.text("timeout").orElse(filter.isEmpty() ? "5s" : ""));
+    filter.ifPresent(conditions -> body.text("filter", conditions));
+    NodeCall node = NodeCall.of(call);
+    byte[] response = node.post("/p2p/documents/sync", body);
+    if (filter.isPresent()) {
+      if (response.length == 0) {
+        throw new CommandException("this node cannot sync by a filter");
+      }
+      node.print(response);
+    }
   }
 
   private static Command replicator(String name, String method, String summary) {

@@ -1,5 +1,7 @@
 package io.defradb.http.dispatch;
 
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.logging.Loggers;
 import org.slf4j.Logger;
 
@@ -46,12 +48,15 @@ public final class RequestLog {
       Thread thread = Thread.currentThread();
       thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
     }
+    // A full store rejects every write, and a stack trace for each would fill the disk further.
+    boolean isFull =
+        failure instanceof DefraException known && known.code() == ErrorCode.STORAGE_FULL;
     LOG.atError()
         .addKeyValue("RequestID", requestId)
         .addKeyValue("Method", method)
         .addKeyValue("Path", path)
         .addKeyValue("Error", String.valueOf(failure.getMessage()))
-        .setCause(failure)
+        .setCause(isFull ? null : failure)
         .log("Request failed");
   }
 

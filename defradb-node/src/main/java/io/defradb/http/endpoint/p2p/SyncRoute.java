@@ -1,6 +1,9 @@
 package io.defradb.http.endpoint.p2p;
 
+import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.graphql.execution.FilterText;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Response;
@@ -11,6 +14,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Defines the HTTP endpoint {@code POST /api/v0/p2p/documents/sync}, which makes the node fetch the
@@ -20,6 +25,7 @@ final class SyncRoute {
   private static final String BODY =
       "{\"type\":\"object\",\"properties\":{\"collectionName\":{\"type\":\"string\"},\"docIDs\":"
           + P2pEndpoints.NAMES
+          + ",\"filter\":{\"oneOf\":[{\"type\":\"object\"},{\"type\":\"string\"}]}"
           + ",\"timeout\":{\"type\":\"string\"}}}";
 
   private static final JsonShape SHAPE =
@@ -30,6 +36,8 @@ final class SyncRoute {
           .text("collectionName")
           .texts("docIDs")
           .text("timeout");
+
+  private static final Duration FILTER_TIMEOUT = Duration.ofMinutes(10);
 
   private SyncRoute() {}
 
@@ -49,6 +57,9 @@ final class SyncRoute {
     JsonMembers body = call.bodyJson(SHAPE);
     String text = body.text("timeout");
     Duration timeout = text.isEmpty() ? null : DurationText.parse(text);
+    if (body.isSet("filter")) {
+      return syncMatching(replication, body, timeout == null ? FILTER_TIMEOUT : timeout);
+    }
     CompletionStage<Void> fetched;
     try {
       fetched = replication.sync(body.text("collectionName"), body.texts("docIDs"), timeout);
@@ -61,6 +72,22 @@ final class SyncRoute {
                 failure == null ? Response.empty() : Response.error(500, text(failure))));
   }
 
+  private static Response syncMatching(
+      Replication replication, JsonMembers body, Duration timeout) {
+    if (!body.texts("docIDs").isEmpty()) {
+      throw new DefraException(ErrorCode.INVALID_ARGUMENT, "give DocIDs or a filter, not both");
+    }
+    return new Response.Async(
+        replication
+            .syncMatching(body.text("collectionName"), FilterText.toJson(body.get("filter")))
+            .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+            .thenApply(
+                count ->
+                    Response.json(
+                        new JsonWriter().beginObject().name("count").number(count).endObject()))
+            .exceptionally(failure -> Response.error(500, text(failure))));
+  }
+
   private static String text(Throwable failure) {
     Throwable cause =
         failure instanceof CompletionException && failure.getCause() != null
@@ -68,6 +95,9 @@ final class SyncRoute {
             : failure;
     if (cause instanceof DefraException known) {
       return known.getMessage();
+    }
+    if (cause instanceof TimeoutException) {
+      return "timeout while syncing documents; repeat the request to fetch the remaining documents";
     }
     throw new CompletionException(cause);
   }

@@ -19,6 +19,11 @@ public final class SizeLimits {
     causes.remove(collectionId);
   }
 
+  /** Returns why the writes to a collection are rejected; empty if they are accepted. */
+  public String cause(String collectionId) {
+    return causes.getOrDefault(collectionId, "");
+  }
+
   /** Throws STORAGE_FULL if the collection is full. */
   public void requireRoom(CollectionVersion collection) {
     String cause = causes.get(collection.collectionId());

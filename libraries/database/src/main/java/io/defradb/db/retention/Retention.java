@@ -185,6 +185,15 @@ public final class Retention {
     }
   }
 
+  /** Returns a summary for each collection with a policy. */
+  public List<RetentionSummary> summaries() {
+    try (Transaction transaction = context.database().begin(true)) {
+      return readPolicies(transaction).keySet().stream()
+          .map(collection -> RetentionSummary.read(context, transaction, collection))
+          .toList();
+    }
+  }
+
   /** Measures all collections. Reads the whole store. */
   public StorageReport storage() {
     try (Transaction transaction = context.database().begin(true);

@@ -1,0 +1,110 @@
+package io.defradb.http.endpoint.retention;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.defradb.db.policy.PolicyJson;
+import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.graphql.execution.FilterText;
+import io.defradb.json.JsonMembers;
+import io.defradb.replication.PeerInfo;
+import io.defradb.replication.Replication;
+import io.defradb.replication.Replicator;
+import io.defradb.text.Quotation;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Reads a retention policy from the body of a request. */
+final class PolicyBody {
+  static final String SCHEMA =
+      """
+      {"type":"object","additionalProperties":false,"properties":{
+      "evictAfter":{"type":"string","example":"7d"},
+      "filter":{"oneOf":[{"type":"object"},{"type":"string"}]},
+      "maxSize":{"type":"string","example":"200MB"},
+      "keepHistory":{"type":"string","description":"Commits, an age, or both: 1000,30d"},
+      "keepers":{"type":"array","items":{"oneOf":[{"type":"string"},{"type":"object"}]}},
+      "confirmations":{"type":"integer"},"connector":{"type":"string"},
+      "acceptLimits":{"type":"boolean"},"dropUnconfirmed":{"type":"boolean"},
+      "writeOnce":{"type":"boolean"}}}\
+      """;
+
+  private static final String PEER_ID = "/p2p/";
+
+  private PolicyBody() {}
+
+  static RetentionPolicy read(JsonNode body, @Nullable Replication replication) {
+    for (Map.Entry<String, JsonNode> field : body.properties()) {
+      if (!PolicyJson.FIELDS.contains(field.getKey())) {
+        throw invalid(
+            "unknown field "
+                + Quotation.of(field.getKey())
+                + "; use "
+                + String.join(", ", PolicyJson.FIELDS));
+      }
+    }
+    if (body.hasNonNull("keepers") && !body.get("keepers").isArray()) {
+      throw invalid("keepers must be an array");
+    }
+    List<String> keepers = new ArrayList<>();
+    for (JsonNode keeper : body.path("keepers")) {
+      if (replication == null) {
+        throw invalid("this node runs without peers, so it cannot have keepers");
+      }
+      keepers.add(name(peer(keeper), replication));
+    }
+    return PolicyJson.read(
+        body, body.hasNonNull("filter") ? FilterText.toJson(body.get("filter")) : "", keepers);
+  }
+
+  private static PeerInfo peer(JsonNode keeper) {
+    if (keeper.isObject()) {
+      var info = new JsonMembers(keeper);
+      return new PeerInfo(info.text("ID"), info.texts("Addrs"));
+    }
+    String text = keeper.asText().strip();
+    return text.startsWith("/") && !text.contains(PEER_ID)
+        ? new PeerInfo("", List.of(text))
+        : new PeerInfo(text, List.of());
+  }
+
+  /** Returns the peer's ID, after its best address if it has any. */
+  private static String name(PeerInfo peer, Replication replication) {
+    String id = peer.id().isEmpty() ? replicatorId(peer, replication) : peer.id();
+    List<String> dialed =
+        replication.reach().connections().stream()
+            .filter(open -> open.peerId().equals(id))
+            .map(open -> open.address())
+            .toList();
+    return peer.addresses().stream()
+        .min(
+            Comparator.comparing((String address) -> !dialed.contains(address))
+                .thenComparing(
+                    address -> address.startsWith("/ip4/127.") || address.startsWith("/ip6/::1/")))
+        .map(address -> address.endsWith(PEER_ID + id) ? address : address + PEER_ID + id)
+        .orElse(id);
+  }
+
+  private static String replicatorId(PeerInfo peer, Replication replication) {
+    List<String> ids =
+        replication.replicators().stream()
+            .map(Replicator::peer)
+            .filter(known -> !Collections.disjoint(known.addresses(), peer.addresses()))
+            .map(PeerInfo::id)
+            .toList();
+    if (ids.size() != 1) {
+      throw invalid(
+          "a keeper needs its peer ID, unless exactly one replicator has its address: "
+              + peer.addresses());
+    }
+    return ids.get(0);
+  }
+
+  private static DefraException invalid(String message) {
+    return new DefraException(ErrorCode.INVALID_ARGUMENT, message);
+  }
+}

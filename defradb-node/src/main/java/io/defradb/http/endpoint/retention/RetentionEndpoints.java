@@ -1,0 +1,154 @@
+package io.defradb.http.endpoint.retention;
+
+import io.defradb.acp.NodeAccess.Permission;
+import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.db.retention.Retention;
+import io.defradb.document.JsonWriter;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.http.Endpoint;
+import io.defradb.http.HttpCall;
+import io.defradb.http.Method;
+import io.defradb.http.Operation;
+import io.defradb.http.Response;
+import io.defradb.replication.Replication;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Defines the endpoints that bound and report a node's disk space. */
+public final class RetentionEndpoints {
+  /** Limits the workers that scan the store or wait for keepers. */
+  private static final int RUNNING_MAX = 3;
+
+  private static final String PATH = "/retention/{name}";
+  private static final String TEXT = "{\"type\":\"string\"}";
+  private static final String FLAG = "{\"type\":\"boolean\"}";
+
+  private final Supplier<Retention> retention;
+  private final @Nullable Replication replication;
+  private final Semaphore running = new Semaphore(RUNNING_MAX);
+
+  private record Route(Operation operation, Function<HttpCall, Response> handler)
+      implements Endpoint {
+    @Override
+    public Response handle(HttpCall call) {
+      if (call.hasTransaction()) {
+        throw new DefraException(
+            ErrorCode.UNSUPPORTED, "this operation cannot be part of a transaction");
+      }
+      return handler.apply(call);
+    }
+  }
+
+  /** {@code replication} is null without peers. */
+  public RetentionEndpoints(Supplier<Retention> retention, @Nullable Replication replication) {
+    this.retention = retention;
+    this.replication = replication;
+  }
+
+  public List<Endpoint> all() {
+    return List.of(
+        slow(
+            read(
+                    "/retention",
+                    "retention_status",
+                    "Show what retention policies remove, and what waits")
+                .query("collection", "Only this collection", TEXT)
+                .answers("{\"type\":\"array\",\"items\":" + RetentionJson.STATUS + "}"),
+            this::status),
+        slow(
+            change(
+                    Method.PUT,
+                    PATH,
+                    "retention_set",
+                    "Replace the retention policy of a collection")
+                .query("dry_run", "Only show what the policy would remove", FLAG)
+                .jsonBody(PolicyBody.SCHEMA)
+                .answers(RetentionJson.STATUS),
+            this::set),
+        new Route(
+            change(
+                Method.DELETE,
+                PATH,
+                "retention_delete",
+                "Remove the retention policy of a collection"),
+            this::delete),
+        slow(
+            read("/storage", "storage_report", "Show the disk space of each collection")
+                .answers(RetentionJson.STORAGE),
+            call -> RetentionJson.storage(retention.get().storage())),
+        slow(
+            change(
+                    Method.POST,
+                    "/collections/{name}/truncate",
+                    "collection_truncate",
+                    "Remove all documents of a collection from this node only")
+                .query("force", "Also remove documents that peers or consumers still need", FLAG)
+                .answers("{\"type\":\"object\",\"properties\":{\"count\":{\"type\":\"integer\"}}}"),
+            this::truncate));
+  }
+
+  private static Operation read(String path, String id, String summary) {
+    return Operation.guarded(Permission.PEER_READ, Method.GET, path, id, "retention", summary)
+        .codedErrors();
+  }
+
+  private static Operation change(Method method, String path, String id, String summary) {
+    return Operation.guarded(Permission.SCHEMA_CHANGE, method, path, id, "retention", summary)
+        .pathParameter("name", "Collection name", TEXT)
+        .codedErrors();
+  }
+
+  private Route slow(Operation operation, Function<HttpCall, JsonWriter> handler) {
+    return new Route(
+        operation,
+        call -> {
+          if (!running.tryAcquire()) {
+            throw new DefraException(
+                ErrorCode.BUSY, "too many retention requests are running, try again");
+          }
+          try {
+            return Response.json(handler.apply(call));
+          } finally {
+            running.release();
+          }
+        });
+  }
+
+  private JsonWriter status(HttpCall call) {
+    String only = call.query("collection");
+    var json = new JsonWriter().beginArray();
+    for (String name : only == null ? retention.get().policies().keySet() : Set.of(only)) {
+      retention.get().status(name).ifPresent(status -> RetentionJson.status(json, status));
+    }
+    return json.endArray();
+  }
+
+  private JsonWriter set(HttpCall call) {
+    String name = call.pathParameter("name");
+    boolean isDryRun = call.queryFlag("dry_run");
+    RetentionPolicy policy = PolicyBody.read(call.bodyJson(), replication);
+
+    if (!isDryRun) {
+      retention.get().set(name, policy);
+    }
+    return RetentionJson.status(new JsonWriter(), retention.get().preview(name, policy));
+  }
+
+  private Response delete(HttpCall call) {
+    retention.get().set(call.pathParameter("name"), null);
+    return Response.empty();
+  }
+
+  private JsonWriter truncate(HttpCall call) {
+    long count =
+        retention
+            .get()
+            .truncate(call.pathParameter("name"), call.principal(), call.queryFlag("force"));
+    return new JsonWriter().beginObject().name("count").number(count).endObject();
+  }
+}
