@@ -17,14 +17,14 @@ import java.util.Map;
  * Runs the Parquet data lake example as child processes of the quickstart: one long-running writer,
  * and a short process for each SQL query.
  */
-final class LakeServer implements AutoCloseable {
+public final class LakeServer implements AutoCloseable {
   private static final Duration START_WAIT = Duration.ofSeconds(30);
 
   private final ServerSettings settings;
   private final ManagedProcess writer;
   private final ObjectMapper json = new ObjectMapper();
 
-  LakeServer(ServerSettings settings) {
+  public LakeServer(ServerSettings settings) {
     this.settings = settings;
     this.writer =
         new ManagedProcess(
@@ -41,11 +41,11 @@ final class LakeServer implements AutoCloseable {
             Map.of());
   }
 
-  Path folder() {
+  public Path folder() {
     return settings.folder().resolve("lake");
   }
 
-  void start() throws InterruptedException {
+  public void start() throws InterruptedException {
     writer.start(START_WAIT, writer::isAlive);
   }
 
@@ -54,7 +54,7 @@ final class LakeServer implements AutoCloseable {
     writer.kill();
   }
 
-  void requireAlive() {
+  public void requireAlive() {
     if (!writer.isAlive()) {
       throw new QuickstartException("The lake's writer has ended: see " + writer.log());
     }
@@ -75,7 +75,7 @@ final class LakeServer implements AutoCloseable {
   }
 
   /** Returns the rows of one statement; empty while the lake has no file. */
-  List<String> query(String... arguments) throws InterruptedException {
+  public List<String> query(String... arguments) throws InterruptedException {
     try {
       Process process =
           new ProcessBuilder(command(arguments))
