@@ -41,7 +41,7 @@ final class Pipeline implements AutoCloseable {
     var servers = new Servers(settings, List.of("-XX:TieredStopAtLevel=1"));
     servers.requireFreePorts();
     for (LocalNode node : settings.nodes()) {
-      servers.startNode(own(servers.node(node, true)), node);
+      servers.startNode(own(servers.node(node, true, "--no-mdns", "--log-level", "error")), node);
     }
     for (String collection : collections) {
       String type = "type " + collection + " { sensor: String time: DateTime value: Float }";
