@@ -58,9 +58,11 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
 
     <!-- Run time -->
+    <acme4j.version>4.0.0</acme4j.version>
     <asm.version>9.11.1</asm.version>
     <bouncycastle.version>1.86</bouncycastle.version>
     <chicory.version>1.7.5</chicory.version>
+    <dbus-java.version>5.2.2</dbus-java.version>
     <duckdb.version>2.0.0.1</duckdb.version>
     <graphiql.version>2.4.7</graphiql.version>
     <graphql-java.version>26.0</graphql-java.version>
@@ -360,6 +362,28 @@
         <groupId>com.graphql-java</groupId>
         <artifactId>graphql-java</artifactId>
         <version>${graphql-java.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.shredzone.acme4j</groupId>
+        <artifactId>acme4j-client</artifactId>
+        <version>${acme4j.version}</version>
+        <exclusions>
+          <exclusion>
+            <!-- The node encodes its signing requests with bcprov alone. -->
+            <groupId>org.bouncycastle</groupId>
+            <artifactId>bcpkix-jdk18on</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.github.hypfvieh</groupId>
+        <artifactId>dbus-java-core</artifactId>
+        <version>${dbus-java.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.hypfvieh</groupId>
+        <artifactId>dbus-java-transport-native-unixsocket</artifactId>
+        <version>${dbus-java.version}</version>
       </dependency>
       <dependency>
         <groupId>net.java.dev.jna</groupId>

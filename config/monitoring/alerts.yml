@@ -82,6 +82,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The store of {{ $labels.instance }} does not work: {{ $labels.reason }}"
+      - alert: CertificateExpires
+        expr: defradb_tls_certificate_expiry_seconds - time() < 7 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The TLS certificate of {{ $labels.instance }} expires within a week"
       - alert: RequestsFail
         expr: rate(defradb_http_faults_total[5m]) > 0
         for: 5m

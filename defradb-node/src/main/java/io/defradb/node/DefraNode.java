@@ -10,9 +10,11 @@ import io.defradb.graphql.GraphqlParser;
 import io.defradb.heap.HeapBudget;
 import io.defradb.heap.HeapLimits;
 import io.defradb.http.HttpSettings;
+import io.defradb.http.acme.CertificateRenewal;
 import io.defradb.http.connection.HttpServer;
 import io.defradb.http.dispatch.HttpStats;
 import io.defradb.http.endpoint.node.NodeControl;
+import io.defradb.http.tls.TlsContext;
 import io.defradb.http.tls.TlsSettings;
 import io.defradb.identity.Identity;
 import io.defradb.identity.PublicIdentity;
@@ -30,6 +32,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -65,6 +68,7 @@ public final class DefraNode implements AutoCloseable {
   private volatile DatabaseServices databaseServices;
   private volatile @Nullable NetworkServices network;
   private @Nullable HttpServer server;
+  private volatile @Nullable CertificateRenewal renewal;
   private boolean isClosed;
 
   private DefraNode(
@@ -119,6 +123,7 @@ public final class DefraNode implements AutoCloseable {
     if (joinToken != null && !config.net().isEnabled()) {
       throw DisabledFleet.error();
     }
+    CertificateRenewal renewal = obtainCertificate(config.api().tls());
     var stats = new HttpStats();
     var memory = new HeapBudget(HeapLimits.ofProcess().requestBytes());
     var httpServer = new FutureTask<HttpServer>(() -> bind(config, stats, memory));
@@ -143,11 +148,29 @@ public final class DefraNode implements AutoCloseable {
     }
     try {
       node.listen(done(httpServer), joinToken);
+      if (renewal != null) {
+        node.renewal = renewal;
+        renewal.start(node::refreshCertificate);
+      }
       return node;
     } catch (RuntimeException | Error failure) {
       node.close();
       throw failure;
     }
+  }
+
+  private static @Nullable CertificateRenewal obtainCertificate(NodeConfig.@Nullable Tls tls) {
+    return tls == null || tls.acme() == null
+        ? null
+        : CertificateRenewal.open(tls.acme(), InstantSource.system(), new DaemonThreads("acme"));
+  }
+
+  private void refreshCertificate() {
+    PeerServices peers = peers();
+    if (peers != null) {
+      peers.refreshCertificate();
+    }
+    Objects.requireNonNull(server).tls().ifPresent(TlsContext::refresh);
   }
 
   private static NodeKeys keys(
@@ -364,6 +387,9 @@ public final class DefraNode implements AutoCloseable {
     }
     isClosed = true;
     try {
+      if (renewal != null) {
+        renewal.close();
+      }
       if (server != null) {
         server.stop();
       }
@@ -477,6 +503,8 @@ public final class DefraNode implements AutoCloseable {
                 () -> databaseServices.retention().summaries(),
                 DefraNode.this::peers,
                 () -> fleet().status());
+        page.registerTls(
+            Objects.requireNonNull(server), () -> renewal == null ? 0 : renewal.failures());
         metrics = page;
       }
       return page.print();

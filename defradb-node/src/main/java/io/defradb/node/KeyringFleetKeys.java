@@ -3,12 +3,12 @@ package io.defradb.node;
 import io.defradb.crypto.KeyType;
 import io.defradb.crypto.PrivateKey;
 import io.defradb.fleet.hub.FleetKeys;
-import io.defradb.identity.FileKeyring;
+import io.defradb.identity.Keyring;
 import io.defradb.libp2p.peer.PeerId;
 import java.util.Optional;
 
 /** Stores a fleet's private keys in the node's keyring, each under a name with its public key. */
-record KeyringFleetKeys(FileKeyring keyring) implements FleetKeys {
+record KeyringFleetKeys(Keyring keyring) implements FleetKeys {
   private static String name(PeerId publicKey) {
     return "fleet-key-" + publicKey;
   }
@@ -26,7 +26,7 @@ record KeyringFleetKeys(FileKeyring keyring) implements FleetKeys {
   @Override
   public void add(PrivateKey key) {
     PeerId publicKey = PeerId.of(key.publicKey());
-    if (!contains(publicKey)) { // the keyring would keep a copy of a replaced key
+    if (keyring.get(name(publicKey)).isEmpty()) { // the keyring would keep a copy of a replaced key
       keyring.set(name(publicKey), key.raw().toArray());
     }
   }

@@ -5,6 +5,7 @@ import io.defradb.db.retention.RetentionSummary;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.FleetStatus;
+import io.defradb.http.connection.HttpServer;
 import io.defradb.http.dispatch.HttpStats;
 import io.defradb.replication.service.PeerServices;
 import io.defradb.storage.KeyValueStore;
@@ -62,6 +63,20 @@ final class MetricsPage {
     this.peerMetrics = PeerMetrics.register(peers, registry);
     registry.getPrometheusRegistry().register(new FleetMetrics(fleet));
     registry.getPrometheusRegistry().register(new RetentionMetrics(retention));
+  }
+
+  void registerTls(HttpServer server, LongSupplier renewalFailures) {
+    Gauge.builder(
+            MetricNames.TLS_EXPIRY,
+            () ->
+                server
+                    .tls()
+                    .map(tls -> tls.certificate().getNotAfter().getTime() / 1e3)
+                    .orElse(Double.POSITIVE_INFINITY))
+        .register(registry);
+    FunctionCounter.builder(
+            MetricNames.TLS_RENEWAL_FAILURES, this, page -> (double) renewalFailures.getAsLong())
+        .register(registry);
   }
 
   synchronized String print() {

@@ -26,7 +26,7 @@ record NetworkServices(PeerServices peers, FleetServices fleet) implements AutoC
         new LocalNode(
             peerKey,
             keys.identity(),
-            store.isInMemory() || config.keys().keyring() != null,
+            store.isInMemory() || config.keys().hasKeyring(),
             keys.fleet(),
             () -> store.isInMemory() ? -1 : store.directory().toFile().getUsableSpace());
     var fleet = new FleetServices(database.database(), node);

@@ -2,6 +2,7 @@ package io.defradb.node;
 
 import io.defradb.acp.NodeAccess;
 import io.defradb.crypto.KeyType;
+import io.defradb.http.acme.AcmeSettings;
 import io.defradb.identity.Identity;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -93,8 +94,23 @@ public record NodeConfig(
     }
   }
 
-  /** Two PEM files, a certificate chain and its private key, in either order. */
-  public record Tls(Path first, Path second) {}
+  /**
+   * Two PEM files, a certificate chain and its private key, in either order.
+   *
+   * @param acme how the node obtains and renews the certificate; {@code null} = the operator does.
+   *     Secure WebSockets can only share these settings with the HTTP API
+   */
+  public record Tls(Path first, Path second, @Nullable AcmeSettings acme) {
+    /** Creates settings for files that the operator provides. */
+    public Tls(Path first, Path second) {
+      this(first, second, null);
+    }
+
+    /** Creates settings for a certificate that the node obtains by ACME. */
+    public Tls(AcmeSettings acme) {
+      this(acme.certificateFile(), acme.certificateFile(), acme);
+    }
+  }
 
   /** The failure that an acknowledged write survives. */
   public enum Durability {
@@ -118,19 +134,36 @@ public record NodeConfig(
   /**
    * Keys and signing.
    *
-   * @param keyring {@code null} = none; keys are generated at every start
+   * @param keyring {@code null} = no keyring of files. Without any keyring, keys are generated at
+   *     every start
    * @param isSigning whether the node's identity signs commits
    * @param defaultType key type of a newly generated node identity
    * @param signsWholeCommits see {@link io.defradb.db.Database#signWholeCommits}
+   * @param systemKeyring the namespace in the keyring of the operating system, which then replaces
+   *     {@code keyring}; {@code null} = not used
    */
   public record Keys(
       @Nullable KeyringFolder keyring,
       boolean isSigning,
       KeyType defaultType,
-      boolean signsWholeCommits) {
+      boolean signsWholeCommits,
+      @Nullable String systemKeyring) {
+    /** Creates settings without the keyring of the operating system. */
+    public Keys(
+        @Nullable KeyringFolder keyring,
+        boolean isSigning,
+        KeyType defaultType,
+        boolean signsWholeCommits) {
+      this(keyring, isSigning, defaultType, signsWholeCommits, null);
+    }
+
     /** Creates settings with the signatures of the Go node. */
     public Keys(@Nullable KeyringFolder keyring, boolean isSigning, KeyType defaultType) {
       this(keyring, isSigning, defaultType, false);
+    }
+
+    boolean hasKeyring() {
+      return keyring != null || systemKeyring != null;
     }
   }
 

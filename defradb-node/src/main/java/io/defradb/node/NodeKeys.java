@@ -2,12 +2,14 @@ package io.defradb.node;
 
 import io.defradb.crypto.KeyType;
 import io.defradb.crypto.PrivateKey;
+import io.defradb.engine.DaemonThreads;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.hub.FleetKeys;
 import io.defradb.identity.FileKeyring;
 import io.defradb.identity.Identity;
 import io.defradb.identity.Keyring;
+import io.defradb.keyring.SystemKeyring;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import java.security.SecureRandom;
@@ -35,26 +37,34 @@ record NodeKeys(
   private static final int AES_BYTES = 32;
 
   static NodeKeys open(NodeConfig config, SecureRandom random) {
-    NodeConfig.KeyringFolder folder = config.keys().keyring();
+    Keyring keyring = keyring(config.keys(), random);
     KeyType identityType = config.keys().defaultType();
-    if (folder == null) {
+    if (keyring == null) {
       return new NodeKeys(
           null,
           config.isDevelopment() ? Identity.generate(identityType, random) : null,
           config.net().isEnabled() ? PrivateKey.generate(KeyType.ED25519, random) : null,
           FleetKeys.inMemory());
     }
-    var keyring = new FileKeyring(folder.directory(), folder.secret(), random);
     PrivateKey peer = peerKey(keyring, config.net().isEnabled(), random);
     Bytes encryption = config.store().isEncrypted() ? encryptionKey(keyring, random) : null;
     return new NodeKeys(
         encryption, identity(keyring, identityType, random), peer, new KeyringFleetKeys(keyring));
   }
 
+  private static @Nullable Keyring keyring(NodeConfig.Keys keys, SecureRandom random) {
+    String namespace = keys.systemKeyring();
+    if (namespace != null) {
+      return SystemKeyring.open(namespace, new DaemonThreads("keyring"));
+    }
+    NodeConfig.KeyringFolder folder = keys.keyring();
+    return folder == null ? null : new FileKeyring(folder.directory(), folder.secret(), random);
+  }
+
   /** Returns the peer key. It is generated in any case, but read only if there is a network. */
   private static @Nullable PrivateKey peerKey(
       Keyring keyring, boolean isNeeded, SecureRandom random) {
-    if (!keyring.names().contains(Keyring.PEER_KEY)) {
+    if (!keyring.names().contains(Keyring.PEER_KEY) && keyring.get(Keyring.PEER_KEY).isEmpty()) {
       PrivateKey made = PrivateKey.generate(KeyType.ED25519, random);
       keyring.set(Keyring.PEER_KEY, made.raw().toArray());
       LOG.info("generated peer key");

@@ -32,6 +32,11 @@ public final class StartChecks {
 
   static void check(NodeConfig config) {
     requireUsableFolder(config);
+    NodeConfig.Tls webSocket = config.net().webSocketTls();
+    if (webSocket != null && webSocket.acme() != null && !webSocket.equals(config.api().tls())) {
+      throw new DefraException(
+          ErrorCode.INVALID_CONFIG, "secure WebSockets need the ACME settings of the HTTP API");
+    }
     NodeConfig.KeyringFolder keyring = config.keys().keyring();
     if (keyring != null) {
       FileKeyring.requireSecret(keyring.secret());

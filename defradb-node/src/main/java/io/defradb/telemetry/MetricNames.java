@@ -16,6 +16,8 @@ public final class MetricNames {
   public static final String HTTP_SECONDS = "defradb.http.answer.seconds";
   public static final String HTTP_CONNECTIONS = "defradb.http.connections";
   public static final String HTTP_STREAMS = "defradb.http.streams";
+  public static final String TLS_EXPIRY = "defradb.tls.certificate.expiry.seconds";
+  public static final String TLS_RENEWAL_FAILURES = "defradb.tls.renewal.failures";
   public static final String QUERIES_LONG = "defradb.queries.long";
   public static final String QUERIES_ABANDONED = "defradb.queries.abandoned";
   public static final String QUERIES_OVERDUE = "defradb.queries.overdue";
@@ -120,6 +122,8 @@ public final class MetricNames {
           entry(HTTP_CONNECTIONS, "Open HTTP connections"),
           entry(HTTP_STREAMS, "HTTP responses being streamed"),
           entry(QUERIES_LONG, "Long queries that are running or queued"),
+          entry(TLS_EXPIRY, "Unix time at which the HTTPS certificate expires; +Inf without TLS"),
+          entry(TLS_RENEWAL_FAILURES, "Failed attempts to renew the certificate by ACME"),
           entry(QUERIES_ABANDONED, "Queries cancelled because the client disconnected"),
           entry(QUERIES_OVERDUE, "Queries cancelled because they exceeded query-timeout"),
           entry(STORE_BYTES, "Size of the store in bytes"),

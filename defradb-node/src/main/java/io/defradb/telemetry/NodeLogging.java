@@ -51,6 +51,8 @@ public final class NodeLogging {
     if (settings.level() != LogSettings.Level.DEBUG) {
       context.getLogger("io.netty").setLevel(Level.ERROR);
       context.getLogger("graphql").setLevel(Level.ERROR);
+      context.getLogger("org.shredzone").setLevel(Level.ERROR);
+      context.getLogger("org.freedesktop").setLevel(Level.ERROR);
     }
     settings.overrides().forEach((name, level) -> context.getLogger(name).setLevel(level(level)));
   }

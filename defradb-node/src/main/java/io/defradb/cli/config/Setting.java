@@ -31,6 +31,32 @@ public enum Setting {
       "node-acp-scope",
       "node",
       "What needs an administrator: access (as DefraDB v0.19), node, metrics"),
+  TLS_ACCEPT_TERMS(
+      "api.acme.accept-terms",
+      "tls-accept-terms",
+      false,
+      "Accept the terms of service of the certificate authority"),
+  ACME_CA_FILE(
+      "api.acme.ca-file",
+      "acme-ca-file",
+      "",
+      "PEM file that verifies the server of a private ACME directory"),
+  ACME_DIRECTORY(
+      "api.acme.directory",
+      "acme-directory",
+      "https://acme-v02.api.letsencrypt.org/directory",
+      "ACME directory of the certificate authority"),
+  TLS_DOMAINS(
+      "api.acme.domains",
+      "tls-domain",
+      List.of(),
+      "Serve HTTPS with a certificate from Let's Encrypt for these names"),
+  TLS_EMAIL("api.acme.email", "tls-email", "", "Contact address for the certificate authority"),
+  ACME_HTTP_ADDRESS(
+      "api.acme.http-address",
+      "acme-http-address",
+      ":80",
+      "Address at which the authority's requests to port 80 arrive"),
   ADDRESS(
       "api.address",
       "url",
@@ -98,13 +124,14 @@ public enum Setting {
       "datastore.store", "store", "badger", "Type of the store: badger or rocksdb (disk), memory"),
   DEVELOPMENT(
       "development", "development", false, "Allow purge; an identity even without a keyring"),
-  KEYRING_BACKEND("keyring.backend", "keyring-backend", "file", "Type of the keyring: file"),
+  KEYRING_BACKEND(
+      "keyring.backend", "keyring-backend", "file", "Type of the keyring: file or system"),
   NO_KEYRING("keyring.disabled", "no-keyring", false, "No keyring: keys for this run only"),
   KEYRING_NAMESPACE(
       "keyring.namespace",
       "keyring-namespace",
       "defradb",
-      "Not supported: name of the service in a system keyring"),
+      "Name of the service in the system keyring; one for each node"),
   KEYRING_PATH("keyring.path", "keyring-path", "keys", "Folder of the keys, relative to the root"),
   KEYRING_SECRET(
       "keyring.secret",

@@ -45,6 +45,9 @@ public final class Settings {
   /** Settings that the Go node does not know; written to the file only if they are set. */
   private static final List<Setting> EXTENSIONS =
       List.of(
+          Setting.ACME_CA_FILE,
+          Setting.ACME_DIRECTORY,
+          Setting.ACME_HTTP_ADDRESS,
           Setting.ALLOWED_HOSTS,
           Setting.TOKEN_AUDIENCES,
           Setting.BACKUP_FOLDER,
@@ -62,7 +65,10 @@ public final class Settings {
           Setting.SIGN_WHOLE_COMMITS,
           Setting.SUBNET,
           Setting.SUBSCRIBE_USED,
-          Setting.TLS);
+          Setting.TLS,
+          Setting.TLS_ACCEPT_TERMS,
+          Setting.TLS_DOMAINS,
+          Setting.TLS_EMAIL);
 
   /**
    * Settings of an in-memory start that are not written to the file. Later starts would otherwise
@@ -147,13 +153,13 @@ public final class Settings {
     return root;
   }
 
-  /** Returns the directory of the keys. Keyrings of the operating system are not supported. */
+  /** Returns the namespace in the system keyring; {@code null} if the keyring consists of files. */
+  public @Nullable String systemKeyring() {
+    return text(Setting.KEYRING_BACKEND).equals("system") ? text(Setting.KEYRING_NAMESPACE) : null;
+  }
+
+  /** Returns the directory of a keyring of files. */
   public Path keyringFolder() {
-    String backend = text(Setting.KEYRING_BACKEND);
-    if (backend.equals("system")) {
-      throw new CommandException(
-          "the keyring backend is not supported by this build. Backend: " + backend);
-    }
     return root.resolve(text(Setting.KEYRING_PATH));
   }
 

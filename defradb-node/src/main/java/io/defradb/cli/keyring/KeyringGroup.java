@@ -14,9 +14,11 @@ import io.defradb.cli.config.Settings;
 import io.defradb.crypto.HexText;
 import io.defradb.crypto.KeyType;
 import io.defradb.crypto.PrivateKey;
+import io.defradb.engine.DaemonThreads;
 import io.defradb.identity.FileKeyring;
 import io.defradb.identity.Identity;
 import io.defradb.identity.Keyring;
+import io.defradb.keyring.SystemKeyring;
 import io.defradb.logging.Loggers;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -56,6 +58,11 @@ public final class KeyringGroup {
 
   private static Keyring keyring(Call call) {
     Settings settings = Settings.of(call);
+    String namespace = settings.systemKeyring();
+    if (namespace != null) {
+      LogSettingsReader.apply(settings); // or libraries would log to standard output
+      return SystemKeyring.open(namespace, new DaemonThreads("keyring"));
+    }
     return new FileKeyring(
         settings.keyringFolder(), settings.text(Setting.KEYRING_SECRET), new SecureRandom());
   }

@@ -117,14 +117,24 @@ final class NodeConfigs {
   }
 
   private static NodeConfig.@Nullable Tls tls(Settings settings) {
+    boolean hasDomains = !names(settings, Setting.TLS_DOMAINS).isEmpty();
+    if (!hasDomains
+        && (settings.isOn(Setting.TLS_ACCEPT_TERMS)
+            || !settings.text(Setting.TLS_EMAIL).isEmpty())) {
+      throw new CommandException("tls-email and tls-accept-terms need tls-domain");
+    }
     boolean isNamed =
         settings.path(Setting.PUBLIC_KEY_PATH) != null
             || settings.path(Setting.PRIVATE_KEY_PATH) != null;
-    return settings.isOn(Setting.TLS) || isNamed ? certificate(settings) : null;
+    return settings.isOn(Setting.TLS) || isNamed || hasDomains ? certificate(settings) : null;
   }
 
-  /** Returns the given files, or the default ones instead. Throws if one does not exist. */
+  /** Returns the settings of ACME, the given files or the default files, which must exist. */
   private static NodeConfig.Tls certificate(Settings settings) {
+    List<String> domains = names(settings, Setting.TLS_DOMAINS);
+    if (!domains.isEmpty()) {
+      return new NodeConfig.Tls(AcmeSettingsReader.read(settings, domains));
+    }
     Path certificate = settings.path(Setting.PUBLIC_KEY_PATH);
     Path key = settings.path(Setting.PRIVATE_KEY_PATH);
     Path root = settings.root();
@@ -165,8 +175,9 @@ final class NodeConfigs {
   }
 
   private static NodeConfig.Keys keys(Settings settings) {
+    String namespace = settings.isOn(Setting.NO_KEYRING) ? null : settings.systemKeyring();
     var folder =
-        settings.isOn(Setting.NO_KEYRING)
+        settings.isOn(Setting.NO_KEYRING) || namespace != null
             ? null
             : new NodeConfig.KeyringFolder(
                 settings.keyringFolder(), settings.text(Setting.KEYRING_SECRET));
@@ -175,7 +186,8 @@ final class NodeConfigs {
         folder,
         !settings.isOn(Setting.NO_SIGNING),
         type,
-        settings.isOn(Setting.SIGN_WHOLE_COMMITS));
+        settings.isOn(Setting.SIGN_WHOLE_COMMITS),
+        namespace);
   }
 
   private static NodeAccess.Scope scope(Settings settings) {

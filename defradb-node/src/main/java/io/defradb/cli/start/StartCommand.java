@@ -40,6 +40,9 @@ public final class StartCommand {
 
   private static final List<Setting> SETTINGS =
       List.of(
+          Setting.ACME_CA_FILE,
+          Setting.ACME_DIRECTORY,
+          Setting.ACME_HTTP_ADDRESS,
           Setting.ALLOWED_HOSTS,
           Setting.TOKEN_AUDIENCES,
           Setting.ALLOWED_ORIGINS,
@@ -74,6 +77,9 @@ public final class StartCommand {
           Setting.SUBNET,
           Setting.SUBSCRIBE_USED,
           Setting.TLS,
+          Setting.TLS_ACCEPT_TERMS,
+          Setting.TLS_DOMAINS,
+          Setting.TLS_EMAIL,
           Setting.VALUE_LOG_FILE_SIZE);
 
   /** Advice for errors whose text, taken from the Go node, names only the problem. */
@@ -86,7 +92,7 @@ public final class StartCommand {
           "DEFRA_KEYRING_SECRET is missing, or is not the password of this node's first start; set"
               + " it in the environment or in a file .env",
           ErrorCode.ENCRYPTION_KEY_MISMATCH,
-          "The store uses another encryption-key, or none; the keyring's folder keeps replaced"
+          "The store uses another encryption-key, or none; the keyring keeps replaced"
               + " keys as .encryption-key.1 and so on",
           ErrorCode.STORAGE_LOCKED,
           "Another node uses this root directory; choose another one with --rootdir");

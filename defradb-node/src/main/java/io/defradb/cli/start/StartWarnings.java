@@ -18,6 +18,10 @@ final class StartWarnings {
   static List<String> of(Settings settings, NodeConfig config) {
     var warnings = new ArrayList<String>();
     settings.unknownNames().forEach(name -> warnings.add("Unknown setting, ignored: " + name));
+    String backend = settings.text(Setting.KEYRING_BACKEND);
+    if (!backend.equals("file") && !backend.equals("system")) {
+      warnings.add("Unknown keyring backend, using files: " + backend);
+    }
     if (config.store().isInMemory()) {
       warnings.add("In-memory store: all data is lost when the node stops");
       if (settings.isFromFile(Setting.STORE)) {

@@ -37,6 +37,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -220,6 +221,11 @@ public final class HttpServer implements AutoCloseable {
       throw new IllegalStateException("not bound");
     }
     return (InetSocketAddress) listener.localAddress();
+  }
+
+  /** Returns the certificate and key of HTTPS, or nothing for plain HTTP. */
+  public Optional<TlsContext> tls() {
+    return Optional.ofNullable(tls);
   }
 
   public boolean isSecure() {

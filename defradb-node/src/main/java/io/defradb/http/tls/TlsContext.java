@@ -77,6 +77,15 @@ public final class TlsContext {
     return current.newEngine(ByteBufAllocator.DEFAULT);
   }
 
+  /** Returns the certificate that new connections get. */
+  public synchronized X509Certificate certificate() {
+    try {
+      return chain(served).get(0);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("the served certificate was parsed before", e);
+    }
+  }
+
   /** Returns the DNS names in the current certificate. */
   public List<String> names() {
     return names;

@@ -128,8 +128,7 @@ class NodeConfigsTest {
         "p2paddr | zzz | failed to parse multiaddr \"zzz\": must begin with /",
         "peers | /ip4/1.1.1.1,zzz | failed to parse multiaddr \"zzz\": must begin with /",
         "default-key-type | rsa | unsupported key type. KeyType: rsa",
-        "keyring-backend | system | the keyring backend is not supported by this build. Backend:"
-            + " system",
+        "tls-email | ops@db.test | tls-email and tls-accept-terms need tls-domain",
         "replicator-retry-intervals | 0 | replicator retry intervals must only contain positive"
             + " integers",
         "replicator-retry-intervals | 1,-1 | replicator retry intervals must only contain positive"
@@ -167,6 +166,24 @@ class NodeConfigsTest {
     flags.put("privkeypath", List.of("nope.key"));
     assertThatThrownBy(this::config)
         .hasMessage("open " + folder.resolve("root/nope.crt") + ": no such file or directory");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "tls-accept-terms, false, needs your consent",
+    "tls-domain, *.db.test, must be a DNS name",
+    "tls-domain, db.test:443, must be a DNS name",
+    "tls-domain, 127.0.0.1, must be a DNS name",
+    "tls-email, ops, must be one e-mail address",
+    "acme-directory, http://127.0.0.1/dir, must be an https URL",
+    "acme-http-address, 80, must be host:port",
+    "pubkeypath, server.crt, cannot be combined"
+  })
+  void givenAWrongAcmeSetting_thenNothingStarts(String flag, String value, String text) {
+    flags.put("tls-domain", List.of("db.test"));
+    flags.put("tls-accept-terms", List.of("true"));
+    flags.put(flag, List.of(value));
+    assertThatThrownBy(this::config).hasMessageContaining(text);
   }
 
   private NodeConfig config() {

@@ -135,7 +135,7 @@ public final class FileKeyring implements Keyring {
     }
   }
 
-  /** Deletes a key, if it exists. */
+  @Override
   public void delete(String name) {
     try {
       if (Files.deleteIfExists(file(name))) {

@@ -29,11 +29,17 @@ final class ProgramModule {
         requires jdk.jfr;
         requires jdk.management;
         requires jdk.net;
+        requires jdk.security.auth;
         requires jdk.unsupported;
 
         uses ch.qos.logback.classic.spi.Configurator;
+        uses org.freedesktop.dbus.spi.message.ISocketProvider;
+        uses org.freedesktop.dbus.spi.transport.ITransportProvider;
+        uses org.shredzone.acme4j.provider.ChallengeProvider;
         uses org.slf4j.spi.SLF4JServiceProvider;
 
+        provides org.freedesktop.dbus.spi.transport.ITransportProvider
+            with org.freedesktop.dbus.transport.jre.NativeTransportProvider;
         provides org.slf4j.spi.SLF4JServiceProvider
             with ch.qos.logback.classic.spi.LogbackServiceProvider;
       }

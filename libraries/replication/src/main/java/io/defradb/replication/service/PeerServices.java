@@ -180,6 +180,11 @@ public final class PeerServices implements AutoCloseable {
     network.awaitPeers(FIRST_DIAL_TIMEOUT);
   }
 
+  /** Loads the certificate of secure WebSockets again if its files have changed. Blocks. */
+  public void refreshCertificate() {
+    network.refreshCertificate();
+  }
+
   /**
    * Warms up TLS once peers are expected: a peer has connected, or subscriptions exist. A node
    * without peers saves the time and the memory.

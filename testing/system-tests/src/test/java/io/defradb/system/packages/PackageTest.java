@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.defradb.lens.LensModules;
+import io.defradb.testing.Pebble;
+import io.defradb.testing.PrivateSecretService;
 import java.io.File;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -86,6 +89,27 @@ class PackageTest {
       node.destroyForcibly().onExit().join();
     }
     assertThat(Files.readString(log)).doesNotContain("WARNING", "Exception", " ERR ");
+  }
+
+  @Test
+  void givenAnAuthorityAndASecretService_thenTheRuntimeHasWhatTheirLibrariesNeed()
+      throws Exception {
+    try (var pebble = new Pebble(folder.resolve("pebble"), Duration.ofDays(90));
+        var secrets = new PrivateSecretService(folder.resolve("secrets"))) {
+      var command = new ArrayList<>(List.of(unpacked.resolve("bin/defradb").toString(), "start"));
+      command.addAll(
+          List.of(
+              "--no-p2p", "--url=127.0.0.1:0", "--tls-domain=db.test", "--keyring-backend=system"));
+      command.addAll(pebble.flags());
+      Process node = secrets.programs().start("node", "", command);
+      Awaitility.await()
+          .atMost(MINUTES_MAX, TimeUnit.MINUTES)
+          .until(
+              () -> !node.isAlive() || secrets.programs().read("node.err").contains("Providing"));
+
+      assertThat(secrets.programs().read("node.err")).contains("Providing HTTP API at https://");
+      assertThat(secrets.lookUp("defradb", "encryption-key")).isNotEmpty();
+    }
   }
 
   /** Code for the processor of the build would crash one with fewer instructions. */

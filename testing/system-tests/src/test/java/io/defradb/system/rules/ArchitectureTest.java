@@ -53,6 +53,7 @@ class ArchitectureTest {
           "libp2p",
           "telemetry",
           "json",
+          "keyring",
           "document",
           "identity",
           "storage",
@@ -214,7 +215,9 @@ class ArchitectureTest {
         "io.defradb.replication.rpc..");
     onlyIn("org.springframework..", "io.defradb.spring..");
     onlyIn("com.dylibso..", "io.defradb.lens..");
-    onlyIn("com.sun.jna..", "io.defradb.node..");
+    onlyIn("com.sun.jna..", "io.defradb.node..", "io.defradb.keyring");
+    onlyIn("org.freedesktop..", "io.defradb.keyring");
+    onlyIn("org.shredzone..", "io.defradb.http.acme");
     onlyIn("graphql..", "io.defradb.graphql..");
     onlyIn("picocli..", "io.defradb.quickstart..", "io.defradb.streams..");
     onlyIn(
