@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.StringJoiner;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicLong;
+import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 import org.shredzone.acme4j.exception.AcmeException;
 import org.slf4j.Logger;
@@ -107,7 +108,9 @@ public final class CertificateRenewal implements AutoCloseable {
           reload.run();
         }
         long millis = Duration.between(clock.instant(), nextAttempt()).toMillis();
-        Thread.sleep(Math.max(1, Math.min(millis, CHECK_MILLIS)));
+        if (!isClosed) { // acme4j clears the interrupt of a request
+          Thread.sleep(Math.max(1, Math.min(millis, CHECK_MILLIS)));
+        }
       }
     } catch (InterruptedException closed) {
       Thread.currentThread().interrupt();
@@ -187,6 +190,8 @@ public final class CertificateRenewal implements AutoCloseable {
       String message = cause.getMessage();
       if (cause instanceof UnresolvedAddressException) {
         message = "no such host";
+      } else if (cause instanceof SSLHandshakeException) {
+        message = "the TLS handshake with the authority failed (see --acme-ca-file): " + message;
       } else if (message == null && cause instanceof ConnectException) {
         message = "cannot connect to the authority";
       }

@@ -36,6 +36,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** A node that is started with {@code --tls-domain} serves its clients across renewals. */
 @Tag("slow")
 class AcmeNodeTest {
+  /** Includes the backoff after a certificate that a busy machine has received late. */
+  private static final Duration PATIENCE = Duration.ofMinutes(3);
+
   private final int httpPort = FreePorts.next();
   private final int webSocketPort = FreePorts.next();
 
@@ -57,6 +60,7 @@ class AcmeNodeTest {
         try (SSLSocket lasting = connect(httpPort)) {
           X509Certificate first = served(httpPort, root);
           await()
+              .atMost(PATIENCE)
               .until(
                   () -> {
                     assertHealthy(lasting);
@@ -66,7 +70,7 @@ class AcmeNodeTest {
           assertThat(served(webSocketPort, root).getNotAfter()).isAfter(first.getNotAfter());
         }
       }
-      await().until(() -> metric("defradb_tls_renewal_failures_total") > 0);
+      await().atMost(PATIENCE).until(() -> metric("defradb_tls_renewal_failures_total") > 0);
       X509Certificate kept = served(httpPort, root);
       assertThat(served(webSocketPort, root)).isEqualTo(kept);
       assertThat(metric("defradb_tls_certificate_expiry_seconds"))
