@@ -153,7 +153,7 @@ class SecretServiceTest {
     run(go, "keyring import key 0102ff04");
     assertThat(run(JAVA_NODE, "keyring export key")).isEqualTo("0102ff04");
     run(JAVA_NODE, "keyring import key 0506");
-    assertThat(run(go, "keyring export key")).isEqualTo("0506");
+    assertThat(run(go, "keyring export key").lines()).last().isEqualTo("0506"); // after warnings
 
     assertThat(startAndKill(go, "go")).contains("generated peer key");
     assertThat(startAndKill(JAVA_NODE, "java"))
