@@ -264,6 +264,25 @@ class EvictionTest extends RetentionNodes {
   }
 
   @Test
+  void givenASubscriberWhoseMarkersHaveExpired_thenItFetchesOnlyWhatItHasMissed() {
+    edge.replication().collections().add(List.of(READING));
+    edge.retention().set(READING, maxSize());
+    load(0, 50, () -> {});
+    edge.retention().set(READING, null);
+    assertThat(records(edge, READING, records -> records.get(Figure.UNMARKED_UNTIL)).longValue())
+        .isPositive();
+    int kept = readings(edge).size();
+
+    edge.kill();
+    create(hub, "missed");
+    run(60);
+    edge.start();
+    run(120);
+
+    assertThat(readings(edge)).hasSize(kept + 1);
+  }
+
+  @Test
   void givenAConnector_thenEdgeAndHubWaitForKafka() {
     hub.retention().set(READING, afterKafka(Duration.ZERO, 0, 0));
     edge.retention()

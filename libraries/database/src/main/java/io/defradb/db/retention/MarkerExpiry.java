@@ -27,20 +27,16 @@ record MarkerExpiry(RetentionContext context, CollectionVersion collection) {
   /** The markers that can expire take at most this share of a size limit. */
   private static final double SIZE_SHARE = 0.05;
 
+  private static final int SUBSCRIBED_FACTOR = 5;
   private static final int PAGE = 10_000;
 
   /** Deletes a quarter of the markers if there are too many, and returns their number. */
   long run(RetentionPolicy policy) {
-    long max =
-        policy.maxBytes() == 0
-            ? MARKERS_MAX
-            : Math.min(
-                MARKERS_MAX, (long) (policy.maxBytes() * SIZE_SHARE) / Execution.MARKER_BYTES);
+    long max;
     int shortId;
     try (Transaction transaction = context.database().begin(true)) {
-      // Each comparison of a subscribed collection would list all documents without a marker.
-      if (new RetentionRecords(transaction, collection).get(Figure.EXPIRING_MARKERS) <= max
-          || context.peers().subscribes(transaction, collection)) {
+      max = max(policy.maxBytes(), context.peers().subscribes(transaction, collection));
+      if (new RetentionRecords(transaction, collection).get(Figure.EXPIRING_MARKERS) <= max) {
         return 0;
       }
       shortId = transaction.catalog().shortId(collection.collectionId());
@@ -58,6 +54,15 @@ record MarkerExpiry(RetentionContext context, CollectionVersion collection) {
         });
     long oldestKept = kept.isEmpty() ? 0 : kept.element();
     return delete(shortId, marker -> canExpire(marker) && marker.seq() < oldestKept, kept.size());
+  }
+
+  /** A subscriber keeps more markers, because each comparison lists all documents without one. */
+  private static long max(long maxBytes, boolean isSubscribed) {
+    if (maxBytes == 0) {
+      return isSubscribed ? SUBSCRIBED_FACTOR * MARKERS_MAX : MARKERS_MAX;
+    }
+    return (isSubscribed ? SUBSCRIBED_FACTOR : 1)
+        * Math.min(MARKERS_MAX, (long) (maxBytes * SIZE_SHARE) / Execution.MARKER_BYTES);
   }
 
   private static boolean canExpire(Eviction marker) {
