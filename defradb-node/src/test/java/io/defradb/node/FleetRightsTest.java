@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.crypto.KeyType;
+import io.defradb.embedded.EmbeddedDatabase;
+import io.defradb.embedded.sync.Sync;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -118,6 +120,36 @@ class FleetRightsTest {
           .pollDelay(Duration.ZERO)
           .atMost(TIMEOUT)
           .until(() -> texts(node, reader).contains(text) == isShown);
+    }
+  }
+
+  @Test
+  void givenASecretField_whenAnEmbeddedMemberGetsItsPermission_thenTheValueAppearsThere()
+      throws Exception {
+    try (var fleet = new TestFleet(root, FleetFieldsTest.YAML);
+        EmbeddedDatabase device = EmbeddedDatabase.builder().open();
+        Sync sync = device.sync().join(fleet.invite("tablet", "device", Map.of())).start()) {
+      String created =
+          ann.graphql(
+              fleet.hub(), "mutation{create_Employee(input:{name:'Cy',review:'good'}){_docID}}");
+      String docId = new ObjectMapper().readTree(created).findValue("_docID").asText();
+      String grant =
+          "{'CollectionName':'Employee','DocID':'%s','Relation':'%s','TargetActor':'*'}"
+              .replace('\'', '"');
+      String path = "/api/v0/acp/document/relationship";
+      ann.sendRequest(fleet.hub(), "POST", path, grant.formatted(docId, "colleague"));
+      sync.awaitSynced(TIMEOUT);
+      assertThat(device.execute("{Employee{name review}}").json())
+          .contains("Cy")
+          .doesNotContain("good");
+
+      ann.sendRequest(fleet.hub(), "POST", path, grant.formatted(docId, "hr"));
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> device.execute("{Employee{review}}").json().contains("good"));
+      device.collection("Employee").update(docId, Map.of("review", "better"));
+      sync.awaitSynced(TIMEOUT);
+      assertThat(ann.graphql(fleet.hub(), "{Employee{review}}")).contains("better");
     }
   }
 }

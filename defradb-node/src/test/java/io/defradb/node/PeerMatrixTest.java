@@ -20,6 +20,7 @@ import io.defradb.multiformats.Cid;
 import io.defradb.node.PeerPair.Kind;
 import io.defradb.node.PeerPair.Setup;
 import io.defradb.node.SimulatedNode.Proof;
+import io.defradb.replication.fieldkey.FieldKeyExchange;
 import io.defradb.replication.headexchange.UnshownDocuments;
 import io.defradb.replication.pull.PullServer;
 import io.defradb.replication.restore.SentCommits;
@@ -87,6 +88,8 @@ class PeerMatrixTest {
   void givenEverythingThatANodeServes_thenItIsInTheMatrixOrHasNoDocuments() {
     Set<String> known = new TreeSet<>(WITHOUT_DOCUMENTS);
     known.add(DHT);
+    known.add("call " + FieldKeyExchange.REQUEST); // see FieldReplicationTest
+    known.add("call " + FieldKeyExchange.NOTICE);
     LISTING_CALLS.forEach(call -> known.add("call " + call));
     known.add(PullServer.PROTOCOL); // see PullAccessTest
     known.add("/defradb-jvm/rights/1.0.0"); // see PeerRightsTest

@@ -535,4 +535,34 @@ class ReferenceReplicationTest {
                       .contains("[{\"stock\":" + stock + "}]"));
     }
   }
+
+  @Test
+  void givenASecretField_whenTheReferenceReceivesTheDocument_thenItShowsAndChangesTheRest()
+      throws Exception {
+    Peer reference = fleet.reference();
+    reference.post("/schema", "type Employee {name: String salary: Int}");
+    try (var staff = new StaffNode(TestNodes.networked(root.resolve("staff"), List.of()))) {
+      staff.addSchema("type Employee LINK {name: String salary: Int SECRET}");
+      staff.relate("POST", staff.create("Employee", "name:'Ann',salary:7000"), "colleague", "*");
+      staff.ok("POST", "/p2p/replicators", "{'Info':" + reference.info() + "}");
+      await()
+          .atMost(PATIENCE)
+          .until(
+              () ->
+                  reference
+                      .sendRequest("POST", "/graphql", "{\"query\":\"{Employee{name salary}}\"}")
+                      .body(),
+              body -> body.contains("\"name\":\"Ann\",\"salary\":null"));
+      reference.post(
+          "/graphql", "{\"query\":\"mutation{update_Employee(input:{name:\\\"Anna\\\"}){name}}\"}");
+      reference.post(
+          "/p2p/replicators",
+          "{\"Collections\":[\"Employee\"],\"Info\":" + staff.ok("GET", "/p2p/info", "") + "}");
+      await()
+          .atMost(PATIENCE)
+          .until(
+              () -> staff.query(StaffNode.OWNER, "{Employee{name salary}}"),
+              body -> body.contains("'name':'Anna','salary':7000"));
+    }
+  }
 }

@@ -52,7 +52,8 @@ public final class BlockCodec {
     return new CborWriter(1 + word.length()).text(word).toBytes();
   }
 
-  public static byte[] encode(Block block) {
+  public static byte[] encode(Block given) {
+    Block block = SealedBlocks.toEncoded(given);
     var out = new CborWriter(BLOCK_BYTES + 48 * (block.heads().size() + block.links().size()));
     int keys = 1;
     keys += block.heads().isEmpty() ? 0 : 1;
@@ -88,7 +89,7 @@ public final class BlockCodec {
    */
   public static byte[] withSignature(Block block, byte[] unsigned, Cid signature) {
     var end = new CborWriter(LINK_BYTES);
-    if (block.encryption() != null) {
+    if (block.encryption() != null && !SealedBlocks.isSealed(block)) {
       writeEncryption(end, block.encryption());
     }
     int before = unsigned.length - end.length();
@@ -163,7 +164,7 @@ public final class BlockCodec {
     if (!in.isAtEnd()) {
       throw notCanonical();
     }
-    return block;
+    return SealedBlocks.fromEncoded(block);
   }
 
   private static DefraException notCanonical() {

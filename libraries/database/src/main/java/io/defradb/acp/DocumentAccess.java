@@ -31,6 +31,12 @@ public interface DocumentAccess extends PolicyCheck {
   boolean isAllowed(
       Principal principal, Permission permission, CollectionVersion collection, DocId docId);
 
+  /** Returns whether a principal has a named permission of the resource on an owned document. */
+  default boolean hasPermission(
+      Principal principal, String permission, CollectionVersion collection, DocId docId) {
+    return false;
+  }
+
   /**
    * Returns the DID of a document's owner; {@code null} = none, the document is open to everyone.
    */

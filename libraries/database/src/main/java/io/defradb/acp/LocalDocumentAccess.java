@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +64,25 @@ final class LocalDocumentAccess implements DocumentAccess {
     }
     return REQUIRED.stream()
         .anyMatch(any -> relationships.isGranted(target, owner, any, principal.did()));
+  }
+
+  @Override
+  public boolean hasPermission(
+      Principal principal, String permission, CollectionVersion collection, DocId docId) {
+    CollectionVersion.Policy link = collection.policy();
+    StoredPolicy stored = link == null ? null : find(link.id());
+    if (link == null || stored == null) {
+      return false;
+    }
+    var relationships = new Relationships(store, KEYS, stored, clock);
+    var target = new Target(link.resourceName(), docId.text());
+    String owner = relationships.owner(target);
+    return owner != null && relationships.isGranted(target, owner, permission, principal.did());
+  }
+
+  @Override
+  public void checkPermission(String policyId, String resourceName, String permission) {
+    Objects.requireNonNull(find(policyId)).policy().requirePermission(resourceName, permission);
   }
 
   private static String name(Permission permission) {

@@ -1,6 +1,7 @@
 package io.defradb.acp;
 
 import io.defradb.acp.DocumentRights.Key;
+import io.defradb.acp.policy.Policy;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -193,6 +194,11 @@ public final class RightsStore {
     } else {
       store.put(document.revocation(key), Revocations.encode(state));
     }
+  }
+
+  /** Returns the rules of a stored policy. */
+  public Policy rules(String policyId) {
+    return policies.computeIfAbsent(policyId, this::policy).policy();
   }
 
   private Document document(CollectionVersion collection, DocId docId) {

@@ -1,6 +1,7 @@
 package io.defradb.db;
 
 import io.defradb.dag.Block;
+import io.defradb.dag.EncryptionBlock;
 import io.defradb.db.marker.ForgottenCommits;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Bytes;
@@ -71,6 +72,12 @@ public interface BlockMerger {
    */
   void keepKey(Bytes encryptionBlock);
 
+  /**
+   * Stores keys of secret fields, and shows the values of applied commits that have lacked them. A
+   * key is ignored unless its field is secret on this node, too.
+   */
+  void keepFieldKeys(CollectionVersion collection, List<EncryptionBlock> keys);
+
   /** Returns a stored encryption block, or {@code null} if it is not stored. */
   @Nullable Bytes key(Cid encryption);
 
@@ -138,6 +145,6 @@ public interface BlockMerger {
    */
   void scanUnshownFields(CollectionVersion collection, Predicate<UnshownField> visitor);
 
-  /** Returns the decrypted CBOR value of an applied field block. */
+  /** Returns the decrypted CBOR value of an applied field block; CBOR null for a secret field. */
   Bytes value(Cid fieldBlock);
 }

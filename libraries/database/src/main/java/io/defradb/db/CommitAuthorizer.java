@@ -1,6 +1,7 @@
 package io.defradb.db;
 
 import io.defradb.crdt.Delta;
+import io.defradb.document.DocId;
 import io.defradb.schema.CollectionVersion;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,17 @@ public interface CommitAuthorizer {
    */
   boolean admits(
       CollectionVersion owner, Delta.Composite commit, Supplier<@Nullable String> signer);
+
+  /**
+   * Returns whether an admitted commit may change a protected field.
+   *
+   * @param field has a policy, or a sealed value although this node knows no policy of it
+   * @param signer a DID; {@code null} for an unsigned commit
+   */
+  default boolean admitsField(
+      CollectionVersion owner, DocId docId, String field, @Nullable String signer) {
+    return false;
+  }
 
   /**
    * Returns whether this node signed a commit. The node signs a commit only on top of commits that

@@ -49,7 +49,9 @@ public interface LocalState {
     /** The cuts in the histories of documents. */
     HISTORY_CUT(Markers.CUT_SPACE),
     /** The erased documents. */
-    ERASED(Markers.ERASED_SPACE);
+    ERASED(Markers.ERASED_SPACE),
+    /** The keys of the values of secret fields, and the list of the missing keys. */
+    FIELD_KEY(25);
 
     private final int number;
 

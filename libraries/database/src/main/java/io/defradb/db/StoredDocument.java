@@ -35,6 +35,11 @@ public interface StoredDocument {
   /** Returns the field's value as CBOR; CBOR null if unset. */
   Bytes cbor(int index);
 
+  /** Returns whether the field appears unset because the caller may not read it. */
+  default boolean isHidden(int index) {
+    return false;
+  }
+
   /**
    * Returns the approximate memory in bytes that a reference to this document retains, for
    * operators that sort or group.

@@ -4,6 +4,7 @@ import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.NodeAccess;
 import io.defradb.acp.Principal;
 import io.defradb.acp.RightsStore;
+import io.defradb.acp.field.FieldAccess;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.marker.Markers;
 import io.defradb.document.DocId;
@@ -68,6 +69,11 @@ public interface Transaction extends AutoCloseable {
 
   /** Returns the document permissions; changes are part of the transaction. */
   DocumentAccess access();
+
+  /** Returns a principal's permissions for the fields that have a policy. */
+  default FieldAccess fields(Principal principal) {
+    return new FieldAccess(access(), principal, null);
+  }
 
   /**
    * Returns the rights of documents as nodes exchange them; changes are part of the transaction.

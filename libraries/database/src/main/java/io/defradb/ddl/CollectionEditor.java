@@ -21,12 +21,12 @@ import io.defradb.schema.change.DescribedVersions;
 import io.defradb.schema.change.Migration;
 import io.defradb.schema.draft.CollectionDraft;
 import io.defradb.schema.draft.NewCollections;
+import io.defradb.schema.rule.FieldPolicyRules;
 import io.defradb.schema.rule.SchemaValidator;
 import io.defradb.v019.schema.CollectionPatch;
 import io.defradb.v019.schema.SchemaPatch;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -70,6 +70,7 @@ public final class CollectionEditor {
       Transaction transaction, List<CollectionDraft> added, List<CollectionDraft> extensions) {
     Catalog catalog = transaction.catalog();
     ArrayNode patch = TypeExtension.patch(extensions, catalog);
+    extensions.forEach(extension -> TypeExtension.protectFields(extension, transaction));
     if (!patch.isEmpty()) {
       patchSchemas(transaction, patch.toString(), null, true);
     }
@@ -285,7 +286,7 @@ public final class CollectionEditor {
       if (version.collectionId().equals(added.collectionId())
           && !version.isAwaited()
           && !(isReplaced && version.policy() == null)
-          && !Objects.equals(version.policy(), added.policy())) {
+          && !FieldPolicyRules.keepsProtection(version, added)) {
         throw new DefraException(
             ErrorCode.INVALID_SCHEMA,
             "collection policy cannot be mutated",

@@ -151,6 +151,8 @@ final class ImportPlan {
       }
       requirePolicy(remote);
       policy = remote.policy();
+    } else if (policy != null) {
+      policy = policy.withFields(remote.fieldPolicies());
     }
     boolean isBranchable =
         local.isBranchable()

@@ -3,6 +3,7 @@ package io.defradb.ddl;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.defradb.db.Catalog;
+import io.defradb.db.Transaction;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionVersion;
@@ -43,6 +44,26 @@ final class TypeExtension {
       }
     }
     return patch;
+  }
+
+  /** Stores the policies of an extension's fields. Call it before the fields are added. */
+  static void protectFields(CollectionDraft extension, Transaction transaction) {
+    CollectionVersion.Policy added = extension.policy();
+    if (added == null) {
+      return;
+    }
+    CollectionVersion extended = transaction.catalog().requireByName(extension.name());
+    CollectionVersion.Policy link = extended.policy();
+    if (link == null) {
+      throw fault("@permission needs a type with @policy", extension.name());
+    }
+    CollectionVersion.Policy all = link.withFields(added.fields());
+    transaction.access().checkFields(all);
+    transaction
+        .catalog()
+        .put(
+            List.of(
+                extended.withSettings(all, extended.isBranchable(), extended.vectorEmbeddings())));
   }
 
   private static void requireExtendable(CollectionDraft extension, Catalog catalog) {

@@ -1,9 +1,14 @@
 package io.defradb.schema;
 
+import io.defradb.document.Value;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +38,44 @@ public record CollectionVersion(
     List<Integer> fieldNumbers,
     DocumentIdentity identity) {
 
-  public record Policy(String id, String resourceName) {}
+  /**
+   * The resource that protects the documents.
+   *
+   * @param fields the policies of the fields of all versions, by field name
+   */
+  public record Policy(String id, String resourceName, Map<String, FieldPolicy> fields) {
+    public Policy {
+      fields = fields.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(fields));
+    }
+
+    /** Creates a link without field policies. */
+    public Policy(String id, String resourceName) {
+      this(id, resourceName, Map.of());
+    }
+
+    /** Returns whether another link names the same resource of the same policy. */
+    public boolean hasResourceOf(@Nullable Policy other) {
+      return other != null && id.equals(other.id) && resourceName.equals(other.resourceName);
+    }
+
+    /**
+     * Returns a copy with further field policies. Throws INVALID_SCHEMA if a field's would change.
+     */
+    public Policy withFields(Map<String, FieldPolicy> more) {
+      var all = new TreeMap<>(fields);
+      more.forEach(
+          (name, added) -> {
+            if (!all.computeIfAbsent(name, absent -> added).equals(added)) {
+              throw new DefraException(
+                  ErrorCode.INVALID_SCHEMA,
+                  "the @permission of a field cannot be changed",
+                  "Field",
+                  name);
+            }
+          });
+      return new Policy(id, resourceName, all);
+    }
+  }
 
   /** The origin of a version. */
   public sealed interface Source {
@@ -133,6 +175,27 @@ public record CollectionVersion(
   public Optional<CollectionField> field(String fieldName) {
     int position = indexOf(fieldName);
     return position < 0 ? Optional.empty() : Optional.of(fields.get(position));
+  }
+
+  /** Returns the policies of fields by name, also of fields that only other versions have. */
+  public Map<String, FieldPolicy> fieldPolicies() {
+    return policy == null ? Map.of() : policy.fields();
+  }
+
+  /** Returns whether a field needs a permission to be read. */
+  public boolean isSecret(String fieldName) {
+    FieldPolicy field = policy == null ? null : policy.fields().get(fieldName);
+    return field != null && field.isSecret();
+  }
+
+  /** Returns the values on which a DocID may depend. */
+  public Map<String, Value> withoutSecrets(Map<String, Value> values) {
+    if (fieldPolicies().isEmpty()) {
+      return values;
+    }
+    var open = new LinkedHashMap<>(values);
+    open.keySet().removeIf(this::isSecret);
+    return open;
   }
 
   /** Returns whether this is a view, or a type that is only embedded in views. */

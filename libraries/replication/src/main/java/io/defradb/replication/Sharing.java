@@ -97,6 +97,16 @@ public interface Sharing {
     return false;
   }
 
+  /** Returns the DID that a member has proven when it joined; empty for other peers. */
+  default Optional<String> memberDid(PeerId peer) {
+    return Optional.empty();
+  }
+
+  /** Returns the member that signs its commits with a DID. */
+  default Optional<PeerId> signingMember(String did) {
+    return Optional.empty();
+  }
+
   default Pacing pacing(PeerId peer, CollectionVersion collection) {
     return Pacing.NONE;
   }

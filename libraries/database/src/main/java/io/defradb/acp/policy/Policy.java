@@ -178,6 +178,13 @@ public final class Policy {
     }
   }
 
+  /** Throws INVALID_SCHEMA unless an existing resource defines a permission. */
+  public void requirePermission(String resource, String permission) {
+    if (!resource(resource).permissions().containsKey(permission)) {
+      throw PolicyInterfaceErrors.missing(id, resource, permission);
+    }
+  }
+
   private Resource resource(String name) {
     Resource resource = draft.resources().get(name);
     if (resource == null) {

@@ -3,9 +3,11 @@ package io.defradb.db.apply;
 import io.defradb.crypto.AesGcm;
 import io.defradb.dag.Block;
 import io.defradb.dag.EncryptionBlock;
+import io.defradb.dag.SealedBlocks;
 import io.defradb.db.keys.BlockLocation;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.overlay.Overlay;
+import io.defradb.document.ValueCbor;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
@@ -20,11 +22,17 @@ import org.jspecify.annotations.Nullable;
 public final class DeltaCipher {
   private DeltaCipher() {}
 
-  /** Returns the block's unencrypted {@code data}, or {@code null} if its key is missing. */
+  /**
+   * Returns the block's unencrypted {@code data}, or {@code null} if its key is missing. The value
+   * of a secret field is always CBOR null.
+   */
   public static @Nullable Bytes plain(Overlay overlay, Block block, Bytes data) {
     Cid encryption = block.encryption();
     if (encryption == null) {
       return data;
+    }
+    if (SealedBlocks.isSealed(block)) {
+      return ValueCbor.NULL; // only FieldKeys opens the value of a secret field
     }
     byte[] stored = overlay.getUntracked(ColumnFamilies.ENCRYPTION, BlockLocation.key(encryption));
     return stored == null ? null : open(EncryptionBlock.decode(stored).key(), data);

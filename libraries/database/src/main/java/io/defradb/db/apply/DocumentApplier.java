@@ -163,7 +163,8 @@ public final class DocumentApplier {
    */
   public void finishLate(Cid cid, Block composite, String fieldName) {
     SortedMap<String, Bytes> after = values();
-    if (after != null && !after.equals(before)) {
+    // Whether a secret value has changed must not show in the log.
+    if (after != null && (collection.isSecret(fieldName) || !after.equals(before))) {
       logUpdate(cid, composite, List.of(fieldName), after);
     }
     before = after;

@@ -2,12 +2,12 @@ package io.defradb.db.apply;
 
 import io.defradb.crdt.Counter;
 import io.defradb.crdt.Delta;
-import io.defradb.crdt.LwwRegister;
 import io.defradb.dag.Block;
 import io.defradb.db.keys.DocumentRecord;
 import io.defradb.db.keys.DocumentRecord.Field;
 import io.defradb.db.keys.Head;
 import io.defradb.db.keys.StoredFields;
+import io.defradb.db.secret.SealedValues;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.document.ValueCbor;
@@ -103,7 +103,7 @@ public final class DocumentState {
   private Effect applyLww(int number, Cid cid, Block block, Bytes plain) {
     Field current = field(number);
     long priority = block.delta().priority();
-    boolean wins = LwwRegister.wins(current.priority(), current.value(), priority, plain);
+    boolean wins = SealedValues.wins(current.priority(), current.value(), block, plain);
     List<Head> heads = new HeadSet(current.heads()).advance(cid, priority, block.heads()).heads();
     record
         .fields()

@@ -1,5 +1,6 @@
 package io.defradb.db.backup;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.identity.DeclaredKey;
 import io.defradb.db.identity.Generations;
@@ -89,7 +90,7 @@ final class BackupFields implements FieldKinds {
         return Generations.docId(collection, key, Generations.of(collection, values));
       }
     }
-    return DocIds.derive(values, this, collection.collectionId());
+    return DocIds.derive(collection.withoutSecrets(values), this, collection.collectionId());
   }
 
   /**
@@ -97,7 +98,7 @@ final class BackupFields implements FieldKinds {
    * the former DocID, so that repeated exports and imports have the same result.
    */
   DocId deriveTwin(Map<String, Value> values, @Nullable DocId formerId) {
-    Map<String, Value> distinct = new HashMap<>(values);
+    Map<String, Value> distinct = new HashMap<>(collection.withoutSecrets(values));
     distinct.put("_docID", new Value.Text(formerId == null ? "" : formerId.text()));
     return DocIds.derive(distinct, this, collection.collectionId());
   }
@@ -113,7 +114,7 @@ final class BackupFields implements FieldKinds {
             name
                 + " "
                 + (document.formerId() == null
-                    ? document.position() + " " + document.fields()
+                    ? document.position() + " " + withoutSecrets(document.fields())
                     : document.formerId().text());
         values.put(
             name,
@@ -121,6 +122,15 @@ final class BackupFields implements FieldKinds {
                 UUID.nameUUIDFromBytes(seed.getBytes(StandardCharsets.UTF_8)).toString()));
       }
     }
+  }
+
+  private ObjectNode withoutSecrets(ObjectNode fields) {
+    return collection.fieldPolicies().isEmpty()
+        ? fields
+        : fields
+            .deepCopy()
+            .remove(
+                collection.fieldPolicies().keySet().stream().filter(collection::isSecret).toList());
   }
 
   /** Replaces relations with their keys. */

@@ -29,6 +29,10 @@ public final class BackupWarnings {
     RIGHTS(
         "owners and relationships of the documents in %s are left out: after an import, all belong"
             + " to the importing identity. A copy of the stopped node's folder keeps them"),
+    SECRET_FIELDS(
+        "values of %s are left out where this identity may not read them or this node lacks their keys. Readers of the file can read the other values"),
+    SEALED(
+        "values of %s stay encrypted and are not shown, because the file lacks their keys or this node lacks their @permission"),
     DECRYPTED(
         "encrypted documents in %s are written as plain text, and an import creates them"
             + " unencrypted. An export with --history keeps their encryption"),

@@ -40,6 +40,9 @@ final class ExportOmissions {
   /** Only the log gets the number of unreadable documents, which the caller may not know. */
   private void noteRights(CollectionVersion collection) {
     warnings.add(Kind.RIGHTS, collection.name());
+    collection.fieldPolicies().keySet().stream()
+        .filter(collection::isSecret)
+        .forEach(field -> warnings.add(Kind.SECRET_FIELDS, collection.name() + "." + field));
     if (principal.isTrusted()) {
       return;
     }

@@ -1,14 +1,18 @@
 package io.defradb.db.backup;
 
 import io.defradb.acp.Principal;
+import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
 import io.defradb.dag.DagLink;
+import io.defradb.dag.EncryptionBlock;
+import io.defradb.dag.SealedBlocks;
 import io.defradb.db.CommitAccess;
 import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
 import io.defradb.db.backup.BackupWarnings.Kind;
 import io.defradb.db.marker.HistoryCut;
+import io.defradb.db.secret.FieldKeys;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
@@ -24,6 +28,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -122,7 +127,9 @@ public final class HistoryExport {
       }
       Block block = BlockCodec.read(raw.unsafeArray());
       Cid encryption = block.encryption();
-      if (encryption != null && seen.add(encryption)) {
+      if (SealedBlocks.isSealed(block)) {
+        writeFieldKey(car, collectionId, block);
+      } else if (encryption != null && seen.add(encryption)) {
         writeKey(car, encryption);
         isEncrypted = true;
       }
@@ -157,6 +164,17 @@ public final class HistoryExport {
     Bytes key = transaction.merger().key(encryption);
     if (key != null) {
       car.block(encryption, key.unsafeArray());
+    }
+  }
+
+  /** Writes the key of a secret value if the caller may read the field. */
+  private void writeFieldKey(CarWriter car, String collectionId, Block sealed) throws IOException {
+    CollectionVersion collection = transaction.catalog().activeById(collectionId).orElseThrow();
+    var delta = (Delta.Lww) sealed.delta();
+    EncryptionBlock key = FieldKeys.of(transaction, collection).keyOf(sealed).orElse(null);
+    if (key != null
+        && transaction.fields(principal).mayRead(collection, delta.docId(), delta.fieldName())) {
+      car.block(Objects.requireNonNull(sealed.encryption()), key.encode());
     }
   }
 

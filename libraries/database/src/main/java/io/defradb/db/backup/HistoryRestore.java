@@ -1,12 +1,16 @@
 package io.defradb.db.backup;
 
 import io.defradb.acp.Principal;
+import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
+import io.defradb.dag.EncryptionBlock;
+import io.defradb.dag.SealedBlocks;
 import io.defradb.db.BlockMerger;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
 import io.defradb.db.UnshownField;
 import io.defradb.db.backup.BackupWarnings.Kind;
+import io.defradb.db.secret.FieldKeys;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
 import io.defradb.error.DefraException;
@@ -46,6 +50,8 @@ public final class HistoryRestore {
   private final List<Bytes> keys = new ArrayList<>();
   private final Set<Cid> keysExpected = new HashSet<>();
   private final List<HistoryMark.Unit> units = new ArrayList<>();
+  private final Set<Cid> fieldKeysExpected = new HashSet<>();
+  private final Map<DocId, List<EncryptionBlock>> fieldKeys = new HashMap<>();
   private long bytes;
 
   /** Runs a part of a restore in a transaction. It may repeat the part after a conflict. */
@@ -138,14 +144,20 @@ public final class HistoryRestore {
 
   private void take(CarReader.Section section) {
     byte[] raw = section.bytes().unsafeArray();
+    if (fieldKeysExpected.contains(section.cid())) {
+      EncryptionBlock key = EncryptionBlock.decode(raw);
+      fieldKeys.computeIfAbsent(key.docId(), docId -> new ArrayList<>()).add(key);
+      return;
+    }
     if (keysExpected.contains(section.cid())) {
       keys.add(section.bytes());
       return;
     }
     if (BlockCodec.isCommit(raw)) {
-      Cid encryption = BlockCodec.decode(raw).encryption();
+      Block block = BlockCodec.decode(raw);
+      Cid encryption = block.encryption();
       if (encryption != null) {
-        keysExpected.add(encryption);
+        (SealedBlocks.isSealed(block) ? fieldKeysExpected : keysExpected).add(encryption);
       }
     }
     fetched.put(section.cid(), section.bytes());
@@ -179,6 +191,8 @@ public final class HistoryRestore {
     fetched.clear();
     keys.clear();
     keysExpected.clear();
+    fieldKeysExpected.clear();
+    fieldKeys.clear();
     bytes = 0;
   }
 
@@ -209,6 +223,9 @@ public final class HistoryRestore {
       HistoryMark.Unit unit) {
     DocId docId = docId(unit.docId());
     var rights = new RestoreRights(transaction, principal, collection, docId);
+    if (docId != null && fieldKeys.containsKey(docId)) {
+      merger.keepFieldKeys(collection, fieldKeys.get(docId));
+    }
     boolean isWhole = true;
     for (int i = 0; isWhole && i < unit.heads().size(); i++) {
       MergeOutcome.Applied applied =
@@ -226,6 +243,11 @@ public final class HistoryRestore {
       for (UnshownField unshown : merger.unshownFields(collection, docId)) {
         warnings.add(Kind.UNSHOWN, collection.name() + "." + unshown.field());
       }
+    }
+    if (docId != null && !fieldKeysExpected.isEmpty()) {
+      FieldKeys.of(transaction, collection)
+          .missing(docId, COMMITS_MAX)
+          .forEach(key -> warnings.add(Kind.SEALED, collection.name() + "." + key.field()));
     }
     return isWhole;
   }

@@ -4,6 +4,7 @@ import io.defradb.acp.DocumentAccess.Permission;
 import io.defradb.acp.Principal;
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
+import io.defradb.dag.DagLink;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
@@ -73,6 +74,11 @@ final class RestoreRights {
         || !delta.docId().equals(docId)
         || !owner.collectionId().equals(collection.collectionId())) {
       throw CarReader.corrupt("a commit of another document");
+    }
+    if (!isNew && !collection.fieldPolicies().isEmpty()) {
+      for (DagLink link : commit.links()) {
+        transaction.fields(principal).requireUpdate(collection, docId, link.name());
+      }
     }
     if (delta.isDelete()
         && !transaction.access().isAllowed(principal, Permission.DELETE, collection, docId)) {

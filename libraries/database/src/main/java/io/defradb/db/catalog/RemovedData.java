@@ -35,6 +35,7 @@ public final class RemovedData {
         new Part(ColumnFamilies.INDEX, KeyRange.prefix(prefix)),
         new Part(ColumnFamilies.LOCAL, local(Space.VIEW_ROW, prefix)),
         new Part(ColumnFamilies.LOCAL, local(Space.HISTORY_CUT, prefix)),
+        new Part(ColumnFamilies.LOCAL, local(Space.FIELD_KEY, prefix)),
         new Part(ColumnFamilies.LOCAL, local(Space.LATE_FIELD, prefix)));
   }
 

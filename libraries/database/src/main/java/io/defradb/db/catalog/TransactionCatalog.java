@@ -160,7 +160,8 @@ public final class TransactionCatalog implements Catalog {
         () -> {
           CatalogState before = state;
           List<CollectionVersion> all = new ArrayList<>(former(versions));
-          versions.forEach(version -> all.add(withBuiltIndexes(version)));
+          SharedFieldPolicies.share(before, all, versions)
+              .forEach(version -> all.add(withBuiltIndexes(version)));
           store(all);
           buildNewOneToOneKeys(before);
           versions.stream()
@@ -193,6 +194,7 @@ public final class TransactionCatalog implements Catalog {
     CollectionVersion active = state.activeById().get(collectionId);
     if (active != null) {
       identity.check(active);
+      SharedFieldPolicies.check(active);
       boolean isIndexed = former.hasKey() && before.activeById().containsKey(collectionId);
       if (identity.hasKey() && !isIndexed) {
         indexes.buildKeys(overlay, shortId(collectionId), active);
@@ -408,6 +410,7 @@ public final class TransactionCatalog implements Catalog {
     IndexDescription numbered = index.withId(nextIndexId(collection));
     List<IndexDescription> more = new ArrayList<>(collection.indexes());
     more.add(numbered);
+    SharedFieldPolicies.check(collection.withIndexes(more));
     atomically(
         () -> {
           indexes.build(overlay, shortId(collection.collectionId()), collection, numbered);

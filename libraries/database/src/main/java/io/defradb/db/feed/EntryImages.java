@@ -4,7 +4,9 @@ import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogImage;
 import io.defradb.db.log.LogReader;
 import io.defradb.multiformats.Bytes;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class EntryImages implements AutoCloseable {
   private final LogReader log;
   private final LogReader.Images images;
+  private Set<String> hidden = Set.of();
   private long firstSeq;
   private long lastSeq;
   private boolean isNew;
@@ -28,8 +31,9 @@ final class EntryImages implements AutoCloseable {
     this.images = log.images();
   }
 
-  /** Selects the entry that all following calls refer to. */
-  void moveTo(FoldedEntry entry) {
+  /** Selects the entry that all following calls refer to, and the fields that its images omit. */
+  void moveTo(FoldedEntry entry, Set<String> hiddenFields) {
+    hidden = hiddenFields;
     firstSeq = entry.first().seq();
     lastSeq = entry.last().seq();
     isNew = entry.op() == LogEntry.Op.CREATE;
@@ -51,7 +55,7 @@ final class EntryImages implements AutoCloseable {
    */
   @Nullable SortedMap<String, Bytes> before() {
     LogImage image = isNew ? null : first();
-    return image == null ? null : image.before();
+    return image == null ? null : masked(image.before());
   }
 
   /**
@@ -60,7 +64,21 @@ final class EntryImages implements AutoCloseable {
    */
   @Nullable SortedMap<String, Bytes> after() {
     LogImage image = last();
-    return image == null ? null : image.after();
+    return image == null ? null : masked(image.after());
+  }
+
+  /** Returns the fields that the reader may not read. */
+  Set<String> hidden() {
+    return hidden;
+  }
+
+  private @Nullable SortedMap<String, Bytes> masked(@Nullable SortedMap<String, Bytes> values) {
+    if (values == null || hidden.isEmpty()) {
+      return values;
+    }
+    var shown = new TreeMap<>(values);
+    shown.keySet().removeAll(hidden);
+    return shown;
   }
 
   private @Nullable LogImage first() {

@@ -4,6 +4,7 @@ import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
 import io.defradb.dag.DagLink;
+import io.defradb.dag.SealedBlocks;
 import io.defradb.db.CommitAccess;
 import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
@@ -107,7 +108,7 @@ final class EntryJson {
         conflicts.write(folded, fields, transaction.log(), commits);
       }
     }
-    blocks(entry, commits, access);
+    blocks(entry, commits, access, images.hidden());
     return json.endObject();
   }
 
@@ -179,7 +180,8 @@ final class EntryJson {
     }
   }
 
-  private void blocks(LogEntry entry, CommitReader commits, CommitAccess access) {
+  private void blocks(
+      LogEntry entry, CommitReader commits, CommitAccess access, Set<String> hidden) {
     Cid cid = entry.cid();
     boolean needsFields = parts.contains(Part.DELTA) || parts.contains(Part.FIELDS);
     if (cid == null || !needsFields && !parts.contains(Part.BLOCK)) {
@@ -195,6 +197,9 @@ final class EntryJson {
     }
     if (needsFields) {
       List<DagLink> links = BlockCodec.read(composite.unsafeArray()).links();
+      if (!hidden.isEmpty()) {
+        links = links.stream().filter(link -> !hidden.contains(link.name())).toList();
+      }
       if (parts.contains(Part.DELTA)) {
         json.name("delta").beginObject();
         links.forEach(link -> delta(link, commits));
@@ -212,7 +217,7 @@ final class EntryJson {
 
   private void delta(DagLink link, CommitReader commits) {
     Block block = commits.block(link.cid()).orElse(null);
-    if (block == null) {
+    if (block == null || SealedBlocks.isSealed(block)) {
       return;
     }
     if (block.delta() instanceof Delta.Lww lww) {

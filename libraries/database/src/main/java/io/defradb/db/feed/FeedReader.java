@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -195,12 +196,31 @@ public final class FeedReader {
       FeedSink sink) {
     LogEntry last = entry.last();
     VersionFields fields = versions.find(last, transaction);
-    images.moveTo(entry);
-    if (isVisible(last, fields, transaction) && isSelected(last, fields, images)) {
+    if (!isVisible(last, fields, transaction)) {
+      return;
+    }
+    images.moveTo(entry, hiddenFields(last, fields, transaction));
+    if (isSelected(last, fields, images)) {
       givenTime = last.time();
-      sink.accept(last.seq(), json.write(entry, fields, transaction, images, access));
+      sink.accept(
+          last.seq(),
+          json.write(entry.withoutConflicts(images.hidden()), fields, transaction, images, access));
       seen++;
     }
+  }
+
+  private Set<String> hiddenFields(
+      LogEntry entry, @Nullable VersionFields fields, Transaction transaction) {
+    DocId docId = entry.docId();
+    if (docId == null || fields == null) {
+      return Set.of();
+    }
+    // The cached version lacks the policies of fields that were added since.
+    CollectionVersion current =
+        transaction.catalog().byVersionId(fields.version().versionId()).orElseThrow();
+    return current.fieldPolicies().isEmpty()
+        ? Set.of()
+        : transaction.fields(principal).hidden(current, docId);
   }
 
   private boolean isVisible(

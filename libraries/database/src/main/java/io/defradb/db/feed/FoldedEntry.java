@@ -3,6 +3,7 @@ package io.defradb.db.feed;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogEntry.Op;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -30,6 +31,21 @@ record FoldedEntry(
             : Stream.concat(contested.stream(), Stream.of(next)).toList();
     return new FoldedEntry(
         first, next, next.op() == Op.DELETE ? Op.DELETE : op, List.copyOf(all), contests);
+  }
+
+  /** Omits the conflicts of some fields. Even the winner of a conflict depends on the values. */
+  FoldedEntry withoutConflicts(Set<String> hidden) {
+    if (hidden.isEmpty() || contested.isEmpty()) {
+      return this;
+    }
+    return new FoldedEntry(
+        first,
+        last.withoutConflicts(hidden),
+        op,
+        fields,
+        contested.stream()
+            .flatMap(entry -> contested(entry.withoutConflicts(hidden)).stream())
+            .toList());
   }
 
   private static List<LogEntry> contested(LogEntry entry) {

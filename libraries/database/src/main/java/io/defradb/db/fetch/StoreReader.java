@@ -6,6 +6,7 @@ import io.defradb.db.DocumentCursor;
 import io.defradb.db.DocumentReader;
 import io.defradb.db.RangeReader;
 import io.defradb.db.StoredDocument;
+import io.defradb.db.Transaction;
 import io.defradb.db.ValueRange;
 import io.defradb.db.catalog.TransactionCatalog;
 import io.defradb.db.identity.DeclaredKey;
@@ -48,6 +49,7 @@ public final class StoreReader implements DocumentReader {
   private final Principal principal;
   private final TimeTravelReader past;
   private final Migrations migrations;
+  private final Transaction transaction;
 
   public StoreReader(
       Overlay overlay,
@@ -56,14 +58,16 @@ public final class StoreReader implements DocumentReader {
       DocumentAccess access,
       Principal principal,
       StoreCommits commits,
-      Migrations migrations) {
+      Migrations migrations,
+      Transaction transaction) {
+    this.transaction = transaction;
     this.migrations = migrations;
     this.overlay = overlay;
     this.catalog = catalog;
     this.indexes = indexes;
     this.access = access;
     this.principal = principal;
-    this.past = new TimeTravelReader(overlay, catalog, commits);
+    this.past = new TimeTravelReader(overlay, catalog, commits, transaction, principal);
   }
 
   @Override
@@ -86,7 +90,15 @@ public final class StoreReader implements DocumentReader {
       return null;
     }
     var plain = new RecordDocument(catalog.state(), collection, docId, view);
-    return migrations.areFor(collection) ? migrations.migrate(collection, plain, view) : plain;
+    StoredDocument document =
+        migrations.areFor(collection) ? migrations.migrate(collection, plain, view) : plain;
+    return document == null ? null : masked(collection, document);
+  }
+
+  private StoredDocument masked(CollectionVersion collection, StoredDocument document) {
+    return collection.fieldPolicies().isEmpty()
+        ? document
+        : MaskedDocument.of(collection, document, transaction.fields(principal));
   }
 
   @Override
@@ -333,6 +345,7 @@ public final class StoreReader implements DocumentReader {
             document ->
                 access.isAllowed(
                     principal, DocumentAccess.Permission.READ, collection, document.docId()))
+        .map(document -> masked(collection, document))
         .toList();
   }
 }

@@ -1,13 +1,15 @@
 package io.defradb.db.fetch;
 
+import io.defradb.acp.Principal;
 import io.defradb.crdt.Counter;
 import io.defradb.crdt.CrdtType;
 import io.defradb.crdt.Delta;
-import io.defradb.crdt.LwwRegister;
 import io.defradb.dag.Block;
 import io.defradb.dag.DagLink;
+import io.defradb.dag.SealedBlocks;
 import io.defradb.db.CommitAccess;
 import io.defradb.db.StoredDocument;
+import io.defradb.db.Transaction;
 import io.defradb.db.apply.DeltaCipher;
 import io.defradb.db.catalog.TransactionCatalog;
 import io.defradb.db.keys.StoredFields;
@@ -16,6 +18,8 @@ import io.defradb.db.log.LogImage;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.marker.HistoryCut;
 import io.defradb.db.overlay.Overlay;
+import io.defradb.db.secret.FieldKeys;
+import io.defradb.db.secret.SealedValues;
 import io.defradb.document.DocId;
 import io.defradb.document.FieldKind;
 import io.defradb.document.ReceivedValueValidator;
@@ -50,8 +54,17 @@ final class TimeTravelReader {
   private final Overlay overlay;
   private final TransactionCatalog catalog;
   private final StoreCommits commits;
+  private final Transaction transaction;
+  private final Principal principal;
 
-  TimeTravelReader(Overlay overlay, TransactionCatalog catalog, StoreCommits commits) {
+  TimeTravelReader(
+      Overlay overlay,
+      TransactionCatalog catalog,
+      StoreCommits commits,
+      Transaction transaction,
+      Principal principal) {
+    this.transaction = transaction;
+    this.principal = principal;
     this.overlay = overlay;
     this.catalog = catalog;
     this.commits = commits;
@@ -209,10 +222,13 @@ final class TimeTravelReader {
     Map<String, Long> priorities = new HashMap<>();
     for (Block block : fieldBlocks) {
       if (block.delta() instanceof Delta.Lww lww) {
-        Bytes data = plain(kind(collection, lww.fieldName()), block, lww.data());
+        Bytes data =
+            SealedBlocks.isSealed(block)
+                ? secret(collection, block, lww)
+                : plain(kind(collection, lww.fieldName()), block, lww.data());
         Bytes current = values.getOrDefault(lww.fieldName(), ValueCbor.NULL);
         long priority = priorities.getOrDefault(lww.fieldName(), 0L);
-        if (LwwRegister.wins(priority, current, lww.priority(), data)) {
+        if (SealedValues.wins(priority, current, block, data)) {
           values.put(lww.fieldName(), data);
           priorities.put(lww.fieldName(), lww.priority());
         }
@@ -226,6 +242,13 @@ final class TimeTravelReader {
       }
     }
     return values;
+  }
+
+  private Bytes secret(CollectionVersion collection, Block block, Delta.Lww delta) {
+    return transaction.fields(principal).mayRead(collection, delta.docId(), delta.fieldName())
+        ? ReceivedValueValidator.orNull(
+            kind(collection, delta.fieldName()), FieldKeys.of(transaction, collection).open(block))
+        : ValueCbor.NULL;
   }
 
   private Bytes plain(FieldKind kind, Block block, Bytes data) {

@@ -187,7 +187,10 @@ final class OperationApplier {
     var changes = new LinkedHashMap<>(document);
     changes
         .entrySet()
-        .removeIf(each -> stored.value(collection.position(each.getKey())).equals(each.getValue()));
+        .removeIf(
+            each ->
+                !stored.isHidden(collection.position(each.getKey()))
+                    && stored.value(collection.position(each.getKey())).equals(each.getValue()));
     return changes;
   }
 
@@ -248,6 +251,13 @@ final class OperationApplier {
     for (String name : row.unchanged()) {
       StoredDocument source = former.orElseThrow(() -> valuesUnknown(row));
       if (collection.kinds().kindOf(name) != null && !collection.field(name).crdt().isCounter()) {
+        if (source.isHidden(collection.position(name))) {
+          throw new DefraException(
+              ErrorCode.FORBIDDEN,
+              "not authorized to read a field that the record omits",
+              "Field",
+              name);
+        }
         values.put(name, source.value(collection.position(name)));
       }
     }

@@ -16,6 +16,7 @@ import io.defradb.db.marker.HistoryCut;
 import io.defradb.db.marker.MarkerIndex;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.policy.RetentionRecords;
+import io.defradb.db.secret.FieldKeys;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.KeyValueStore;
@@ -123,7 +124,9 @@ public record Keeper(Database database, KeyValueStore store, Feed feed) {
       }
       HistoryCut cut = markers.cut();
       long seq = tip.heads().equals(claim.heads()) ? tip.seq() : seq(claim, markers, tip);
-      if (seq == 0 || (cut != null && !cut.isDelivered())) {
+      boolean lacksKeys =
+          !FieldKeys.of(transaction, collection).missing(claim.docId(), 1).isEmpty();
+      if (seq == 0 || lacksKeys || (cut != null && !cut.isDelivered())) {
         return Verdict.MISSING;
       }
       Progress progress = Progress.of(seq, delivered);

@@ -161,4 +161,26 @@ public record LogEntry(
   public boolean isLastOfTransaction() {
     return txnIndex == txnSize - 1;
   }
+
+  /** Returns a copy without the conflicts of some fields. */
+  public LogEntry withoutConflicts(Set<String> omitted) {
+    return new LogEntry(
+        seq,
+        txnIndex,
+        txnSize,
+        kind,
+        op,
+        cid,
+        docId,
+        schemaVersionId,
+        fields,
+        height,
+        heads,
+        time,
+        origin,
+        signer,
+        isDeleted,
+        isWaitingForKey,
+        conflicts.stream().filter(conflict -> !omitted.contains(conflict.field())).toList());
+  }
 }

@@ -3,8 +3,10 @@ package io.defradb.db.merge;
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.DagLink;
+import io.defradb.dag.SealedBlocks;
 import io.defradb.db.CommitAuthorizer;
 import io.defradb.db.MergeOutcome.Refusal;
+import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
@@ -44,7 +46,8 @@ final class CommitFilter {
       CollectionVersion collection = collections.of(commit);
       if (collection.policy() != null
           && commit.delta() instanceof Delta.Composite composite
-          && !authorizer.admits(collection, composite, () -> context.signer(step.cid(), commit))) {
+          && !(authorizer.admits(collection, composite, () -> context.signer(step.cid(), commit))
+              && admitsFields(collection, composite.docId(), step.cid(), commit))) {
         String signer = context.signer(step.cid(), commit);
         refused.put(step.cid(), new Refusal(step.cid(), composite.docId(), signer));
       }
@@ -56,6 +59,20 @@ final class CommitFilter {
       refusals.addAll(refused.values());
       removeCommits(refused.keySet(), plan);
     }
+  }
+
+  private boolean admitsFields(CollectionVersion collection, DocId docId, Cid cid, Block commit) {
+    for (DagLink link : commit.links()) {
+      boolean isProtected =
+          collection.fieldPolicies().containsKey(link.name())
+              || (collection.indexOf(link.name()) < 0
+                  && SealedBlocks.isSealed(context.source().requireBlock(link.cid())));
+      if (isProtected
+          && !authorizer.admitsField(collection, docId, link.name(), context.signer(cid, commit))) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private Set<Cid> accepted(MergePlan plan) {

@@ -76,6 +76,18 @@ final class DocumentCommitAuthorizer implements CommitAuthorizer {
         || check.admitsSigner(transaction, owner, commit.docId(), did);
   }
 
+  @Override
+  public boolean admitsField(
+      CollectionVersion owner, DocId docId, String field, @Nullable String signer) {
+    Principal author = signer == null ? assumedAuthor : new Principal(signer);
+    return docId.equals(fetched)
+        || isOwn(signer)
+        || access.owner(owner, docId) == null
+        || (owner.fieldPolicies().containsKey(field)
+            && transaction.fields(author).mayUpdate(owner, docId, field))
+        || check.admitsFields(transaction, owner, docId, signer);
+  }
+
   private boolean isAllowed(Principal principal, Change change, CollectionVersion owner) {
     return access.isAllowed(principal, change.permission, owner, change.docId);
   }

@@ -3,6 +3,7 @@ package io.defradb.db.merge;
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.DagLink;
+import io.defradb.dag.SealedBlocks;
 import io.defradb.multiformats.Cid;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -179,7 +180,9 @@ final class MergePlan {
     Cid encryption = block.encryption();
     if (encryption != null && !source.hasKey(encryption)) {
       requireBlock(encryption);
-      missingKeys.add(encryption);
+      if (!SealedBlocks.isSealed(block)) { // a secret field stays unset until its key arrives
+        missingKeys.add(encryption);
+      }
     }
     return block;
   }

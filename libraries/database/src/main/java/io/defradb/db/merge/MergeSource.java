@@ -18,6 +18,7 @@ import io.defradb.db.marker.ForgottenCommits;
 import io.defradb.db.marker.MarkerIndex;
 import io.defradb.db.marker.Markers;
 import io.defradb.db.overlay.Overlay;
+import io.defradb.db.secret.FieldKeys;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -202,6 +203,10 @@ final class MergeSource {
   boolean isStored(Cid cid) {
     return isApplied(cid)
         || overlay.getUntracked(ColumnFamilies.PENDING, BlockLocation.key(cid)) != null;
+  }
+
+  FieldKeys fieldKeys(int shortId) {
+    return new FieldKeys(local, shortId);
   }
 
   boolean hasKey(@Nullable Cid encryption) {

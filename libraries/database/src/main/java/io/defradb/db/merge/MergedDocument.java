@@ -3,6 +3,7 @@ package io.defradb.db.merge;
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.DagLink;
+import io.defradb.dag.SealedBlocks;
 import io.defradb.db.CommitAccess;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.Commit;
@@ -138,9 +139,39 @@ final class MergedDocument {
         path.removeLast();
         boolean isLinked = cid.equals(link.cid());
         String name = isLinked ? link.name() : MergeSource.fieldName(block.delta());
+        admitProtected(name, block, isLinked);
         applyField(name, cid, block, composite, blocks);
       }
     }
+  }
+
+  /**
+   * Rejects a block that evades its field's policy. Signers are checked by the links of a commit.
+   */
+  private void admitProtected(String name, Block block, boolean isLinked) {
+    boolean isSealed = SealedBlocks.isSealed(block);
+    if (!isLinked && (isSealed || collection.fieldPolicies().containsKey(name))) {
+      throw MergeSource.fault("no commit links to a change of a protected field")
+          .with("Field", name);
+    }
+    if (isSealed) {
+      requireField(name, block.delta());
+      context.source().fieldKeys(shortId).noteApplied(block);
+    } else if (collection.isSecret(name)) {
+      throw MergeSource.fault(
+              "the value is not encrypted: give the field its @permission on all nodes")
+          .with("Field", name);
+    }
+  }
+
+  /** Returns whether an old block of a secret field was cut. The heads decide its value. */
+  private boolean isCutSecret(String name, Cid cid) {
+    return collection.isSecret(name) && context.source().raw(cid) == null;
+  }
+
+  private boolean lacksKey(Block block) {
+    return SealedBlocks.isSealed(block)
+        && context.source().fieldKeys(shortId).keyOf(block).isEmpty();
   }
 
   private void applyField(
@@ -154,6 +185,8 @@ final class MergedDocument {
     Bytes plain = context.value(block);
     if (!fits(name, plain)) {
       context.deferredFields().noteMisfit(shortId, name, docId, cid, block);
+      plain = plain(block);
+    } else if (SealedBlocks.isSealed(block)) {
       plain = plain(block);
     }
     if (number >= 0 && !block.heads().isEmpty() && isUnset(number)) {
@@ -229,7 +262,10 @@ final class MergedDocument {
    * would make the collection unreadable.
    */
   private Bytes plain(Block block) {
-    Bytes plain = context.value(block);
+    Bytes plain =
+        SealedBlocks.isSealed(block)
+            ? context.source().fieldKeys(shortId).open(block)
+            : context.value(block);
     return collection
         .field(MergeSource.fieldName(block.delta()))
         .map(field -> ReceivedValueValidator.orNull(StoredFields.kind(field), plain))
@@ -248,7 +284,7 @@ final class MergedDocument {
     }
     Cid writer = writer(before);
     Cid other = writer == null || block.heads().contains(writer) ? null : context.commitOf(writer);
-    if (other != null) {
+    if (other != null && !lacksKey(block)) {
       conflicts.add(new Conflict(name, isWon, other, isWon ? before.value() : plain));
     }
   }
@@ -271,7 +307,7 @@ final class MergedDocument {
     for (Head head : field.heads()) {
       if (head.height() == field.priority()) {
         Block block = context.source().block(head.cid());
-        if (block != null && plain(block).equals(field.value())) {
+        if (block != null && !lacksKey(block) && plain(block).equals(field.value())) {
           return head.cid();
         }
       }
@@ -310,7 +346,7 @@ final class MergedDocument {
     Deque<Cid> open = new ArrayDeque<>(heads);
     while (!open.isEmpty()) {
       Cid cid = open.remove();
-      if (seen.add(cid) && !isCutOfAnotherField(name, cid)) {
+      if (seen.add(cid) && !isCutOfAnotherField(name, cid) && !isCutSecret(name, cid)) {
         Block block = context.source().requireBlock(cid);
         if (MergeSource.fieldName(block.delta()).equals(name)
             && docId.equals(CommitAccess.docId(block.delta()))) {

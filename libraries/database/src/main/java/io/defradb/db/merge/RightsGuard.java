@@ -59,6 +59,18 @@ public interface RightsGuard {
       return false;
     }
 
+    /**
+     * Returns whether a commit may change protected fields although their policies reject its
+     * signer.
+     */
+    default boolean admitsFields(
+        Transaction transaction,
+        CollectionVersion collection,
+        DocId docId,
+        @Nullable String signer) {
+      return admitsSigner(transaction, collection, docId, signer);
+    }
+
     /** Runs before the transaction is committed. */
     default void beforeCommit() {}
   }

@@ -24,6 +24,7 @@ import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.DocumentRecord;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.marker.ForgottenCommits;
+import io.defradb.db.secret.FieldKeys;
 import io.defradb.document.DocId;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
@@ -37,6 +38,7 @@ import io.defradb.schema.SchemaFieldKind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -140,6 +142,31 @@ public final class StoreMerger implements BlockMerger {
     target
         .overlay()
         .put(ColumnFamilies.ENCRYPTION, BlockLocation.key(BlockCodec.cid(bytes)), bytes);
+  }
+
+  @Override
+  public void keepFieldKeys(CollectionVersion collection, List<EncryptionBlock> keys) {
+    FieldKeys stored = source.fieldKeys(target.catalog().shortId(collection.collectionId()));
+    Set<Map.Entry<DocId, String>> opened = new LinkedHashSet<>();
+    for (EncryptionBlock key : keys) {
+      String field = key.fieldName();
+      if (field != null
+          && collection.isSecret(field)
+          && collection.indexOf(field) >= 0
+          && stored.keep(key)) {
+        opened.add(Map.entry(key.docId(), field));
+      }
+    }
+    for (Map.Entry<DocId, String> field : opened) {
+      DocId docId = field.getKey();
+      if (reader.tip(collection, docId).isPresent()) {
+        List<Cid> deferred =
+            context.deferredFields().of(stored.shortId(), docId).stream()
+                .flatMap(chain -> chain.heads().stream())
+                .toList();
+        applyLate(collection, field.getValue(), new DeferredFields.Chain(docId, deferred));
+      }
+    }
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.defradb.db.merge;
 
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
+import io.defradb.dag.SealedBlocks;
 import io.defradb.db.UnshownField;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
@@ -86,7 +87,9 @@ record UnshownFields(MergeContext context, CollectionVersion collection, int sho
       return UnshownField.Reason.KIND;
     }
     boolean isShown =
-        !isCounter && value.equals(current == null ? ValueCbor.NULL : current.value());
+        !isCounter
+            && !SealedBlocks.isSealed(block)
+            && value.equals(current == null ? ValueCbor.NULL : current.value());
     return isShown ? null : UnshownField.Reason.MISSING;
   }
 }

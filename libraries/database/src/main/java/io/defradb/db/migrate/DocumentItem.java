@@ -32,7 +32,7 @@ final class DocumentItem {
   private DocumentItem() {}
 
   /**
-   * Encodes a document.
+   * Encodes a document without its secret fields, which a lens could copy to other fields.
    *
    * @param written the version with which the record was written
    */
@@ -43,7 +43,9 @@ final class DocumentItem {
     for (int i = 0; i < fields.size(); i++) {
       int number = written.fieldNumber(i);
       int start = record.start(number);
-      if (start >= 0 && !fields.get(i).name().equals(DOC_ID)) {
+      if (start >= 0
+          && !fields.get(i).name().equals(DOC_ID)
+          && !written.isSecret(fields.get(i).name())) {
         json.name(fields.get(i).name());
         FieldKind kind = StoredFields.kind(fields.get(i));
         json.writeCbor(kind, record.array(), start, record.length(number));

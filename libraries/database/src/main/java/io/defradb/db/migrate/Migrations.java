@@ -113,7 +113,14 @@ public final class Migrations {
           return null;
         }
       }
-      return DocumentItem.values(wanted, DocumentItem.read(item));
+      Map<Integer, Bytes> values = DocumentItem.values(wanted, DocumentItem.read(item));
+      for (String name : wanted.fieldPolicies().keySet()) { // a lens has no permission to update
+        int index = wanted.indexOf(name);
+        if (index >= 0) {
+          values.put(index, record.value(wanted.fieldNumber(index)));
+        }
+      }
+      return values;
     }
   }
 

@@ -28,6 +28,7 @@ public final class LogRemoval {
   private static final int VALUES_MAX = 4_096;
 
   private final Overlay overlay;
+  private final FieldKeyRemoval fieldKeys;
   private final Map<Long, List<Cid>> values = new HashMap<>();
   private int blocks;
   private long bytes;
@@ -35,7 +36,8 @@ public final class LogRemoval {
   /** A value of the log. {@code seq} is that of its last entry. */
   public record Stored(long seq, List<LogEntry> entries, CommitPack pack, int length) {}
 
-  LogRemoval(Overlay overlay) {
+  LogRemoval(Overlay overlay, FieldKeyRemoval fieldKeys) {
+    this.fieldKeys = fieldKeys;
     this.overlay = overlay;
   }
 
@@ -69,6 +71,7 @@ public final class LogRemoval {
     if (image != null) {
       overlay.delete(LogKeys.IMAGES, key);
     }
+    fieldKeys.remove(value);
     values.put(value.seq, value.pack.cids());
     blocks += value.pack.size();
     bytes += Footprint.of(value.entries, value.length, image).total();

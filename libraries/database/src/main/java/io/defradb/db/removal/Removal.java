@@ -31,6 +31,7 @@ public final class Removal {
   private final Transaction transaction;
   private final ApplyContext target;
   private final LogRemoval log;
+  private final FieldKeyRemoval fieldKeys;
   private final DeferredFields deferredFields;
   private final Map<String, Long> floors = new HashMap<>();
   private boolean isDigestChanged;
@@ -39,7 +40,8 @@ public final class Removal {
     this.transaction = transaction;
     this.target = target;
     this.deferredFields = new DeferredFields(transaction.local());
-    this.log = new LogRemoval(target.overlay());
+    this.fieldKeys = new FieldKeyRemoval(transaction, target.overlay());
+    this.log = new LogRemoval(target.overlay(), fieldKeys);
   }
 
   public Transaction transaction() {
@@ -152,6 +154,7 @@ public final class Removal {
     markers.delete(MarkerIndex.PROMISE);
     markers.delete(MarkerIndex.HANDOVER);
     deferredFields.forget(DocumentKey.collection(key), docId);
+    fieldKeys.remove(collection, docId);
     return record;
   }
 

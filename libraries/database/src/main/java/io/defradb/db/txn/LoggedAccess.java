@@ -84,4 +84,15 @@ record LoggedAccess(
     changed.run();
     access.removeRelationships(collection, docId);
   }
+
+  @Override
+  public boolean hasPermission(
+      Principal principal, String permission, CollectionVersion collection, DocId docId) {
+    return access.hasPermission(principal, permission, collection, docId);
+  }
+
+  @Override
+  public void checkPermission(String policyId, String resourceName, String permission) {
+    access.checkPermission(policyId, resourceName, permission);
+  }
 }

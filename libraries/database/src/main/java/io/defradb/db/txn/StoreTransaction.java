@@ -4,6 +4,7 @@ import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.NodeAccess;
 import io.defradb.acp.Principal;
 import io.defradb.acp.RightsStore;
+import io.defradb.acp.field.FieldAccess;
 import io.defradb.db.BlockMerger;
 import io.defradb.db.Catalog;
 import io.defradb.db.CommitReader;
@@ -234,7 +235,19 @@ final class StoreTransaction implements Transaction {
   @Override
   public DocumentReader documents(Principal principal) {
     return new StoreReader(
-        overlay, catalog, database.settings().indexes(), access, principal, reader, migrations());
+        overlay,
+        catalog,
+        database.settings().indexes(),
+        access,
+        principal,
+        reader,
+        migrations(),
+        this);
+  }
+
+  @Override
+  public FieldAccess fields(Principal principal) {
+    return new FieldAccess(access, principal, database.settings().blocks().did());
   }
 
   @Override

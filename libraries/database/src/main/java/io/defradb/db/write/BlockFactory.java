@@ -70,7 +70,7 @@ public final class BlockFactory {
   }
 
   /** Returns the signer's DID, or {@code null} if blocks are not signed. */
-  @Nullable String did() {
+  public @Nullable String did() {
     Author current = author;
     return current == null ? null : current.did;
   }

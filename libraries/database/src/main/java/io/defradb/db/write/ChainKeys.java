@@ -48,7 +48,8 @@ final class ChainKeys {
     return null;
   }
 
-  private @Nullable Cid encryptionOf(Cid cid) {
+  /** Returns the CID of a block's key, or {@code null} if the block is not encrypted. */
+  @Nullable Cid encryptionOf(Cid cid) {
     // Blocks of this transaction are not stored yet, and another writer may have created them.
     byte[] own = commits.block(cid);
     if (own != null) {

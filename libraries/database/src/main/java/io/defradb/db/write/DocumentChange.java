@@ -4,12 +4,14 @@ import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.DagLink;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.db.LocalState;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.CollectionApplier;
 import io.defradb.db.apply.Commit;
 import io.defradb.db.apply.DocumentApplier;
 import io.defradb.db.apply.HeadSet;
 import io.defradb.db.keys.DocumentRecord;
+import io.defradb.db.secret.FieldKeys;
 import io.defradb.document.DocId;
 import io.defradb.document.ValueCbor;
 import io.defradb.multiformats.Bytes;
@@ -41,7 +43,12 @@ final class DocumentChange {
   private final DeltaKeys.@Nullable DeltaKey documentKey;
 
   /** The objects needed to create blocks. */
-  record Tools(BlockFactory blocks, DeltaKeys keys, ChainKeys chainKeys) {}
+  record Tools(
+      BlockFactory blocks,
+      DeltaKeys keys,
+      ChainKeys chainKeys,
+      LocalState local,
+      WriteRandom random) {}
 
   /**
    * Begins a change.
@@ -181,6 +188,13 @@ final class DocumentChange {
   private Block fieldBlock(FieldInput.Written field, Bytes plain, CommitStyle style) {
     HeadSet heads = applier.state().heads(field.number());
     String name = field.field().name();
+    if (collection.isSecret(name)) {
+      return new FieldKeys(tools.local(), target.catalog().shortId(collection.collectionId()))
+          .seal(
+              new Delta.Lww(docId, name, heads.nextHeight(), style.versionId(), plain),
+              heads.cids(),
+              Bytes.wrap(tools.random().encryptionKey(docId, name)));
+    }
     DeltaKeys.DeltaKey key = deltaKey(name, heads);
     Bytes data = key == null ? plain : tools.keys().seal(key, plain.unsafeArray());
     long height = heads.nextHeight();

@@ -49,7 +49,10 @@ record KeyedCommits(
       NewCommit first =
           commit(
               withPlaceholders(key), new CommitStyle(collection.versionId(), true, false, () -> 0));
-      return rest.isEmpty() ? List.of(first) : List.of(first, last);
+      // The number of commits must not show whether a secret field is set.
+      return rest.isEmpty() && collection.fieldPolicies().isEmpty()
+          ? List.of(first)
+          : List.of(first, last);
     }
     Set<String> names = new HashSet<>(key.keySet());
     names.addAll(initial.keySet());

@@ -3,10 +3,12 @@ package io.defradb.db.write;
 import io.defradb.acp.AccessControl;
 import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.Principal;
+import io.defradb.acp.field.FieldAccess;
 import io.defradb.crdt.Counter;
 import io.defradb.crdt.Delta;
 import io.defradb.db.Catalog;
 import io.defradb.db.DocumentWriter;
+import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.CommitList;
@@ -24,6 +26,7 @@ import io.defradb.db.log.Origin;
 import io.defradb.db.marker.DocumentMarkers;
 import io.defradb.db.migrate.Migrations;
 import io.defradb.db.overlay.Overlay;
+import io.defradb.db.secret.FieldKeys;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
 import io.defradb.document.FieldKind;
@@ -103,7 +106,11 @@ public final class StoreWriter implements DocumentWriter {
     var keys = new DeltaKeys(overlay, settings.random());
     this.tools =
         new DocumentChange.Tools(
-            settings.blocks(), keys, new ChainKeys(overlay, target.commits(), keys));
+            settings.blocks(),
+            keys,
+            new ChainKeys(overlay, target.commits(), keys),
+            finder.local(),
+            random);
   }
 
   /**
@@ -140,7 +147,7 @@ public final class StoreWriter implements DocumentWriter {
     Map<String, FieldInput.Written> fields =
         FieldInput.resolve(collection, withGenerated(collection, given), true);
     fields.putAll(vectors(collection, fields, name -> Value.NULL));
-    Map<String, Value> values = FieldInput.values(fields);
+    Map<String, Value> values = collection.withoutSecrets(FieldInput.values(fields));
     DocId docId = DocIds.derive(values, kinds(fields), collection.collectionId());
     create(
         collection,
@@ -165,7 +172,7 @@ public final class StoreWriter implements DocumentWriter {
     if (!vectors.isEmpty()) {
       planned.add(new NewCommit(vectors, style(collection, false)));
     }
-    create(collection, docId, values, planned, encryption, false);
+    create(collection, docId, collection.withoutSecrets(values), planned, encryption, false);
   }
 
   @Override
@@ -249,6 +256,14 @@ public final class StoreWriter implements DocumentWriter {
     return values;
   }
 
+  private ProtectedWrites protection(CollectionVersion collection) {
+    return new ProtectedWrites(
+        collection,
+        new FieldAccess(access, principal, tools.blocks().did()),
+        new FieldKeys(finder.local(), catalog.shortId(collection.collectionId())),
+        tools.chainKeys());
+  }
+
   private static FieldKinds kinds(Map<String, FieldInput.Written> fields) {
     return name -> fields.containsKey(name) ? fields.get(name).kind() : null;
   }
@@ -263,9 +278,13 @@ public final class StoreWriter implements DocumentWriter {
       CollectionVersion collection,
       DocId docId,
       Map<String, Value> content,
-      List<NewCommit> planned,
+      List<NewCommit> wanted,
       EncryptionChoice encryption,
       boolean isKeyChecked) {
+    List<NewCommit> planned =
+        collection.fieldPolicies().isEmpty()
+            ? wanted
+            : protection(collection).creation(content, wanted);
     Map<String, FieldInput.Written> fields = planned.get(0).fields();
     byte[] key = key(collection, docId);
     byte[] stored = overlay.get(ColumnFamilies.STATE, key);
@@ -276,7 +295,7 @@ public final class StoreWriter implements DocumentWriter {
       }
       throw stored == null
           ? exists(ErrorCode.FORBIDDEN, docId)
-          : whyItExists(docId, fields.values(), stored);
+          : whyItExists(collection, docId, fields.values(), stored);
     }
     requireWritable();
     target.markers().of(collection.collectionId(), docId).requireNew();
@@ -301,8 +320,11 @@ public final class StoreWriter implements DocumentWriter {
   }
 
   /** Creates the error for a new document whose DocID a stored document has. */
-  private static DefraException whyItExists(
-      DocId docId, Collection<FieldInput.Written> fields, byte[] stored) {
+  private DefraException whyItExists(
+      CollectionVersion collection,
+      DocId docId,
+      Collection<FieldInput.Written> fields,
+      byte[] stored) {
     DocumentRecord record = DocumentRecord.decode(stored);
     if (record.isDeleted()) {
       return exists(ErrorCode.DOCUMENT_EXISTS, docId)
@@ -311,10 +333,18 @@ public final class StoreWriter implements DocumentWriter {
               "a deleted document was created with the same values, from which the ID is derived;"
                   + " let one value differ, such as a creation time");
     }
+    if (!collection.fieldPolicies().isEmpty()
+        && protection(collection).mayDiffer(docId, fields, record)) {
+      return exists(ErrorCode.INVALID_VALUE, docId)
+          .with(
+              "Reason",
+              "the ID does not depend on fields with a read permission; let another value differ");
+    }
     for (FieldInput.Written field : fields) {
       DocumentRecord.Field other = record.fields().get(field.number());
       boolean isAnotherList =
           field.kind().hasNillableElements()
+              && !collection.isSecret(field.field().name())
               && other != null
               && other.priority() == 1 // as it was created
               && !ValueCbor.decode(field.kind(), other.value()).equals(field.value());
@@ -461,6 +491,9 @@ public final class StoreWriter implements DocumentWriter {
       throw notFound();
     }
     Map<String, FieldInput.Written> fields = FieldInput.resolve(collection, changes, false);
+    if (!collection.fieldPolicies().isEmpty()) {
+      protection(collection).checkUpdate(docId, fields.values(), record);
+    }
     var before = new RecordView(stored);
     for (FieldInput.Written field : fields.values()) {
       String name = field.field().name();

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.db.Catalog;
 import io.defradb.db.feed.DocumentFilter;
 import io.defradb.document.FieldKind;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.graphql.GraphqlParser;
 import io.defradb.json.PlainJson;
 import io.defradb.query.filter.FilterTests;
@@ -44,6 +46,31 @@ public record JsonFilters(GraphqlParser graphqlParser) {
   public static DocumentFilter.Test parse(
       CollectionVersion collection, String filter, Catalog catalog) {
     return new JsonFilters(new GraphqlParser())
-        .compile(collection, JsonBody.parse(filter), catalog);
+        .compileForNode(collection, JsonBody.parse(filter), catalog);
+  }
+
+  /**
+   * Compiles a filter by which the node selects documents for replication or retention. It must not
+   * name a secret field, because the selection would reveal the values, and nodes without the keys
+   * would select other documents.
+   */
+  public DocumentFilter.Test compileForNode(
+      CollectionVersion collection, JsonNode filter, Catalog catalog) {
+    if (!collection.fieldPolicies().isEmpty()) {
+      for (Filter leaf :
+          graphqlParser
+              .objectFilter(collection.name(), PlainJson.object(filter), catalog)
+              .leaves()
+              .toList()) {
+        if (leaf instanceof Filter.OnField field && collection.isSecret(field.name())) {
+          throw new DefraException(
+              ErrorCode.INVALID_REQUEST,
+              "a field with a read permission cannot filter replication or retention",
+              "Field",
+              field.name());
+        }
+      }
+    }
+    return compile(collection, filter, catalog);
   }
 }

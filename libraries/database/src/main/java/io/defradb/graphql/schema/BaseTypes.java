@@ -130,6 +130,14 @@ final class BaseTypes {
         inputs(input("fields", "", new TypeRef.ListOf(named("String")))));
   }
 
+  static TypeDef.Directive permissionDirective() {
+    return new TypeDef.Directive(
+        "permission",
+        "Names the permissions that are needed to read and update a field.",
+        List.of("FIELD_DEFINITION"),
+        inputs(input("read", "", named("String")), input("update", "", named("String"))));
+  }
+
   private static Map<String, TypeDef.Input> defaults() {
     return inputs(
         input("blob", "", named("Blob")),

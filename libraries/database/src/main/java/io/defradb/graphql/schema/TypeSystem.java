@@ -128,10 +128,13 @@ public final class TypeSystem {
   }
 
   /**
-   * Returns a directive that SDL can use. Introspection omits {@code @key} and {@code @generated},
-   * so that its response equals the Go node's.
+   * Returns a directive that SDL can use. Introspection omits {@code @permission}, {@code @key} and
+   * {@code @generated}, so that its response equals the Go node's.
    */
   public TypeDef.@Nullable Directive sdlDirective(String name) {
+    if (name.equals("permission")) {
+      return BaseTypes.permissionDirective();
+    }
     return name.equals("key") || name.equals("generated")
         ? BaseTypes.identityDirective(name)
         : directive(name);

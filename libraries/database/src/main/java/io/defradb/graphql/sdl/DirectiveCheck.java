@@ -22,7 +22,8 @@ final class DirectiveCheck {
 
   /** Directives with one value, so that a repetition would be ignored. */
   private static final Set<String> SINGLE =
-      Set.of("constraints", "crdt", "default", "generated", "key", "policy", "relation");
+      Set.of(
+          "constraints", "crdt", "default", "generated", "key", "permission", "policy", "relation");
 
   private final TypeSystem own;
 

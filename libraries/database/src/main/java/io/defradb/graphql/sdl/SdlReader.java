@@ -45,11 +45,11 @@ public final class SdlReader {
     Declarations.check(own, document.declarations());
     TypeExtensions.check(document.extensions());
     return new SdlTypes(
-        document.types().stream().map(SdlReader::draft).toList(),
-        document.extensions().stream().map(SdlReader::draft).toList());
+        document.types().stream().map(type -> draft(type, false)).toList(),
+        document.extensions().stream().map(type -> draft(type, true)).toList());
   }
 
-  private static CollectionDraft draft(SdlDocument.Type type) {
+  private static CollectionDraft draft(SdlDocument.Type type, boolean isExtension) {
     var fields = new ArrayList<CollectionDraft.Field>();
     var indexes = new ArrayList<IndexRequest>();
     var embeddings = new ArrayList<VectorEmbedding>();
@@ -85,7 +85,7 @@ public final class SdlReader {
         type.name(),
         fields,
         indexes,
-        policy,
+        PermissionDirectiveReader.read(type, policy, isExtension),
         isOn(type, "materialized", true),
         isOn(type, "branchable", false),
         type.isInterface(),

@@ -20,7 +20,7 @@ final class TypeExtensions {
    * when a document is created.
    */
   private static final Set<String> ALLOWED_LATER =
-      Set.of("crdt", "generated", "index", "key", "primary", "relation");
+      Set.of("crdt", "generated", "index", "key", "permission", "primary", "relation");
 
   private TypeExtensions() {}
 

@@ -2,6 +2,7 @@ package io.defradb.query.operator;
 
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
+import io.defradb.dag.SealedBlocks;
 import io.defradb.document.FieldKind;
 import io.defradb.document.JsonWriter;
 import io.defradb.document.Value;
@@ -55,7 +56,8 @@ final class CommitRow extends Row {
       case HEIGHT -> new Value.Int(block.delta().priority());
       case DOC_ID -> Value.text(docIdText(block.delta()));
       case FIELD_NAME -> Value.text(fieldName(block.delta()));
-      case DELTA -> Value.text(base64(data(block.delta())));
+      case DELTA ->
+          SealedBlocks.isSealed(block) ? Value.NULL : Value.text(base64(data(block.delta())));
       case SCHEMA_VERSION_ID -> new Value.Text(block.delta().schemaVersionId());
     };
   }

@@ -11,12 +11,15 @@ import io.defradb.json.JsonTrees;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.DocumentIdentity;
+import io.defradb.schema.FieldPolicy;
 import io.defradb.schema.IndexDescription;
 import io.defradb.schema.Schema;
 import io.defradb.schema.SchemaField;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -196,15 +199,31 @@ public final class CollectionVersionCodec {
   }
 
   private static JsonNode policy(CollectionVersion.@Nullable Policy policy) {
-    return policy == null
-        ? JSON.nullNode()
-        : JSON.objectNode().put("id", policy.id()).put("resource", policy.resourceName());
+    if (policy == null) {
+      return JSON.nullNode();
+    }
+    ObjectNode tree =
+        JSON.objectNode().put("id", policy.id()).put("resource", policy.resourceName());
+    policy
+        .fields()
+        .forEach(
+            (name, field) ->
+                tree.withArrayProperty("fields")
+                    .addObject()
+                    .put("name", name)
+                    .put("read", field.read())
+                    .put("update", field.update()));
+    return tree;
   }
 
   private static CollectionVersion.@Nullable Policy policy(JsonNode tree) {
+    Map<String, FieldPolicy> fields = new HashMap<>();
+    for (JsonNode field : tree.path("fields")) {
+      fields.put(text(field, "name"), new FieldPolicy(text(field, "read"), text(field, "update")));
+    }
     return tree.isNull()
         ? null
-        : new CollectionVersion.Policy(text(tree, "id"), text(tree, "resource"));
+        : new CollectionVersion.Policy(text(tree, "id"), text(tree, "resource"), fields);
   }
 
   private static JsonNode embedding(CollectionVersion.VectorEmbedding embedding) {

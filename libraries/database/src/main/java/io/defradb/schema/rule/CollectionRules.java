@@ -42,6 +42,7 @@ final class CollectionRules {
         if (policy != null) {
           try {
             check.check(policy.id(), policy.resourceName());
+            check.checkFields(policy);
           } catch (DefraException e) {
             validationErrors.add(e);
           }

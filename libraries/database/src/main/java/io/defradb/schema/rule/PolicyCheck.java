@@ -2,6 +2,7 @@ package io.defradb.schema.rule;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.schema.CollectionVersion;
 
 /**
  * A callback through which schema validation checks that the access control policy named by a
@@ -24,4 +25,20 @@ public interface PolicyCheck {
    * @throws DefraException when the policy cannot be used
    */
   void check(String policyId, String resourceName);
+
+  /**
+   * Returns if a resource that has passed {@link #check} defines a permission. A check that does
+   * not know the permissions accepts every name; an undefined permission is never granted.
+   *
+   * @throws DefraException INVALID_SCHEMA
+   */
+  default void checkPermission(String policyId, String resourceName, String permission) {}
+
+  /** Checks the permissions that the fields of a collection name. */
+  default void checkFields(CollectionVersion.Policy link) {
+    link.fields().values().stream()
+        .flatMap(field -> field.permissions().stream())
+        .distinct()
+        .forEach(permission -> checkPermission(link.id(), link.resourceName(), permission));
+  }
 }

@@ -12,10 +12,13 @@ import io.defradb.json.JsonTrees;
 import io.defradb.schema.CollectionDescription;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.DocumentIdentity;
+import io.defradb.schema.FieldPolicy;
 import io.defradb.schema.IndexDescription;
 import io.defradb.schema.json.KindJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,7 +70,19 @@ public final class CollectionJson {
     if (policy == null) {
       tree.putNull("Policy");
     } else {
-      tree.putObject("Policy").put("ID", policy.id()).put("ResourceName", policy.resourceName());
+      ObjectNode link =
+          tree.putObject("Policy")
+              .put("ID", policy.id())
+              .put("ResourceName", policy.resourceName());
+      policy
+          .fields()
+          .forEach(
+              (name, field) ->
+                  link.withArrayProperty("Fields")
+                      .addObject()
+                      .put("Name", name)
+                      .put("Read", field.read())
+                      .put("Update", field.update()));
     }
     tree.put("IsActive", description.isActive());
     tree.put("IsMaterialized", description.isMaterialized());
@@ -205,7 +220,11 @@ public final class CollectionJson {
       return null;
     }
     var policy = new JsonMembers(description.get("Policy"));
-    return new CollectionVersion.Policy(policy.text("ID"), policy.text("ResourceName"));
+    Map<String, FieldPolicy> fields = new HashMap<>();
+    for (JsonMembers field : policy.list("Fields", it -> it)) {
+      fields.put(field.text("Name"), new FieldPolicy(field.text("Read"), field.text("Update")));
+    }
+    return new CollectionVersion.Policy(policy.text("ID"), policy.text("ResourceName"), fields);
   }
 
   private static CollectionVersion.VectorEmbedding embedding(JsonMembers embedding) {

@@ -84,7 +84,13 @@ final class Shapes {
                       .with("Size", new Int("int", Integer.MAX_VALUE))))
           .objects("Indexes", INDEX)
           .separate(
-              "Policy", JsonShape.of("client.PolicyDescription").text("ID").text("ResourceName"))
+              "Policy",
+              JsonShape.of("client.PolicyDescription")
+                  .text("ID")
+                  .text("ResourceName")
+                  .objects(
+                      "Fields",
+                      JsonShape.of("client.FieldPolicy").text("Name").text("Read").text("Update")))
           .flag("IsActive")
           .flag("IsMaterialized")
           .flag("IsBranchable")

@@ -188,6 +188,16 @@ public final class FleetSharing implements Sharing {
   }
 
   @Override
+  public Optional<String> memberDid(PeerId peer) {
+    return pair(peer).map(pair -> pair.peer.did()).filter(did -> !did.isEmpty());
+  }
+
+  @Override
+  public Optional<PeerId> signingMember(String did) {
+    return records.state().flatMap(state -> directory.findSigner(state, did)).map(Member::peer);
+  }
+
+  @Override
   public Pacing pacing(PeerId peer, CollectionVersion collection) {
     return pair(peer).map(pair -> pacing(pair, collection)).orElse(Pacing.NONE);
   }

@@ -169,7 +169,7 @@ public record Rollout(Database database) {
       var filters = new JsonFilters(new GraphqlParser());
       for (Flow flow : description.layout().flows()) {
         try {
-          filters.compile(
+          filters.compileForNode(
               catalog.requireByName(flow.collection()),
               JsonTrees.parse(Bytes.utf8(flow.filter().sample()).unsafeArray()),
               catalog);

@@ -132,7 +132,9 @@ final class TypeHistory {
           link == null
               ? null
               : new CollectionVersion.Policy(
-                  Objects.requireNonNull(byName.get(link.id())).id(), link.resourceName());
+                  Objects.requireNonNull(byName.get(link.id())).id(),
+                  link.resourceName(),
+                  link.fields());
       Schema schema = old == null ? Objects.requireNonNull(roots.get(type.name())) : old.schema();
       CollectionVersion wanted =
           resolved(

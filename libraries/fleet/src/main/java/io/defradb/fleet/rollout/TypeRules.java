@@ -39,6 +39,10 @@ final class TypeRules {
         reasons.add("the @crdt of " + place + " cannot change");
       } else if (field.sizeRequired() != now.sizeRequired()) {
         reasons.add("the size of " + place + " cannot change");
+      } else if (old.policy() != null
+          && !Objects.equals(
+              old.fieldPolicies().get(field.name()), wanted.fieldPolicies().get(field.name()))) {
+        reasons.add("the @permission of " + place + " cannot change");
       }
     }
     DocumentIdentity identity = old.identity();
@@ -56,7 +60,8 @@ final class TypeRules {
 
   /** Returns why a type of the fleet cannot get the wanted policy; empty if its policy stays. */
   static Optional<String> policyViolation(CollectionVersion old, CollectionVersion wanted) {
-    if (Objects.equals(old.policy(), wanted.policy())) {
+    CollectionVersion.Policy link = old.policy();
+    if (link == null ? wanted.policy() == null : link.hasResourceOf(wanted.policy())) {
       return Optional.empty();
     }
     if (old.policy() == null) {

@@ -179,7 +179,8 @@ public record CommitProblems(
     }
     for (Conflict conflict :
         transaction.commits().entry(cid).map(LogEntry::conflicts).orElse(List.of())) {
-      if (!conflict.isWon()) {
+      // The winner of a conflict depends on the values, which the peer may not be allowed to read.
+      if (!conflict.isWon() && !collection.isSecret(conflict.field())) {
         problems.add(
             problem(
                 Cause.LOST_WRITE,

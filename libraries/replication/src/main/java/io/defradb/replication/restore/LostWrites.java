@@ -1,6 +1,8 @@
 package io.defradb.replication.restore;
 
 import io.defradb.acp.Principal;
+import io.defradb.dag.Block;
+import io.defradb.dag.SealedBlocks;
 import io.defradb.db.CommitReader;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
@@ -10,6 +12,7 @@ import io.defradb.db.keys.StoredFields;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
 import io.defradb.db.merge.MergeQueue;
+import io.defradb.db.secret.FieldKeys;
 import io.defradb.document.DocId;
 import io.defradb.document.Value;
 import io.defradb.document.ValueCbor;
@@ -82,10 +85,13 @@ record LostWrites(Database database, String self) {
         int place = collection.indexOf(field.fieldName());
         Cid written = localHead(field.heads(), tip, commits).orElse(null);
         if (written != null && place >= 0 && !collection.fields().get(place).crdt().isCounter()) {
+          Block block = commits.block(written).orElseThrow();
           Value value =
               ValueCbor.decode(
                   StoredFields.kind(collection.fields().get(place)),
-                  transaction.merger().value(written));
+                  SealedBlocks.isSealed(block)
+                      ? FieldKeys.of(transaction, collection).open(block)
+                      : transaction.merger().value(written));
           if (!value.equals(document.value(place))) {
             lost.put(field.fieldName(), value);
           }

@@ -145,10 +145,25 @@ final class GuardedMerge implements RightsGuard.Check {
     if (ownership == null || isTrusted(transaction, collection, docId, ownership, isNew)) {
       return ownership != null;
     }
+    noteJudged(transaction, collection, docId);
+    return false;
+  }
+
+  private void noteJudged(Transaction transaction, CollectionVersion collection, DocId docId) {
     if (docId.equals(request.docId()) && transaction.rights().isShared()) {
-      Bytes rights = DeferredRetries.hashRights(context, transaction, peer, collection, docId);
-      judged = new Deferred(peer, collection.collectionId(), docId, request.cid(), rights);
+      Bytes rights = DeferredRetries.hashRights(context, transaction, peer(), collection, docId);
+      judged = new Deferred(peer(), collection.collectionId(), docId, request.cid(), rights);
     }
+  }
+
+  @Override
+  public boolean admitsFields(
+      Transaction transaction, CollectionVersion collection, DocId docId, @Nullable String signer) {
+    if (context.peers().fields(transaction, collection).isVouchedFor(peer(), docId, signer)
+        || admitsSigner(transaction, collection, docId, signer)) {
+      return true;
+    }
+    noteJudged(transaction, collection, docId);
     return false;
   }
 

@@ -28,6 +28,10 @@ record RightsPeers(Scopes scopes, PeerId self) {
         .toList();
   }
 
+  FieldRights fields(Transaction transaction, CollectionVersion collection) {
+    return new FieldRights(scopes, self, transaction, collection);
+  }
+
   boolean isFleet() {
     return scopes.isEnforced();
   }

@@ -4,6 +4,7 @@ import io.defradb.acp.DocumentRights;
 import io.defradb.acp.RightsStore;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.Origin;
+import io.defradb.db.secret.FieldKeys;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
@@ -34,6 +35,8 @@ record RightsReceiver(RightsContext context) {
     /** Outside a fleet, the peer is neither a source of the document nor trusted with it. */
     UNTRUSTED,
     OTHER_OWNER,
+    /** The rights would open a protected field that the peer may not update. */
+    OPENS_FIELD,
     TOO_LARGE
   }
 
@@ -85,6 +88,8 @@ record RightsReceiver(RightsContext context) {
                 case UNTRUSTED ->
                     "Ignored the rights of a document: the peer did not deliver it first, and is"
                         + " not the target of a trusted replicator";
+                case OPENS_FIELD ->
+                    "Ignored rights that open a protected field: the peer lacks its permission";
                 case TOO_LARGE -> "Ignored the rights of a document: too many relationships";
                 default -> "Postponed the rights of a document: it is outside the peer's flows";
               });
@@ -125,10 +130,16 @@ record RightsReceiver(RightsContext context) {
     boolean isConfirmed = ownership != null && ownership.isConfirmed();
     boolean isOtherOwner = known != null && !known.owner().equals(sent.owner());
 
+    boolean hasFields = !collection.fieldPolicies().isEmpty();
     if (context.peers().isAuthority(peer)) {
       boolean isDecided = isConfirmed || context.peers().isAuthority(context.peers().self());
+      // A device that only claims to be the creator must not keep its access to fields.
+      boolean isOtherCreator =
+          hasFields && known != null && !known.creator().equals(sent.creator());
       DocumentRights merged =
-          known == null || (isOtherOwner && !isDecided) ? sent : known.merge(sent);
+          known == null || ((isOtherOwner || isOtherCreator) && !isDecided)
+              ? sent
+              : known.merge(sent);
       if (!merged.equals(known)) {
         store.put(collection, docId, merged, true);
       } else if (!isConfirmed) {
@@ -153,6 +164,17 @@ record RightsReceiver(RightsContext context) {
     }
     if (isDeferred(transaction, peer, collection, docId)) {
       return isFleet ? Outcome.DEFERRED : Outcome.UNTRUSTED;
+    }
+    if (hasFields && isFleet) {
+      DocumentRights limited =
+          context.peers().fields(transaction, collection).limit(peer, docId, known, merged);
+      if (!limited.equals(known)) {
+        store.put(collection, docId, limited, isConfirmed);
+      }
+      return limited.equals(merged) ? Outcome.DONE : Outcome.OPENS_FIELD;
+    }
+    if (hasFields && known == null && FieldKeys.of(transaction, collection).hasThirdParty(docId)) {
+      return Outcome.OPENS_FIELD;
     }
     if (isFleet || known != null) {
       store.put(collection, docId, merged, isConfirmed);

@@ -46,7 +46,8 @@ final class BlockServices implements AutoCloseable {
     PeerPolicy policy = context.settings().policy();
     var json = new JsonFilters(new GraphqlParser());
     filters =
-        (collection, filter, catalog) -> json.compile(collection, JsonBody.parse(filter), catalog);
+        (collection, filter, catalog) ->
+            json.compileForNode(collection, JsonBody.parse(filter), catalog);
     scopes = new Scopes(context.sharing(), filters::compile);
     pacer = new FlowPacer(context.sharing(), host.loop()::nanoTime);
     client = new RpcClient(host);

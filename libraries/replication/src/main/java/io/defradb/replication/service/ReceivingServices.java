@@ -15,6 +15,8 @@ import io.defradb.replication.Sharing;
 import io.defradb.replication.batch.BatchServer;
 import io.defradb.replication.digest.HeadSets;
 import io.defradb.replication.docsync.DocumentSync;
+import io.defradb.replication.fieldkey.FieldKeyExchange;
+import io.defradb.replication.fieldkey.KeyContext;
 import io.defradb.replication.headexchange.HeadExchange;
 import io.defradb.replication.headexchange.HeadReports;
 import io.defradb.replication.headexchange.UnshownDocuments;
@@ -58,6 +60,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
   private final HeadExchange headExchange;
   final RightsExchange rights;
   private final Sharing sharing;
+  private final FieldKeyExchange fieldKeys;
   private volatile boolean isClosed;
 
   /** Creates the services. {@code isSelective} is true if an application names its collections. */
@@ -77,6 +80,18 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             workers,
             context.clock(),
             context.random());
+    fieldKeys =
+        new FieldKeyExchange(
+            new KeyContext(
+                host,
+                database,
+                context.events(),
+                blocks.scopes,
+                blocks.client,
+                blocks.identities,
+                did,
+                workers),
+            rights);
     merges =
         new MergeQueue(
             database,
@@ -85,7 +100,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             MERGES_MAX,
             did,
             new SharedDeliveries(sharing, blocks.scopes, host.id()),
-            rights);
+            fieldKeys);
     returns = new DocumentReturns(host, database, this::fetchAll, workers);
     filter = new FetchFilter(host, database, context.clock(), workers);
     receiver =
@@ -112,6 +127,8 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
     }
     handlers.put(UnshownDocuments.METHOD, unshown::respond);
     handlers.put(SentCommits.METHOD, sentCommits::respond);
+    handlers.put(FieldKeyExchange.REQUEST, fieldKeys::respond);
+    handlers.put(FieldKeyExchange.NOTICE, fieldKeys::receiveNotice);
     RpcServer.register(host, handlers);
     BatchServer.Intake intake = receiver.bundles()::receive;
     batches =
@@ -194,6 +211,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
     documentSync.join();
     headExchange.start();
     used.start();
+    fieldKeys.start();
   }
 
   /** Retries pending commits, since the peer may have what they wait for. */
@@ -209,6 +227,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
     isClosed = true;
     rights.close();
     used.close();
+    fieldKeys.close();
     headExchange.close();
   }
 }

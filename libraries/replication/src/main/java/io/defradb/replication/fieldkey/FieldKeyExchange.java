@@ -1,0 +1,152 @@
+package io.defradb.replication.fieldkey;
+
+import io.defradb.db.MergeOutcome;
+import io.defradb.db.Transaction;
+import io.defradb.db.merge.MergeRequest;
+import io.defradb.db.merge.RightsGuard;
+import io.defradb.document.DocId;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Bytes;
+import io.defradb.schema.CollectionVersion;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Exchanges the keys of secret fields. As the guard of the merge queue, it obtains the keys of
+ * commits before they are applied. Its background tasks start with the first collection that has
+ * field policies. Thread-safe and non-blocking.
+ */
+public final class FieldKeyExchange implements RightsGuard, AutoCloseable {
+  /** The call that requests keys. */
+  public static final String REQUEST = "GetFieldKeys";
+
+  /** The call that names documents whose keys the receiver can request. */
+  public static final String NOTICE = "OfferFieldKeys";
+
+  private final KeyContext context;
+  private final RightsGuard rights;
+  private @Nullable KeySearch search;
+  private @Nullable KeyWatch watch;
+  private boolean isClosed;
+
+  /** Creates the exchange around the guard that obtains the rights of documents. */
+  public FieldKeyExchange(KeyContext context, RightsGuard rights) {
+    this.context = context;
+    this.rights = rights;
+  }
+
+  /** Starts the search for missing keys. Reads the store. */
+  public void start() {
+    try (Transaction transaction = context.database().begin(true)) {
+      for (CollectionVersion collection : transaction.catalog().active()) {
+        activateFor(transaction, collection.collectionId());
+      }
+    }
+  }
+
+  /** Handles a {@link #REQUEST}. */
+  public CompletionStage<Bytes> respond(PeerId peer, Bytes message) {
+    return decode(message).thenCompose(request -> new KeyServer(context).respond(peer, request));
+  }
+
+  /** Handles a {@link #NOTICE}. */
+  public CompletionStage<Bytes> receiveNotice(PeerId peer, Bytes message) {
+    return decode(message)
+        .thenCompose(
+            notice ->
+                new KeyClient(context)
+                    .fetchDocuments(
+                        List.of(peer),
+                        notice.collectionId(),
+                        notice.items().stream().map(item -> new DocId(item.toUtf8())).toList()))
+        .thenApply(hasArrived -> Bytes.EMPTY);
+  }
+
+  private CompletableFuture<KeyMessages.Listing> decode(Bytes message) {
+    return context.read(
+        transaction -> {
+          var listing = KeyMessages.Listing.decode(message);
+          activateFor(transaction, listing.collectionId());
+          return listing;
+        });
+  }
+
+  @Override
+  public CompletableFuture<MergeOutcome> merge(
+      MergeRequest request, Function<RightsGuard.Check, CompletableFuture<MergeOutcome>> attempt) {
+    if (!needsKeys(List.of(request))) {
+      return rights.merge(request, attempt);
+    }
+    var result = new CompletableFuture<MergeOutcome>();
+    var unused =
+        DeliveredKeys.request(context, List.of(request))
+            .thenCompose(
+                keys -> rights.merge(request, check -> attempt.apply(keys.storingAfter(check))))
+            .whenComplete(
+                (outcome, failure) -> {
+                  if (failure == null) {
+                    result.complete(outcome);
+                  } else {
+                    result.completeExceptionally(
+                        failure instanceof CompletionException ? failure.getCause() : failure);
+                  }
+                });
+    return result;
+  }
+
+  @Override
+  public CompletableFuture<Function<MergeRequest, RightsGuard.Check>> prepare(
+      List<MergeRequest> requests) {
+    if (!needsKeys(requests)) {
+      return rights.prepare(requests);
+    }
+    return rights
+        .prepare(requests)
+        .thenCombine(
+            DeliveredKeys.request(context, requests),
+            (checks, keys) -> checks.andThen(keys::storingAfter))
+        .exceptionally(
+            failure ->
+                request ->
+                    (transaction, collection, docId) -> {
+                      throw DeliveredKeys.busy(failure);
+                    });
+  }
+
+  private boolean needsKeys(List<MergeRequest> requests) {
+    try (Transaction transaction = context.database().begin(true)) {
+      return requests.stream()
+          .map(MergeRequest::collectionId)
+          .distinct()
+          .anyMatch(id -> activateFor(transaction, id));
+    }
+  }
+
+  /** Starts the background tasks if a collection has field policies, and returns whether it has. */
+  private boolean activateFor(Transaction transaction, String collectionId) {
+    if (KeyContext.collection(transaction, collectionId).isEmpty()) {
+      return false;
+    }
+    synchronized (this) {
+      if (search == null && !isClosed) {
+        search = new KeySearch(context);
+        watch = new KeyWatch(context, search, transaction.log().newestSeq());
+        search.start();
+      }
+    }
+    return true;
+  }
+
+  @Override
+  public synchronized void close() {
+    isClosed = true;
+    if (search != null && watch != null) {
+      search.close();
+      watch.close();
+    }
+  }
+}

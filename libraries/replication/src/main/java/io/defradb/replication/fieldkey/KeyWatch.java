@@ -1,0 +1,138 @@
+package io.defradb.replication.fieldkey;
+
+import io.defradb.dag.Block;
+import io.defradb.dag.DagLink;
+import io.defradb.db.Transaction;
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.LogReader;
+import io.defradb.db.log.Origin;
+import io.defradb.db.secret.FieldKeys;
+import io.defradb.document.DocId;
+import io.defradb.event.EventBus;
+import io.defradb.multiformats.Cid;
+import io.defradb.schema.CollectionVersion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Follows the log, and searches for keys when a commit arrives without them or the rights of a
+ * document change. Thread-safe and non-blocking.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // the periodic search makes up for a failure
+final class KeyWatch implements AutoCloseable {
+  private final KeyContext context;
+  private final KeySearch search;
+  private final EventBus.Subscription subscription;
+  private final AtomicBoolean isRunning = new AtomicBoolean();
+  private final AtomicLong newestSeq = new AtomicLong();
+  private volatile long readSeq;
+
+  /** The work that a page of the log causes in one collection. */
+  private record Work(Set<DocId> granted, List<FieldKeys.Missing> missing) {}
+
+  KeyWatch(KeyContext context, KeySearch search, long sinceSeq) {
+    this.context = context;
+    this.search = search;
+    this.readSeq = sinceSeq;
+    this.subscription =
+        context
+            .events()
+            .subscribe(
+                event -> {
+                  newestSeq.accumulateAndGet(event.lastSeq(), Math::max);
+                  wake();
+                });
+  }
+
+  private void wake() {
+    long target = newestSeq.get();
+    if (readSeq < target && isRunning.compareAndSet(false, true)) {
+      context
+          .read(transaction -> nextPage(transaction, target))
+          .thenCompose(this::run)
+          .whenComplete(
+              (done, failure) -> {
+                isRunning.set(false);
+                if (failure == null) {
+                  wake();
+                }
+              });
+    }
+  }
+
+  private Map<String, Work> nextPage(Transaction transaction, long target) {
+    Map<String, Work> page = new TreeMap<>();
+    try (LogReader.Entries entries = transaction.log().after(readSeq)) {
+      for (int i = 0; i < KeyMessages.ITEMS_MAX; i++) {
+        LogEntry entry = entries.next();
+        if (entry == null) {
+          readSeq = Math.max(readSeq, target);
+          break;
+        }
+        readSeq = entry.seq();
+        KeyContext.collection(transaction, entry.schemaVersionId())
+            .ifPresent(
+                collection ->
+                    add(
+                        transaction,
+                        collection,
+                        entry,
+                        page.computeIfAbsent(
+                            collection.collectionId(),
+                            id -> new Work(new TreeSet<>(), new ArrayList<>()))));
+      }
+    }
+    return page;
+  }
+
+  private static void add(
+      Transaction transaction, CollectionVersion collection, LogEntry entry, Work work) {
+    DocId docId = entry.docId();
+    Cid cid = entry.cid();
+    if (docId != null && entry.kind() == LogEntry.Kind.ACCESS) {
+      work.granted.add(docId);
+    } else if (docId != null && cid != null && entry.origin() instanceof Origin.Remote) {
+      FieldKeys keys = FieldKeys.of(transaction, collection);
+      for (DagLink link : transaction.commits().block(cid).map(Block::links).orElse(List.of())) {
+        if (collection.isSecret(link.name())) {
+          transaction
+              .commits()
+              .block(link.cid())
+              .map(Block::encryption)
+              .filter(key -> keys.find(key).isEmpty())
+              .ifPresent(key -> work.missing.add(new FieldKeys.Missing(docId, link.name(), key)));
+        }
+      }
+    }
+  }
+
+  private CompletableFuture<Void> run(Map<String, Work> page) {
+    var client = new KeyClient(context);
+    List<CompletableFuture<?>> running = new ArrayList<>();
+    page.forEach(
+        (collectionId, work) -> {
+          if (!work.missing.isEmpty()) {
+            running.add(client.fetch(search.nextPeers(), collectionId, work.missing));
+          }
+          if (!work.granted.isEmpty()) {
+            running.add(client.fetchDocuments(search.nextPeers(), collectionId, work.granted));
+          }
+          if (!context.scopes().isEnforced()) { // members of a fleet receive the rights themselves
+            running.add(new KeyServer(context).announce(collectionId, work.granted));
+          }
+        });
+    return CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new));
+  }
+
+  @Override
+  public void close() {
+    subscription.close();
+  }
+}
