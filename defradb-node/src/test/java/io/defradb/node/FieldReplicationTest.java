@@ -10,12 +10,16 @@ import static io.defradb.node.SimulatedStaff.revoke;
 import static io.defradb.node.SimulatedStaff.set;
 import static io.defradb.node.SimulatedStaff.shown;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter;
+import io.defradb.db.LocalState;
+import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.merge.Replica;
+import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.document.DocId;
 import io.defradb.document.Value;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
@@ -24,6 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,6 +57,7 @@ class FieldReplicationTest {
             SimulatedNode.Proof.SIGNED,
             name.hashCode());
     node.copySentBytesTo(sent);
+    node.useRetention();
     node.start();
     return node;
   }
@@ -205,5 +211,61 @@ class FieldReplicationTest {
     run(120);
     assertThat(shown(peer, "grade")).containsExactly("2");
     assertThat(review(peer, other, ann)).contains(Value.NULL);
+  }
+
+  private static RetentionPolicy retention(String filter, int keepCommits, SimulatedNode keeper) {
+    return new RetentionPolicy(
+        null,
+        filter.replace('\'', '"'),
+        0,
+        keepCommits,
+        null,
+        List.of(keeper.id().toString()),
+        0,
+        "",
+        Set.of());
+  }
+
+  private static int countKeyEntries(SimulatedNode node) {
+    try (Transaction transaction = node.replica().database().begin(true)) {
+      return transaction.local().count(LocalState.Space.FIELD_KEY, new byte[0]);
+    }
+  }
+
+  @Test
+  void givenAKeeper_whenItHasTheKeys_thenTheDocumentIsEvictedAndReturnsWithItsValue() {
+    assertThatThrownBy(
+            () -> home.retention().set("Employee", retention("{'review':{'_eq':'a'}}", 0, peer)))
+        .hasMessageContaining("cannot filter replication or retention");
+    grant(home, ann, "colleague", peer);
+    push(home, peer, false);
+    home.retention().set("Employee", retention("{'name':{'_ne':'a'}}", 0, peer));
+    run(60);
+    assertThat(shown(home, "review")).containsExactly("diligent");
+
+    grant(home, ann, "auditor", peer);
+    run(120);
+    assertThat(shown(home, "review")).isEmpty();
+    assertThat(countKeyEntries(home)).isZero();
+
+    home.replication().sync("Employee", List.of(ann.text()), null);
+    run(5);
+    assertThat(shown(home, "review")).containsExactly("diligent");
+    assertThat(home.replica().log(0)).noneMatch(entry -> entry.kind() == LogEntry.Kind.DOCUMENT);
+  }
+
+  @Test
+  void givenACutHistory_whenTheKeyArrivesLater_thenTheValueIsShown() {
+    grant(home, ann, "colleague", peer);
+    for (int i = 0; i < 40; i++) {
+      set(home, ann, "{'review':'r" + i + "'}");
+    }
+    push(home, peer, false);
+    peer.retention().set("Employee", retention("", 2, home));
+    run(120);
+    assertThat(countKeyEntries(peer)).isBetween(1, 10);
+    grant(home, ann, "auditor", peer);
+    run(5);
+    assertThat(shown(peer, "review")).containsExactly("r39");
   }
 }
