@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter;
 import io.defradb.db.Transaction;
-import io.defradb.db.log.LogKeys;
+import io.defradb.db.marker.Eviction;
 import io.defradb.db.order.OrderLimits;
+import io.defradb.db.removal.HistoryRemoval;
 import io.defradb.ddl.CollectionEditor;
+import io.defradb.document.DocId;
 import io.defradb.document.Value;
 import io.defradb.schema.CollectionVersion;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -103,13 +106,31 @@ class IndexOrderTest {
   }
 
   @Test
-  void givenAGapInTheLog_whenQueried_thenAScanIsUsedUntilTheOrderIsRebuilt() {
-    node.mutate(
-        "update_Reading(filter: {n: {_lt: 300}}, input: {at: \"2026-01-01T00:00:00Z\"}) {n}");
-    node.expire(LogKeys.ENTRIES);
-    assertThat(node.check(NEWEST)).isGreaterThan(DOCUMENTS);
+  void givenGapsThatRetentionLeftInTheLog_whenQueried_thenTheOrderGivesTheResultOfAScan() {
+    long first = DOCUMENTS + 2;
+    for (int year = 2026; year <= 2028; year++) {
+      node.mutate(
+          "update_Reading(filter: {n: {_lt: 5}}, input: {at: \"%d-01-01T00:00:00Z\"}) {n}"
+              .formatted(year));
+    }
+    node.remove(
+        removal -> {
+          Transaction transaction = removal.transaction();
+          for (long seq = first; seq < first + 10; seq++) {
+            DocId docId = transaction.log().next(seq - 1).orElseThrow().docId();
+            HistoryRemoval cut = removal.cut(readings(transaction), docId).orElseThrow();
+            assertThat(cut.remove(List.of(seq), null, false)).isEmpty();
+          }
+          removal.evict(
+              readings(transaction),
+              transaction.log().next(first - 2).orElseThrow().docId(),
+              new Eviction(Eviction.State.EVICTED, List.of(), List.of(), 0, 0, false, false));
+        });
+    String oldest = "{Reading(order: {at: ASC}, limit: 10) {n}}";
+    assertThat(List.of(node.check(NEWEST), node.check(oldest))).allMatch(reads -> reads <= 25);
+    node.restart();
     node.updateOrders();
-    assertThat(node.check(NEWEST)).isEqualTo(10);
+    assertThat(List.of(node.check(NEWEST), node.check(oldest))).allMatch(reads -> reads <= 15);
   }
 
   @Test

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.acp.LocalAccessControl;
 import io.defradb.acp.Principal;
-import io.defradb.db.Database;
 import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
 import io.defradb.db.index.DocumentIndexes;
@@ -13,6 +12,7 @@ import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.log.LogKeys;
 import io.defradb.db.order.OrderLimits;
 import io.defradb.db.order.OrderMaintainer;
+import io.defradb.db.removal.Removal;
 import io.defradb.db.txn.DatabaseOptions;
 import io.defradb.db.txn.StoreDatabase;
 import io.defradb.db.write.BlockFactory;
@@ -77,7 +77,7 @@ final class OrderedNode implements AutoCloseable {
   private final GraphqlParser parser = new GraphqlParser();
   private final RequestRunner optimized = runner(PlanRules::rewrite);
   private final RequestRunner scanning = runner(UnaryOperator.identity());
-  private Database database;
+  private StoreDatabase database;
   private OrderMaintainer maintainer;
   private long reads;
   private long writesLeft = Long.MAX_VALUE;
@@ -136,6 +136,15 @@ final class OrderedNode implements AutoCloseable {
               .deleteRange(column, LogKeys.seq(0), LogKeys.seq(transaction.log().newestSeq())),
           Durability.OS);
     }
+  }
+
+  /** Removes documents or commits, as retention does. */
+  void remove(Consumer<Removal> work) {
+    database.remove(
+        removal -> {
+          work.accept(removal);
+          return true;
+        });
   }
 
   Transaction begin(boolean isReadOnly) {

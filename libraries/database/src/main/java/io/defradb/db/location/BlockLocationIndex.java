@@ -14,11 +14,14 @@ import io.defradb.storage.SortedChanges;
 import io.defradb.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +53,13 @@ public final class BlockLocationIndex implements AutoCloseable {
 
   private volatile int loads;
   private volatile boolean isSharing;
+
+  /** Changes whenever stored locations are removed or overwritten. */
+  private final AtomicLong displacements = new AtomicLong();
+
+  /** The newest log entry whose locations may have been removed or overwritten. */
+  private volatile long displacedSeq;
+
   private CompletableFuture<Void> loading = CompletableFuture.completedFuture(null);
 
   private BlockLocationIndex(KeyValueStore store, Executor background, int tableSizeMax) {
@@ -70,15 +80,23 @@ public final class BlockLocationIndex implements AutoCloseable {
   static BlockLocationIndex open(KeyValueStore store, Executor background, int tableSizeMax) {
     var locations = new BlockLocationIndex(store, background, tableSizeMax);
     try (Snapshot snapshot = store.snapshot()) {
-      byte[] end = snapshot.get(ColumnFamilies.CID, END);
-      long filed = end == null ? 0 : BlockLocation.decode(end).seq();
-      try (Cursor values = new LogReader(snapshot).valuesAfter(filed)) {
-        while (values.next()) {
-          locations.add(LogKeys.seq(values.key()), CommitPack.decode(values.value()));
-        }
-      }
+      readUnfiled(snapshot, locations::add);
     }
     return locations;
+  }
+
+  /** Reads the log values of a snapshot whose locations its column family lacks. */
+  static void readUnfiled(Snapshot snapshot, BiConsumer<Long, CommitPack> action) {
+    try (Cursor values = new LogReader(snapshot).valuesAfter(filedSeq(snapshot))) {
+      while (values.next()) {
+        action.accept(LogKeys.seq(values.key()), CommitPack.decode(values.value()));
+      }
+    }
+  }
+
+  private static long filedSeq(Snapshot snapshot) {
+    byte[] end = snapshot.get(ColumnFamilies.CID, END);
+    return end == null ? 0 : BlockLocation.decode(end).seq();
   }
 
   /**
@@ -91,12 +109,14 @@ public final class BlockLocationIndex implements AutoCloseable {
 
   /**
    * Removes the locations in log values that a batch deletes. Only the current writer may call it,
-   * and must call {@link #cancelRemoval} if the batch is not stored.
+   * and must then call {@link #finishRemoval}, or {@link #cancelRemoval} if the batch is not
+   * stored.
    *
    * @param values the blocks of each value, by its sequence number
    */
   public void remove(Map<Long, List<Cid>> values, WriteBatch batch) {
     finishLoading();
+    displace(Collections.max(values.keySet()));
     List<byte[]> filed = new ArrayList<>();
     values.forEach(
         (seq, blocks) -> {
@@ -114,6 +134,27 @@ public final class BlockLocationIndex implements AutoCloseable {
         batch.put(ColumnFamilies.CID, digest, BlockLocation.encode(others));
       }
     }
+  }
+
+  /** Reports a stored removal to the snapshots that were taken while it was written. */
+  public void finishRemoval() {
+    displacements.incrementAndGet();
+  }
+
+  private void displace(long seq) {
+    displacedSeq = Math.max(displacedSeq, seq);
+    displacements.incrementAndGet();
+  }
+
+  long displacements() {
+    return displacements.get();
+  }
+
+  /**
+   * Returns whether locations that were in memory when a snapshot was taken may have gone since.
+   */
+  boolean hasDisplaced(Snapshot snapshot, long displacementsBefore) {
+    return displacements.get() != displacementsBefore && displacedSeq > filedSeq(snapshot);
   }
 
   /** Undoes {@link #remove}. */
@@ -139,7 +180,8 @@ public final class BlockLocationIndex implements AutoCloseable {
    */
   public Snapshot snapshot(long lastSeq) {
     int loadsBefore = loads;
-    return new LocatedSnapshot(this, loadsBefore, store.snapshot(), lastSeq);
+    long displacementsBefore = displacements.get();
+    return new LocatedSnapshot(this, loadsBefore, displacementsBefore, store.snapshot(), lastSeq);
   }
 
   /**
@@ -203,6 +245,9 @@ public final class BlockLocationIndex implements AutoCloseable {
    * @param lastSeq the last log entry with one of these locations
    */
   public SortedChanges filed(SortedChanges locations, long lastSeq) {
+    if (isSharing) {
+      displace(lastSeq); // these locations overwrite those of a dropped collection
+    }
     return new SortedLocations(locations, lastSeq);
   }
 

@@ -19,14 +19,23 @@ final class LocatedSnapshot implements Snapshot, LocationMemtable.Visibility {
   private final int loads;
   private final Snapshot snapshot;
   private final long lastSeq;
+  private final long displacements;
+  private @Nullable LocationMemtable recovered;
 
   /**
    * Creates a snapshot.
    *
    * @param loads of {@code locations}, counted before {@code snapshot} was taken
+   * @param displacements of {@code locations}, also counted before
    * @param lastSeq the newest log entry that {@code snapshot} certainly shows
    */
-  LocatedSnapshot(BlockLocationIndex locations, int loads, Snapshot snapshot, long lastSeq) {
+  LocatedSnapshot(
+      BlockLocationIndex locations,
+      int loads,
+      long displacements,
+      Snapshot snapshot,
+      long lastSeq) {
+    this.displacements = displacements;
     this.locations = locations;
     this.loads = loads;
     this.snapshot = snapshot;
@@ -49,10 +58,30 @@ final class LocatedSnapshot implements Snapshot, LocationMemtable.Visibility {
     if (location != null || locations.loads() == loads) {
       return location;
     }
-    byte[] loadedSince = locations.loaded(digest);
-    return loadedSince != null && shows(BlockLocation.decode(loadedSince).seq(), false)
-        ? loadedSince
-        : null;
+    for (BlockLocation loadedSince : BlockLocation.decodeAll(locations.loaded(digest))) {
+      if (shows(loadedSince.seq(), false)) {
+        return loadedSince.encode();
+      }
+    }
+    BlockLocation displaced =
+        locations.hasDisplaced(snapshot, displacements) ? recovered().find(digest, this) : null;
+    return displaced == null ? null : displaced.encode();
+  }
+
+  /** Reads the locations that were in memory when the snapshot was taken from its log, once. */
+  private synchronized LocationMemtable recovered() {
+    if (recovered == null) {
+      var table = new LocationMemtable();
+      BlockLocationIndex.readUnfiled(
+          snapshot,
+          (seq, pack) -> {
+            for (int i = 0; i < pack.size(); i++) {
+              table.add(BlockLocation.key(pack.cid(i)), new BlockLocation(seq, i));
+            }
+          });
+      recovered = table;
+    }
+    return recovered;
   }
 
   @Override

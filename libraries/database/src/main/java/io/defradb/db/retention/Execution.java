@@ -43,6 +43,7 @@ final class Execution {
   private final boolean isUnconfirmed;
   private final long epochSecond;
   private int expiringMarkers;
+  private int cutDocuments;
 
   Execution(RetentionContext context, Removal removal, Selection selection) {
     this.context = context;
@@ -77,11 +78,14 @@ final class Execution {
     records.add(Figure.EXPIRING_MARKERS, expiringMarkers);
     records.add(
         isUnconfirmed ? Figure.DROPPED_DOCUMENTS : Figure.EVICTED_DOCUMENTS, evicted.size());
+    // An order cannot find the entry of a value whose replacement was cut from the log.
+    context
+        .orders()
+        .noteRemoved(
+            transaction.catalog().shortId(collection.collectionId()),
+            evicted.size() + cutDocuments);
     if (!evicted.isEmpty()) {
       context.peers().forget(transaction, collection, evicted);
-      context
-          .orders()
-          .noteRemoved(transaction.catalog().shortId(collection.collectionId()), evicted.size());
       if (isUnconfirmed) {
         records.set(Figure.UNMARKED_UNTIL, epochSecond);
       }
@@ -117,6 +121,7 @@ final class Execution {
       kept.forEach(selection::defer);
       int removed = candidate.seqs.size() - kept.size();
       cutCommits += removed;
+      cutDocuments += removed > 0 ? 1 : 0;
       freedBytes -= confirmed.isWhole() ? 0 : (long) removed * FINGERPRINTS_BYTES;
     } else if (!transaction.commits().tip(collection, candidate.docId).equals(Optional.of(tip))
         || markers.number(MarkerIndex.PROMISE) != DocumentMarkers.NONE) {

@@ -192,6 +192,9 @@ final class GroupCommitter {
         locations.remove(removed, accepted.batch);
       }
       store.write(accepted.batch, durability);
+      if (!removed.isEmpty()) {
+        locations.finishRemoval();
+      }
     } catch (RuntimeException | Error failure) {
       locations.cancelRemoval(removed.keySet());
       throw failure;

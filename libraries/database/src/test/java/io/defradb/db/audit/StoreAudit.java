@@ -117,7 +117,9 @@ public final class StoreAudit {
       if (place != entry.seq() && pack.entryCount() == 2) {
         continue; // it arrived with the other entry
       }
-      assertThat(place).as("first place of %s", cid).isLessThanOrEqualTo(entry.seq());
+      assertThat(place <= entry.seq() || isDropped(entry, transaction))
+          .as("only a dropped collection leaves %s to a later entry", cid)
+          .isTrue();
       assertThat(transaction.commits().raw(cid)).isEqualTo(Bytes.wrap(pack.block(i)));
       blocks.put(cid, pack.block(i));
     }
@@ -132,6 +134,12 @@ public final class StoreAudit {
         }
       }
     }
+  }
+
+  private static boolean isDropped(LogEntry entry, Transaction transaction) {
+    String collectionId =
+        transaction.catalog().byVersionId(entry.schemaVersionId()).orElseThrow().collectionId();
+    return entry.seq() <= transaction.catalog().removedUpTo().getOrDefault(collectionId, 0L);
   }
 
   /** Removes the documents of a removed collection from the expected state. */

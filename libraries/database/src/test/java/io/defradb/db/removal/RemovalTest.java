@@ -94,6 +94,23 @@ class RemovalTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  void givenAReader_whenItsLocationsLeaveMemoryAndAreRemoved_thenItStillFindsItsBlocks(
+      boolean isFiledFirst) {
+    Cid head = replica.tips().keySet().iterator().next();
+    replica.restart();
+    try (Transaction reader = replica.database().begin(true)) {
+      if (isFiledFirst) {
+        replica.storeDatabase().flush();
+      }
+      evict();
+      replica.storeDatabase().flush();
+      assertThat(reader.merger().isApplied(head)).isTrue();
+      assertThat(reader.commits().block(head)).isPresent();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
   void givenTwoCommitsInOneLogValue_thenNoRecordImageOrIndexEntryRemains(boolean isDeleted) {
     if (isDeleted) {
       replica.delete("Stock", docId);
