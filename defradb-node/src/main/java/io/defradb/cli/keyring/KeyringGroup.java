@@ -44,6 +44,7 @@ public final class KeyringGroup {
 
   private static List<Entry> entries() {
     return List.of(
+        ChangeSecretCommand.command(),
         Command.named("export", "Show a key in hex", KeyringGroup::export)
             .taking(Arguments.exactly(1, "<name>")),
         Command.named("generate", "Generate new node keys", KeyringGroup::generate)

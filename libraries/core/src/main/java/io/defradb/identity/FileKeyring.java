@@ -14,10 +14,13 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -31,6 +34,7 @@ import java.util.stream.Stream;
  * so does every key whose salt differs from the previous one.
  */
 public final class FileKeyring implements Keyring {
+  private static final String PART = ".part";
   private static final Set<Character> SEPARATORS = Set.of('/', '\\', '\0');
 
   private final Path directory;
@@ -116,8 +120,8 @@ public final class FileKeyring implements Keyring {
     Path file = file(name);
     try {
       PrivateFiles.makeFolder(directory);
-      AbandonedFiles.deleteOld(directory, ".", ".part");
-      Path part = Files.createTempFile(directory, "." + name, ".part", PrivateFiles.file());
+      AbandonedFiles.deleteOld(directory, ".", PART);
+      Path part = Files.createTempFile(directory, "." + name, PART, PrivateFiles.file());
       try {
         Files.writeString(
             part,
@@ -143,6 +147,73 @@ public final class FileKeyring implements Keyring {
       }
     } catch (IOException e) {
       throw failed("failed to delete key", e);
+    }
+  }
+
+  /**
+   * Encrypts all keys, also the replaced ones, with another secret, and returns their number.
+   * Nothing is changed unless every file opens with one of the two secrets, so a repeated call
+   * completes an interrupted one. Use a new keyring afterwards.
+   */
+  public int changeSecret(String newSecret) {
+    var next = new FileKeyring(directory, newSecret, random);
+    try (Stream<Path> listed = Files.list(directory)) {
+      Map<Path, byte[]> keys = new TreeMap<>();
+      List<Path> abandoned = new ArrayList<>();
+      for (Path file : listed.filter(Files::isRegularFile).toList()) {
+        String name = file.getFileName().toString();
+        if (name.startsWith(".") && name.endsWith(PART)) {
+          abandoned.add(file);
+        } else if (!name.startsWith(".") || name.matches(".+\\.\\d+")) {
+          keys.put(file.toRealPath(), openWithEither(file, next));
+        }
+      }
+      for (Path file : abandoned) {
+        Files.delete(file);
+      }
+      for (Map.Entry<Path, byte[]> key : keys.entrySet()) {
+        next.replace(key.getKey(), key.getValue());
+      }
+      return keys.size();
+    } catch (IOException e) {
+      throw failed("failed to change the secret", e);
+    }
+  }
+
+  private byte[] openWithEither(Path file, FileKeyring other) throws IOException {
+    String content = TextEncoding.read(file);
+    try {
+      return open(content);
+    } catch (DefraException first) {
+      try {
+        return other.open(content);
+      } catch (DefraException second) {
+        throw new DefraException(
+            first.code(),
+            "a key opens with neither the current nor the new secret. Nothing was changed",
+            "File",
+            file);
+      }
+    }
+  }
+
+  /** Replaces a file without keeping its former content. It keeps its owner. */
+  private void replace(Path file, byte[] key) throws IOException {
+    Path folder = Objects.requireNonNull(file.getParent());
+    Path part = Files.createTempFile(folder, "." + file.getFileName(), PART, PrivateFiles.file());
+    try {
+      Files.writeString(
+          part,
+          KeyFile.seal(key, secret, random),
+          StandardOpenOption.WRITE,
+          StandardOpenOption.SYNC);
+      if (!Files.getOwner(part).equals(Files.getOwner(file))) {
+        Files.setOwner(part, Files.getOwner(file));
+      }
+      Files.move(part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      FileSync.sync(folder);
+    } finally {
+      Files.deleteIfExists(part);
     }
   }
 

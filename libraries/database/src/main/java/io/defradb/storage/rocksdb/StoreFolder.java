@@ -11,6 +11,7 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -149,6 +150,22 @@ public final class StoreFolder {
     } catch (IOException e) {
       throw new DefraException(
           ErrorCode.STORAGE_FAILED, "cannot read table", "File", table, "Cause", e);
+    }
+  }
+
+  /**
+   * Runs an action while no process can open the store in {@code directory}, if there is one.
+   *
+   * @throws DefraException STORAGE_LOCKED if the store is open
+   */
+  public static <T> T whileLocked(Path directory, Supplier<T> action) {
+    if (!Files.exists(directory.resolve(FolderGuard.NAME)) && !hasStore(directory)) {
+      return action.get();
+    }
+    try (FolderGuard unused = FolderGuard.acquire(directory)) {
+      return action.get();
+    } catch (IOException e) {
+      throw RocksDbErrors.translate("cannot open store", directory, e);
     }
   }
 }
