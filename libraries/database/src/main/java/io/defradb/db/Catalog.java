@@ -83,7 +83,7 @@ public interface Catalog {
    */
   void remove(Set<String> collectionIds);
 
-  /** Returns whether a collection was removed and not added again. */
+  /** Returns whether a collection was removed and not added again, or was never added. */
   boolean isRemoved(String collectionId);
 
   /**

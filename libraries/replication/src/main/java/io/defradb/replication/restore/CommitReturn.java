@@ -1,5 +1,6 @@
 package io.defradb.replication.restore;
 
+import io.defradb.db.Catalog;
 import io.defradb.db.Database;
 import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
@@ -66,7 +67,7 @@ public final class CommitReturn {
     try (Transaction transaction = database.begin(true)) {
       for (SentCommit commit : sent) {
         LogEntry entry = transaction.commits().entry(commit.cid()).orElse(null);
-        if (transaction.catalog().isRemoved(commit.collectionId())
+        if (isDropped(commit.collectionId(), transaction.catalog())
             || (entry != null && !hasReturned(entry, peer, commit, transaction))) {
           continue;
         }
@@ -96,6 +97,11 @@ public final class CommitReturn {
               workers);
     }
     return all;
+  }
+
+  /** A restored node may also lack a collection that it has never dropped. */
+  private static boolean isDropped(String collectionId, Catalog catalog) {
+    return catalog.isRemoved(collectionId) && catalog.removedUpTo().containsKey(collectionId);
   }
 
   /** Returns whether a lost commit has come back in another way, such as a subscription. */
