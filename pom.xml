@@ -367,13 +367,6 @@
         <groupId>org.shredzone.acme4j</groupId>
         <artifactId>acme4j-client</artifactId>
         <version>${acme4j.version}</version>
-        <exclusions>
-          <exclusion>
-            <!-- The node encodes its signing requests with bcprov alone. -->
-            <groupId>org.bouncycastle</groupId>
-            <artifactId>bcpkix-jdk18on</artifactId>
-          </exclusion>
-        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.github.hypfvieh</groupId>

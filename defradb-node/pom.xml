@@ -43,10 +43,9 @@
       <artifactId>acme4j-client</artifactId>
     </dependency>
     <dependency>
-      <!-- Only the compiler needs it, to choose among overloaded methods of acme4j. -->
+      <!-- The module of acme4j requires it. The packaged program leaves it out. -->
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
-      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>com.github.hypfvieh</groupId>
