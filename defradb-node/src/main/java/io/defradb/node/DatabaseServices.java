@@ -157,6 +157,10 @@ final class DatabaseServices implements AutoCloseable {
     }
   }
 
+  DatabaseEngine engine() {
+    return engine;
+  }
+
   Retention retention() {
     return engine.retention();
   }

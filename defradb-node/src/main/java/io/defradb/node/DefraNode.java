@@ -14,6 +14,7 @@ import io.defradb.http.acme.CertificateRenewal;
 import io.defradb.http.connection.HttpServer;
 import io.defradb.http.dispatch.HttpStats;
 import io.defradb.http.endpoint.node.NodeControl;
+import io.defradb.http.endpoint.store.StoreControl;
 import io.defradb.http.tls.TlsContext;
 import io.defradb.http.tls.TlsSettings;
 import io.defradb.identity.Identity;
@@ -58,7 +59,7 @@ public final class DefraNode implements AutoCloseable {
   private static final int WORKERS_THAT_SYNC = 16;
 
   private final NodeConfig config;
-  private final NodeKeys keys;
+  private volatile NodeKeys keys;
   private final SecureRandom random;
   private final HeapBudget memory;
   private final EventBus events = new EventBus();
@@ -488,6 +489,14 @@ public final class DefraNode implements AutoCloseable {
     @Override
     public Fleet fleet() {
       return DefraNode.this.fleet();
+    }
+
+    @Override
+    public StoreControl store() {
+      return new RunningStore(
+          () -> databaseServices.engine(),
+          key -> keys = keys.replaceEncryption(config, key, random),
+          random);
     }
 
     @Override

@@ -44,6 +44,7 @@ import io.defradb.http.endpoint.node.NodeEndpoints;
 import io.defradb.http.endpoint.p2p.P2pEndpoints;
 import io.defradb.http.endpoint.retention.RetentionEndpoints;
 import io.defradb.http.endpoint.schema.SchemaEndpoints;
+import io.defradb.http.endpoint.store.StoreEndpoints;
 import io.defradb.http.endpoint.tx.TxEndpoints;
 import io.defradb.http.endpoint.view.ViewEndpoints;
 import io.defradb.lens.Lenses;
@@ -126,6 +127,7 @@ record HttpApiFactory(
     endpoints.addAll(SchemaEndpoints.all(editor, lenses, database, replication));
     endpoints.addAll(IndexEndpoints.all(editor));
     endpoints.addAll(new RetentionEndpoints(retention, replication).all());
+    endpoints.addAll(StoreEndpoints.all(control.store()));
     endpoints.addAll(TxEndpoints.all(sessions));
     endpoints.addAll(ChangesEndpoints.all(feed(), graphqlParser, clock));
     endpoints.addAll(

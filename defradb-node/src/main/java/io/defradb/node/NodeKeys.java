@@ -13,6 +13,7 @@ import io.defradb.keyring.SystemKeyring;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import java.security.SecureRandom;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,13 @@ record NodeKeys(
     Bytes encryption = config.store().isEncrypted() ? encryptionKey(keyring, random) : null;
     return new NodeKeys(
         encryption, identity(keyring, identityType, random), peer, new KeyringFleetKeys(keyring));
+  }
+
+  /** Stores a new encryption key in the keyring, and returns the keys with it. */
+  NodeKeys replaceEncryption(NodeConfig config, Bytes key, SecureRandom random) {
+    Objects.requireNonNull(keyring(config.keys(), random))
+        .set(Keyring.ENCRYPTION_KEY, key.toArray());
+    return new NodeKeys(key, identity, peer, fleet);
   }
 
   private static @Nullable Keyring keyring(NodeConfig.Keys keys, SecureRandom random) {

@@ -38,6 +38,8 @@ public final class ClientGroup {
             "dump",
             "Make the node log the content of its store",
             call -> NodeCall.of(call).get("/debug/dump", Map.of())),
+        new Group(
+            "encryption", "Rotate the key that encrypts the store", EncryptionCommands::entries),
         new Group("index", "Secondary indexes of a collection", IndexCommands::entries),
         new Group("lens", "Migrations between collection versions", LensCommands::entries),
         BlockCommands.nodeIdentity(),

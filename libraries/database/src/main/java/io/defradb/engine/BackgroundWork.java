@@ -7,8 +7,11 @@ import io.defradb.db.reclaim.Reclaimer;
 import io.defradb.db.retention.Retention;
 import io.defradb.db.txn.StoreDatabase;
 import io.defradb.storage.KeyValueStore;
+import io.defradb.storage.sealed.KeyRotation;
+import io.defradb.storage.sealed.SealedStore;
 import java.time.Duration;
 import java.time.InstantSource;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the long work of a database on three threads: sorting indexes, enforcing retention and
@@ -19,11 +22,13 @@ final class BackgroundWork implements Retention.Worker, AutoCloseable {
 
   final Retention retention;
   final Reclaimer reclaimer;
+  final @Nullable KeyRotation rotation;
   private final KeyValueStore store;
   private final OrderMaintainer orders;
   private final BackgroundWorker sorting = new BackgroundWorker("index-order", "Sorting indexes");
   private final BackgroundWorker retaining = new BackgroundWorker("retention", "Retention");
-  private final BackgroundWorker reclaiming = new BackgroundWorker("reclaim", "Freeing disk space");
+  private final BackgroundWorker reclaiming =
+      new BackgroundWorker("reclaim", "Rewriting the store's files");
 
   BackgroundWork(
       StoreDatabase database,
@@ -32,6 +37,8 @@ final class BackgroundWork implements Retention.Worker, AutoCloseable {
       InstantSource clock,
       Retention.Filters filters) {
     this.store = store;
+    this.rotation =
+        store instanceof SealedStore sealed ? new KeyRotation(sealed, StoreLocation.COLUMNS) : null;
     this.orders = new OrderMaintainer(database, store, OrderLimits.DEFAULT, sorting::requireOpen);
     this.reclaimer = new Reclaimer(database, store, feed, orders, reclaiming::requireOpen);
     this.retention = new Retention(database, store, feed, clock, filters, orders, this);
@@ -42,9 +49,17 @@ final class BackgroundWork implements Retention.Worker, AutoCloseable {
         SECOND,
         () -> {
           sorting.request(this::sort);
-          reclaiming.request(reclaimer::run);
+          reclaiming.request(this::rewrite);
         });
     timer.every(SECOND.dividedBy(Retention.ROUNDS_PER_SECOND), retention::round);
+  }
+
+  /** Runs the work that compacts the store, which only one thread may do. */
+  private void rewrite() {
+    reclaimer.run();
+    if (rotation != null) {
+      rotation.run();
+    }
   }
 
   private void sort() {

@@ -12,9 +12,11 @@ import io.defradb.lens.LensLimits;
 import io.defradb.lens.Lenses;
 import io.defradb.storage.BootId;
 import io.defradb.storage.KeyValueStore;
+import io.defradb.storage.sealed.KeyRotation;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
@@ -52,7 +54,8 @@ public final class DatabaseEngine implements AutoCloseable {
         StoreDatabase.open(
             store,
             DatabaseOptions.of(
-                    settings.durability(), WriteSetup.settings(settings, signing, clock, random))
+                    settings.durability(),
+                    WriteSetup.settings(store, settings, signing, clock, random))
                 .withLenses(lenses)
                 .withBackground(loading),
             events);
@@ -125,6 +128,11 @@ public final class DatabaseEngine implements AutoCloseable {
 
   public Reclaimer reclaimer() {
     return background.reclaimer;
+  }
+
+  /** Returns the rotation of the store's key; empty if the store is not encrypted. */
+  public Optional<KeyRotation> keyRotation() {
+    return Optional.ofNullable(background.rotation);
   }
 
   public Lenses lenses() {

@@ -1,7 +1,6 @@
 package io.defradb.engine;
 
 import io.defradb.acp.LocalAccessControl;
-import io.defradb.crypto.Hkdf;
 import io.defradb.db.index.DocumentIndexes;
 import io.defradb.db.index.IndexKeys;
 import io.defradb.db.write.BlockFactory;
@@ -11,9 +10,9 @@ import io.defradb.db.write.WriteRandom;
 import io.defradb.embedding.Embedder;
 import io.defradb.embedding.HttpEmbedder;
 import io.defradb.error.JavaModules;
-import io.defradb.multiformats.Bytes;
+import io.defradb.storage.KeyValueStore;
+import io.defradb.storage.sealed.SealedStore;
 import java.net.http.HttpClient;
-import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -23,7 +22,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the components that document writes use from the database engine's settings: commit
@@ -31,8 +29,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriteSetup {
   private static final Duration EMBEDDING_CONNECT_MAX = Duration.ofSeconds(10);
-  private static final byte[] INDEX_KEY_INFO = "index".getBytes(StandardCharsets.US_ASCII);
-  private static final int INDEX_KEY_BYTES = 32;
   private static final int SIGNATURES_WAITING_MAX = 256;
 
   private WriteSetup() {}
@@ -41,12 +37,17 @@ final class WriteSetup {
    * @param signing see {@link #signing()}
    */
   static WriteSettings settings(
-      EngineSettings settings, Executor signing, InstantSource clock, SecureRandom random) {
+      KeyValueStore store,
+      EngineSettings settings,
+      Executor signing,
+      InstantSource clock,
+      SecureRandom random) {
     var idleCoreExecutor =
         new IdleCoreExecutor(signing, Runtime.getRuntime().availableProcessors());
     return new WriteSettings(
         new BlockFactory(settings.signer(), idleCoreExecutor),
-        new DocumentIndexes(new IndexKeys(indexKey(settings))),
+        new DocumentIndexes(
+            new IndexKeys(store instanceof SealedStore sealed ? sealed.indexKey() : null)),
         WriteRandom.of(random),
         new LocalAccessControl(settings.hasPolicies(), clock, settings.policyParser()),
         clock,
@@ -67,17 +68,6 @@ final class WriteSetup {
             new ThreadPoolExecutor.DiscardPolicy());
     executor.allowCoreThreadTimeOut(true);
     return executor;
-  }
-
-  /**
-   * Returns the key that hides values in the index entries of an encrypted store. It is derived, so
-   * that the encryption key itself is not used.
-   */
-  private static byte @Nullable [] indexKey(EngineSettings settings) {
-    Bytes encryption = settings.encryptionKey();
-    return encryption == null || settings.location().directory() == null
-        ? null
-        : Hkdf.derive(encryption.toArray(), new byte[0], INDEX_KEY_INFO, INDEX_KEY_BYTES);
   }
 
   /** Creates the embedding client; its HTTP client and threads start with the first vector. */

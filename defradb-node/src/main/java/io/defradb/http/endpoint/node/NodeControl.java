@@ -2,6 +2,7 @@ package io.defradb.http.endpoint.node;
 
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.Fleet;
+import io.defradb.http.endpoint.store.StoreControl;
 import java.util.Optional;
 
 /**
@@ -29,6 +30,9 @@ public interface NodeControl {
 
   /** Returns the operations of the node's fleet. */
   Fleet fleet();
+
+  /** Returns the maintenance of the node's store. */
+  StoreControl store();
 
   /** Returns the metrics page in the Prometheus text format. */
   String metrics();

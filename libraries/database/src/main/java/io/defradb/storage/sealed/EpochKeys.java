@@ -13,6 +13,7 @@ import javax.crypto.spec.SecretKeySpec;
  */
 final class EpochKeys {
   static final int SALT_BYTES = 16;
+  private static final int INDEX_KEY_BYTES = 32;
   private static final byte[] INFO = "defradb/storage/1".getBytes(StandardCharsets.US_ASCII);
 
   private final byte[] master;
@@ -32,5 +33,11 @@ final class EpochKeys {
 
   SecretKey derive(byte[] salt) {
     return new SecretKeySpec(Hkdf.derive(master, salt, INFO, master.length), "AES");
+  }
+
+  /** Derives the key of index entries, so that the master key itself is not used for them. */
+  byte[] indexKey() {
+    return Hkdf.derive(
+        master, new byte[0], "index".getBytes(StandardCharsets.US_ASCII), INDEX_KEY_BYTES);
   }
 }

@@ -2,16 +2,17 @@ package io.defradb.storage.sealed;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.multiformats.Bytes;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyRange;
 import io.defradb.storage.KeyValueStore;
+import io.defradb.storage.KeyValueStore.Durability;
 import io.defradb.storage.Snapshot;
 import io.defradb.storage.WriteBatch;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
@@ -24,11 +25,17 @@ import org.jspecify.annotations.Nullable;
  * 00              -> 00                      values are not sealed
  *                 or 01 salt(16) sealed("")  values are sealed; proves the master key
  * 01 epoch(4, be) -> salt(16)                one for every opening
+ * 02 random(16)   -> salt(16) sealed(master key), with a key that is to replace it
+ * 03              -> salt(16) sealed(index key), once the master key was replaced
+ * 04              -> salt(16) sealed(first epoch of the master key(4, be), former master key)
  * </pre>
  */
 final class SealRecords {
   private static final byte[] MODE_KEY = {0};
   private static final byte EPOCH_PREFIX = 1;
+  private static final byte OFFER_PREFIX = 2;
+  private static final byte[] INDEX_KEY = {3};
+  private static final byte[] FORMER_KEY = {4};
   private static final byte PLAIN = 0;
   private static final byte SEALED = 1;
   private static final String MISMATCH = "Encryption key mismatch";
@@ -41,68 +48,162 @@ final class SealRecords {
 
   /** Marks a new store as unencrypted; rejects an encrypted one. */
   void requirePlain() {
-    byte[] mode = mode();
+    byte[] mode = get(MODE_KEY);
     if (mode == null) {
-      write(MODE_KEY, new byte[] {PLAIN});
+      store.writeBeforeOthers(
+          new WriteBatch().put(SealedStore.COLUMN, MODE_KEY, new byte[] {PLAIN}));
     } else if (mode.length != 1 || mode[0] != PLAIN) {
       throw new DefraException(ErrorCode.ENCRYPTION_KEY_MISMATCH, MISMATCH);
     }
   }
 
   /**
-   * Marks a new store as encrypted with {@code keys}; rejects an unencrypted one and another key.
+   * Begins an epoch. A new store is marked as encrypted with {@code master}. If that key was only
+   * offered, the store changes to it.
+   *
+   * @throws DefraException ENCRYPTION_KEY_MISMATCH for an unencrypted store and another key
    */
-  void requireSealedWith(EpochKeys keys, Random random) {
-    byte[] mode = mode();
+  StoreKeys open(Bytes master, Random random) {
+    var keys = new EpochKeys(master);
+    var batch = new WriteBatch();
+    byte[] mode = get(MODE_KEY);
+    StoreKeys opened;
     if (mode == null) {
-      byte[] salt = newSalt(random);
-      byte[] proof = prover(keys, salt).seal(SealedStore.COLUMN, MODE_KEY, new byte[0]);
-      write(
-          MODE_KEY,
-          ByteBuffer.allocate(1 + salt.length + proof.length)
-              .put(SEALED)
-              .put(salt)
-              .put(proof)
-              .array());
-      return;
+      batch.put(SealedStore.COLUMN, MODE_KEY, proof(keys, random));
+      opened = stored(master);
+    } else if (proves(keys, mode)) {
+      opened = stored(master);
+    } else {
+      opened = change(stored(offered(keys, mode)), master, batch, random);
     }
-    int head = 1 + EpochKeys.SALT_BYTES;
-    if (mode.length <= head || mode[0] != SEALED) {
-      throw new DefraException(ErrorCode.ENCRYPTION_KEY_MISMATCH, MISMATCH);
+    StoreKeys begun = beginEpoch(opened, batch, random);
+    // With sync: a value can reach the disk before the log does, and then needs its epoch there.
+    store.writeBeforeOthers(batch);
+    return begun;
+  }
+
+  /** Lets the store open with {@code next}, too. The current key does not reveal the next key. */
+  void offer(StoreKeys current, Bytes next, Random random) {
+    byte[] key =
+        ByteBuffer.allocate(1 + EpochKeys.SALT_BYTES)
+            .put(OFFER_PREFIX)
+            .put(newSalt(random))
+            .array();
+    byte[] value = wrap(new EpochKeys(next), key, current.master().toArray(), random);
+    store.write(new WriteBatch().put(SealedStore.COLUMN, key, value), Durability.SYNC);
+    store.flush();
+  }
+
+  /** Makes {@code next} the only key that opens the store, and begins an epoch with it. */
+  StoreKeys changeTo(StoreKeys current, Bytes next, Random random) {
+    var batch = new WriteBatch();
+    StoreKeys begun = beginEpoch(change(current, next, batch, random), batch, random);
+    store.write(batch, Durability.SYNC);
+    return begun;
+  }
+
+  /** Deletes the former key and its epochs. */
+  void forgetFormer(StoreKeys keys) {
+    store.write(
+        new WriteBatch()
+            .delete(SealedStore.COLUMN, FORMER_KEY)
+            .deleteRange(SealedStore.COLUMN, epochKey(0), epochKey(keys.firstEpoch())),
+        Durability.SYNC);
+  }
+
+  private StoreKeys change(StoreKeys current, Bytes next, WriteBatch batch, Random random) {
+    var keys = new EpochKeys(next);
+    int firstEpoch = current.lastEpoch() + 1;
+    byte[] former =
+        ByteBuffer.allocate(Integer.BYTES + current.master().length())
+            .putInt(firstEpoch)
+            .put(current.master().toArray())
+            .array();
+    batch
+        .put(SealedStore.COLUMN, MODE_KEY, proof(keys, random))
+        .put(
+            SealedStore.COLUMN,
+            INDEX_KEY,
+            wrap(keys, INDEX_KEY, current.indexKey().toArray(), random))
+        .put(SealedStore.COLUMN, FORMER_KEY, wrap(keys, FORMER_KEY, former, random))
+        .deleteRange(SealedStore.COLUMN, new byte[] {OFFER_PREFIX}, INDEX_KEY);
+    return new StoreKeys(next, current.indexKey(), current.master(), firstEpoch, current.salts());
+  }
+
+  private static StoreKeys beginEpoch(StoreKeys keys, WriteBatch batch, Random random) {
+    var salts = new TreeMap<>(keys.salts());
+    byte[] salt = newSalt(random);
+    salts.put(keys.lastEpoch() + 1, salt);
+    batch.put(SealedStore.COLUMN, epochKey(keys.lastEpoch() + 1), salt);
+    return new StoreKeys(keys.master(), keys.indexKey(), keys.former(), keys.firstEpoch(), salts);
+  }
+
+  private StoreKeys stored(Bytes master) {
+    var keys = new EpochKeys(master);
+    byte[] index = get(INDEX_KEY);
+    Bytes indexKey = Bytes.wrap(index == null ? keys.indexKey() : unwrap(keys, INDEX_KEY, index));
+    byte[] wrapped = get(FORMER_KEY);
+    if (wrapped == null) {
+      return new StoreKeys(master, indexKey, null, 0, readSalts());
     }
-    byte[] salt = Arrays.copyOfRange(mode, 1, head);
-    byte[] proof = Arrays.copyOfRange(mode, head, mode.length);
+    byte[] former = unwrap(keys, FORMER_KEY, wrapped);
+    return new StoreKeys(
+        master,
+        indexKey,
+        Bytes.wrap(Arrays.copyOfRange(former, Integer.BYTES, former.length)),
+        ByteBuffer.wrap(former).getInt(),
+        readSalts());
+  }
+
+  /** Returns the current master key, if {@code keys} were offered. */
+  private Bytes offered(EpochKeys keys, byte[] mode) {
+    try (Snapshot snapshot = store.snapshot();
+        Cursor offers =
+            snapshot.cursor(
+                SealedStore.COLUMN, KeyRange.prefix(new byte[] {OFFER_PREFIX}), false)) {
+      while (offers.next()) {
+        byte[] current = unwrapOrNull(keys, offers.key(), offers.value());
+        if (current != null && proves(new EpochKeys(Bytes.wrap(current)), mode)) {
+          return Bytes.wrap(current);
+        }
+      }
+    }
+    throw new DefraException(ErrorCode.ENCRYPTION_KEY_MISMATCH, MISMATCH);
+  }
+
+  private static byte[] proof(EpochKeys keys, Random random) {
+    byte[] wrapped = wrap(keys, MODE_KEY, new byte[0], random);
+    return ByteBuffer.allocate(1 + wrapped.length).put(SEALED).put(wrapped).array();
+  }
+
+  private static boolean proves(EpochKeys keys, byte[] mode) {
+    return mode.length > 0
+        && mode[0] == SEALED
+        && unwrapOrNull(keys, MODE_KEY, Arrays.copyOfRange(mode, 1, mode.length)) != null;
+  }
+
+  private static byte[] wrap(EpochKeys keys, byte[] key, byte[] plain, Random random) {
+    byte[] salt = newSalt(random);
+    byte[] sealed = prover(keys, salt).seal(SealedStore.COLUMN, key, plain);
+    return ByteBuffer.allocate(salt.length + sealed.length).put(salt).put(sealed).array();
+  }
+
+  private static byte[] unwrap(EpochKeys keys, byte[] key, byte[] wrapped) {
+    int head = Math.min(EpochKeys.SALT_BYTES, wrapped.length);
+    return prover(keys, Arrays.copyOf(wrapped, head))
+        .open(SealedStore.COLUMN, key, Arrays.copyOfRange(wrapped, head, wrapped.length));
+  }
+
+  private static byte @Nullable [] unwrapOrNull(EpochKeys keys, byte[] key, byte[] wrapped) {
     try {
-      prover(keys, salt).open(SealedStore.COLUMN, MODE_KEY, proof);
-    } catch (DefraException e) {
-      throw new DefraException(ErrorCode.ENCRYPTION_KEY_MISMATCH, MISMATCH, e.getCause());
+      return unwrap(keys, key, wrapped);
+    } catch (DefraException anotherKey) {
+      return null;
     }
   }
 
-  /**
-   * Begins an epoch. Returns a sealer that encrypts with its key, and decrypts values of all
-   * epochs.
-   */
-  ValueSealer beginEpoch(EpochKeys keys, Random random) {
-    TreeMap<Integer, byte[]> salts = readSalts();
-    int epoch = salts.isEmpty() ? 1 : salts.lastKey() + 1;
-    byte[] salt = newSalt(random);
-    write(ByteBuffer.allocate(5).put(EPOCH_PREFIX).putInt(epoch).array(), salt);
-    var derived = new ConcurrentHashMap<Integer, SecretKey>();
-    return new ValueSealer(
-        epoch,
-        keys.derive(salt),
-        asked ->
-            derived.computeIfAbsent(
-                asked,
-                unused -> {
-                  byte[] earlier = salts.get(asked);
-                  if (earlier == null) {
-                    throw new DefraException(
-                        ErrorCode.CORRUPT, "a stored value has an unknown epoch", "Epoch", asked);
-                  }
-                  return keys.derive(earlier);
-                }));
+  private static byte[] epochKey(int epoch) {
+    return ByteBuffer.allocate(1 + Integer.BYTES).put(EPOCH_PREFIX).putInt(epoch).array();
   }
 
   private TreeMap<Integer, byte[]> readSalts() {
@@ -129,17 +230,9 @@ final class SealRecords {
     return salt;
   }
 
-  private byte @Nullable [] mode() {
+  private byte @Nullable [] get(byte[] key) {
     try (Snapshot snapshot = store.snapshot()) {
-      return snapshot.get(SealedStore.COLUMN, MODE_KEY);
+      return snapshot.get(SealedStore.COLUMN, key);
     }
-  }
-
-  /**
-   * Writes with sync: a value can reach the disk before the log does, and then needs its epoch
-   * there.
-   */
-  private void write(byte[] key, byte[] value) {
-    store.writeBeforeOthers(new WriteBatch().put(SealedStore.COLUMN, key, value));
   }
 }

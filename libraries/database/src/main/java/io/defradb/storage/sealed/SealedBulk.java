@@ -3,10 +3,12 @@ package io.defradb.storage.sealed;
 import io.defradb.storage.BulkWrite;
 import io.defradb.storage.ColumnFamily;
 import io.defradb.storage.SortedChanges;
+import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
 /** Wraps a bulk write to the key-value store and encrypts its values, for encryption at rest. */
-record SealedBulk(BulkWrite write, ValueSealer sealer) implements BulkWrite {
+record SealedBulk(BulkWrite write, ValueSealer sealer, Lock writing, Runnable onClose)
+    implements BulkWrite {
   @Override
   public void add(ColumnFamily columnFamily, SortedChanges changes) {
     write.add(
@@ -16,12 +18,21 @@ record SealedBulk(BulkWrite write, ValueSealer sealer) implements BulkWrite {
 
   @Override
   public void commit() {
-    write.commit();
+    writing.lock();
+    try {
+      write.commit();
+    } finally {
+      writing.unlock();
+    }
   }
 
   @Override
   public void close() {
-    write.close();
+    try {
+      write.close();
+    } finally {
+      onClose.run();
+    }
   }
 
   private record SealedChanges(ColumnFamily columnFamily, SortedChanges changes, ValueSealer sealer)

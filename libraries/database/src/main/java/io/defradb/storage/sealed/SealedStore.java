@@ -9,8 +9,14 @@ import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.Snapshot;
 import io.defradb.storage.WriteBatch;
 import java.security.SecureRandom;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Adds encryption at rest to another key-value store by encrypting its values with AES-GCM. Column
@@ -22,10 +28,19 @@ public final class SealedStore implements KeyValueStore {
   public static final ColumnFamily COLUMN = new ColumnFamily("seal", 255, ColumnFamily.Access.RUNS);
 
   private final KeyValueStore store;
-  private final ValueSealer sealer;
 
-  private SealedStore(KeyValueStore store, ValueSealer sealer) {
+  /** Shared by all writes, and exclusive while the key changes or values are encrypted again. */
+  private final ReadWriteLock writing = new ReentrantReadWriteLock();
+
+  /** The sealers of the open bulk writes. */
+  private final Map<Object, ValueSealer> bulks = new ConcurrentHashMap<>();
+
+  private volatile StoreKeys keys;
+  private volatile ValueSealer sealer;
+
+  private SealedStore(KeyValueStore store, StoreKeys keys, ValueSealer sealer) {
     this.store = store;
+    this.keys = keys;
     this.sealer = sealer;
   }
 
@@ -36,10 +51,8 @@ public final class SealedStore implements KeyValueStore {
    * @throws DefraException ENCRYPTION_KEY_MISMATCH: encrypted with another key, or not encrypted
    */
   public static KeyValueStore open(KeyValueStore store, Bytes masterKey, SecureRandom random) {
-    var keys = new EpochKeys(masterKey);
-    var records = new SealRecords(store);
-    records.requireSealedWith(keys, random);
-    return new SealedStore(store, records.beginEpoch(keys, random));
+    StoreKeys keys = new SealRecords(store).open(masterKey, random);
+    return new SealedStore(store, keys, keys.newSealer());
   }
 
   /**
@@ -54,17 +67,34 @@ public final class SealedStore implements KeyValueStore {
 
   @Override
   public Snapshot snapshot() {
-    return new SealedSnapshot(store.snapshot(), sealer);
+    while (true) {
+      ValueSealer before = sealer;
+      Snapshot snapshot = store.snapshot();
+      if (before.equals(sealer)) { // otherwise neither sealer may know all epochs of the snapshot
+        return new SealedSnapshot(snapshot, before);
+      }
+      snapshot.close();
+    }
   }
 
   @Override
   public void write(WriteBatch batch, Durability durability) {
-    store.write(seal(batch), durability);
+    writing.readLock().lock();
+    try {
+      store.write(seal(batch), durability);
+    } finally {
+      writing.readLock().unlock();
+    }
   }
 
   @Override
   public void writeBeforeOthers(WriteBatch batch) {
-    store.writeBeforeOthers(seal(batch));
+    writing.readLock().lock();
+    try {
+      store.writeBeforeOthers(seal(batch));
+    } finally {
+      writing.readLock().unlock();
+    }
   }
 
   private WriteBatch seal(WriteBatch batch) {
@@ -100,7 +130,14 @@ public final class SealedStore implements KeyValueStore {
 
   @Override
   public BulkWrite beginBulk() {
-    return new SealedBulk(store.beginBulk(), sealer);
+    BulkWrite write = store.beginBulk();
+    writing.readLock().lock();
+    try {
+      bulks.put(write, sealer);
+      return new SealedBulk(write, sealer, writing.readLock(), () -> bulks.remove(write));
+    } finally {
+      writing.readLock().unlock();
+    }
   }
 
   @Override
@@ -114,7 +151,7 @@ public final class SealedStore implements KeyValueStore {
    */
   @Override
   public KeyValueStore openScratch() {
-    return new SealedStore(store.openScratch(), sealer);
+    return new SealedStore(store.openScratch(), keys, sealer);
   }
 
   @Override
@@ -160,5 +197,47 @@ public final class SealedStore implements KeyValueStore {
   @Override
   public void close() {
     store.close();
+  }
+
+  /**
+   * Returns the key that hides the values in index entries. It outlives a change of the master key.
+   */
+  public byte[] indexKey() {
+    return keys.indexKey().toArray();
+  }
+
+  KeyValueStore below() {
+    return store;
+  }
+
+  StoreKeys keys() {
+    return keys;
+  }
+
+  /** Returns whether a bulk write can still add values that are encrypted with the former key. */
+  boolean hasEarlierBulk() {
+    return !bulks.values().stream().allMatch(sealer::equals);
+  }
+
+  /** Replaces the keys while no write runs. */
+  void changeKeys(UnaryOperator<StoreKeys> change) {
+    exclusively(
+        current -> {
+          StoreKeys changed = change.apply(keys);
+          if (changed.lastEpoch() != keys.lastEpoch()) {
+            sealer = changed.newSealer();
+          }
+          keys = changed;
+        });
+  }
+
+  /** Runs an action while no write runs. */
+  void exclusively(Consumer<ValueSealer> action) {
+    writing.writeLock().lock();
+    try {
+      action.accept(sealer);
+    } finally {
+      writing.writeLock().unlock();
+    }
   }
 }

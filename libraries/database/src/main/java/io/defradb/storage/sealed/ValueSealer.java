@@ -81,6 +81,11 @@ final class ValueSealer {
     }
   }
 
+  /** Returns the epoch in which a value was encrypted. Throws CORRUPT. */
+  static long epochOf(ColumnFamily columnFamily, byte[] sealed) {
+    return varint(sealed, 1, columnFamily);
+  }
+
   private Cipher start(
       int mode, SecretKey with, long count, ColumnFamily columnFamily, byte[] storeKey)
       throws GeneralSecurityException {

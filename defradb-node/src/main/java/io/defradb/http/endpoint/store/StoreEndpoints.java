@@ -1,0 +1,69 @@
+package io.defradb.http.endpoint.store;
+
+import io.defradb.acp.NodeAccess.Permission;
+import io.defradb.document.JsonWriter;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.http.Endpoint;
+import io.defradb.http.HttpCall;
+import io.defradb.http.Method;
+import io.defradb.http.Operation;
+import io.defradb.http.Response;
+import java.util.List;
+import java.util.function.Function;
+
+/** Defines the endpoints that maintain the store. */
+public final class StoreEndpoints {
+  private static final String ROTATION =
+      """
+      {"type":"object","properties":{
+      "state":{"type":"string","enum":["encrypting","compacting","done"]},
+      "oldKeyNeeded":{"type":"boolean"},"values":{"type":"integer"},"obstacle":{"type":"string"}}}\
+      """;
+
+  private StoreEndpoints() {}
+
+  private record Route(Operation operation, Function<HttpCall, Response> handler)
+      implements Endpoint {
+    @Override
+    public Response handle(HttpCall call) {
+      if (call.hasTransaction()) {
+        throw new DefraException(
+            ErrorCode.UNSUPPORTED, "this operation cannot be part of a transaction");
+      }
+      return handler.apply(call);
+    }
+  }
+
+  public static List<Endpoint> all(StoreControl store) {
+    return List.of(
+        new Route(
+            rotation(Method.POST, "store_rotate_key", "Replace the store's encryption key"),
+            call -> {
+              store.rotateKey();
+              return json(store.rotation());
+            }),
+        new Route(
+            rotation(
+                Method.GET,
+                "store_key_rotation",
+                "Show whether the former encryption key is needed"),
+            call -> json(store.rotation())));
+  }
+
+  private static Operation rotation(Method method, String id, String summary) {
+    return Operation.guarded(
+            Permission.BACKUP_IMPORT, method, "/storage/key-rotation", id, "retention", summary)
+        .codedErrors()
+        .answers(ROTATION);
+  }
+
+  private static Response json(StoreControl.Rotation rotation) {
+    var json = new JsonWriter().beginObject().name("state").string(rotation.state());
+    json.name("oldKeyNeeded")
+        .bool(rotation.isOldKeyNeeded())
+        .name("values")
+        .number(rotation.values());
+    return Response.json(json.name("obstacle").string(rotation.obstacle()).endObject());
+  }
+}
