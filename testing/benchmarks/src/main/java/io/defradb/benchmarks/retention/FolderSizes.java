@@ -5,21 +5,25 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.LongSummaryStatistics;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Samples the size of a node's folder, by quarter of the written readings. Thread-safe. */
 final class FolderSizes {
   private final Path folder;
-  private final List<LongSummaryStatistics> quarters =
-      Stream.generate(LongSummaryStatistics::new).limit(4).toList();
+
+  /** The samples by the number of written readings. */
+  private final NavigableMap<Integer, LongSummaryStatistics> samples = new TreeMap<>();
 
   FolderSizes(Path folder) {
     this.folder = folder;
   }
 
-  /** Takes a sample; {@code progress} is between 0 and 1. */
-  synchronized void sample(double progress) {
-    quarters.get(Math.min(3, (int) (progress * 4))).accept(bytes(folder.toFile()));
+  synchronized void sample(int written) {
+    samples
+        .computeIfAbsent(written, any -> new LongSummaryStatistics())
+        .accept(bytes(folder.toFile()));
   }
 
   /** Counts a file that the store deletes meanwhile as empty. */
@@ -35,6 +39,11 @@ final class FolderSizes {
   }
 
   synchronized String summary() {
+    List<LongSummaryStatistics> quarters =
+        Stream.generate(LongSummaryStatistics::new).limit(4).toList();
+    samples.forEach(
+        (written, sizes) ->
+            quarters.get((int) (4L * written / (samples.lastKey() + 1))).combine(sizes));
     return String.format(
         Locale.ROOT,
         "at most %.1f MB; mean/maximum by quarter %s; last quarter to third %.2f",

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.client.DefraClient;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -16,11 +17,13 @@ final class ReadingWriter {
   private final DefraClient edge;
   private final String collection;
   private final long lagMax;
+  private final Duration timeMax;
   private volatile int written;
   private int rejections;
 
   /** {@code lagMax} is the number of commits that may wait for the hub. */
-  ReadingWriter(DefraClient edge, String collection, long lagMax) {
+  ReadingWriter(DefraClient edge, String collection, long lagMax, Duration timeMax) {
+    this.timeMax = timeMax;
     this.edge = edge;
     this.collection = collection;
     this.lagMax = lagMax;
@@ -51,7 +54,7 @@ final class ReadingWriter {
                   .asText();
       written = 1;
     }
-    while (written < count) {
+    while (written < count && System.nanoTime() - begin < timeMax.toNanos()) {
       int end = Math.min(count, written + BATCH);
       List<String> batch = IntStream.range(written, end).mapToObj(ReadingWriter::reading).toList();
       if (isOneDocument) {
@@ -65,7 +68,7 @@ final class ReadingWriter {
       awaitLag(lagMax);
     }
     awaitLag(0);
-    return count * 1e9 / (System.nanoTime() - begin);
+    return written * 1e9 / (System.nanoTime() - begin);
   }
 
   private static String reading(int number) {

@@ -6,6 +6,7 @@ import io.defradb.text.Quantities;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -34,6 +35,9 @@ public final class RetentionBenchmark implements Callable<Integer> {
 
   @Option(names = "--baseline", description = "Readings without retention; 0 = none.")
   int baseline = 200_000;
+
+  @Option(names = "--minutes", description = "Stop writing with retention after this time.")
+  int minutes = 600;
 
   @Option(names = "--max-size", description = "The size limit.")
   String maxSize = "200MB";
@@ -70,18 +74,20 @@ public final class RetentionBenchmark implements Callable<Integer> {
         limit(pipeline.hub, "\"acceptLimits\":true,\"connector\":\"" + Pipeline.CONNECTOR + "\"");
       }
       limit(pipeline.edge, "\"keepers\":[" + pipeline.hubInfo() + "]");
-      double rate = measure(new ReadingWriter(pipeline.edge, LIMITED, lagMax), folder);
+      var writer = new ReadingWriter(pipeline.edge, LIMITED, lagMax, Duration.ofMinutes(minutes));
+      double rate = measure(writer, folder);
       print("Edge's storage: %s", pipeline.edge.call("GET", "/storage", null));
-      long rows = pipeline.awaitLake(LIMITED, readings);
-      print("Lake: %d of %d readings", rows, readings);
+      long rows = pipeline.awaitLake(LIMITED, writer.written());
+      print("Lake: %d of %d readings", rows, writer.written());
       if (baseline > 0) {
         pipeline.edge.call("DELETE", "/retention/" + LIMITED, null);
         pipeline.hub.call("DELETE", "/retention/" + LIMITED, null);
         double without =
-            new ReadingWriter(pipeline.edge, UNLIMITED, lagMax).write(baseline, isOneDocument);
+            new ReadingWriter(pipeline.edge, UNLIMITED, lagMax, Duration.ofMinutes(minutes))
+                .write(baseline, isOneDocument);
         print("Without retention: %.0f readings/s; ratio %.2f", without, rate / without);
       }
-      return rows == readings ? 0 : 1;
+      return rows == writer.written() ? 0 : 1;
     }
   }
 
@@ -98,10 +104,7 @@ public final class RetentionBenchmark implements Callable<Integer> {
     try {
       for (FolderSizes sizes : List.of(edge, hub)) {
         timer.scheduleWithFixedDelay(
-            () -> sizes.sample((double) writer.written() / readings),
-            0,
-            200,
-            TimeUnit.MILLISECONDS);
+            () -> sizes.sample(writer.written()), 0, 200, TimeUnit.MILLISECONDS);
       }
       timer.scheduleAtFixedRate(
           () ->
