@@ -24,9 +24,16 @@ final class SimulatedFleet {
   final MemoryNetwork network;
   final SimulatedNode hub;
   private final long seed;
+  private final boolean isForgetting;
   private int count;
 
   SimulatedFleet(long seed, String yaml) {
+    this(seed, yaml, false);
+  }
+
+  /** {@code isForgetting} is true if the nodes enforce retention policies. */
+  SimulatedFleet(long seed, String yaml, boolean isForgetting) {
+    this.isForgetting = isForgetting;
     this.seed = seed;
     this.network = new MemoryNetwork(new Random(seed));
     this.hub = node("hub-a");
@@ -47,6 +54,9 @@ final class SimulatedFleet {
             SimulatedNode.Proof.SIGNED,
             seed * 10_000 + count++);
     node.useFleet(null);
+    if (isForgetting) {
+      node.useRetention();
+    }
     return node;
   }
 

@@ -163,6 +163,11 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
     return new SyncBuilder(settings -> open.use(() -> syncStarter.start(settings)));
   }
 
+  /** Returns the operations that bound and report the disk space of this database. */
+  public DatabaseRetention retention() {
+    return new DatabaseRetention(engine.retention(), open, () -> services().principal());
+  }
+
   /**
    * Writes all documents to a JSON file, as of one moment. An existing file is replaced when the
    * new one is complete. What the file leaves out, such as owners and encryption, is logged.

@@ -107,6 +107,11 @@ public interface Sharing {
     return Optional.empty();
   }
 
+  /** Returns whether this node may fetch only the documents of a collection that it has sent. */
+  default boolean onlySends(CollectionVersion collection) {
+    return false;
+  }
+
   default Pacing pacing(PeerId peer, CollectionVersion collection) {
     return Pacing.NONE;
   }

@@ -57,6 +57,18 @@ final class DeferredSync implements Sync, SmartInitializingSingleton {
   }
 
   @Override
+  public long fetchWhere(String collection, String filter, Duration timeout)
+      throws InterruptedException {
+    return start().fetchWhere(collection, filter, timeout);
+  }
+
+  @Override
+  public void fetch(String collection, List<String> docIds, Duration timeout)
+      throws InterruptedException {
+    start().fetch(collection, docIds, timeout);
+  }
+
+  @Override
   public String peerId() {
     return start().peerId();
   }

@@ -32,6 +32,28 @@ public interface Sync extends AutoCloseable {
    */
   void awaitSynced(Duration timeout) throws InterruptedException;
 
+  /**
+   * Fetches the documents that match a filter, also those that retention has evicted. It asks the
+   * collection's keepers, or connected peers if it never had any.
+   *
+   * @param filter the conditions of a GraphQL filter, in JSON or as in GraphQL
+   * @return the number of matching documents, which this database now has
+   * @throws io.defradb.error.DefraException if no peer provides them, or with the code {@code
+   *     PEER_TIMEOUT} if the time has passed. The documents that have arrived stay
+   * @throws IllegalStateException if the sync is closed
+   */
+  long fetchWhere(String collection, String filter, Duration timeout) throws InterruptedException;
+
+  /**
+   * Brings evicted documents back from the collection's keepers, with the history that they had.
+   * Documents that this database has are skipped.
+   *
+   * @throws io.defradb.error.DefraException if no keeper provides a document, if this database does
+   *     not remember evicting it, or with the code {@code PEER_TIMEOUT} if the time has passed
+   * @throws IllegalStateException if the sync is closed
+   */
+  void fetch(String collection, List<String> docIds, Duration timeout) throws InterruptedException;
+
   /** Returns the ID by which peers know this database. It stays the same after a restart. */
   String peerId();
 

@@ -153,6 +153,15 @@ public final class Description {
         downPacing);
   }
 
+  /** Returns the retention rules that apply to a member, at most one for each collection. */
+  public List<RetentionRule> retention(String role, Map<String, String> labels) {
+    Map<String, RetentionRule> first = new TreeMap<>();
+    layout.retention().stream()
+        .filter(rule -> rule.selects(role, labels))
+        .forEach(rule -> first.putIfAbsent(rule.collection(), rule));
+    return List.copyOf(first.values());
+  }
+
   /** Returns whether any flow has a filter. */
   public boolean hasFilters() {
     return layout.flows().stream().anyMatch(flow -> !flow.filter().equals(FilterTemplate.ALL));

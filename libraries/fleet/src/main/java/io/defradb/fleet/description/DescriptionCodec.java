@@ -101,17 +101,18 @@ final class DescriptionCodec {
               .put("collection", flow.collection())
               .put("kind", flow.kind().name())
               .put("priority", flow.pacing().priority())
-              .put("rate", flow.pacing().bytesPerSecond())
-              .put("source", flow.filter().source());
-      put(node, "pieces", flow.filter().pieces());
-      flow.filter()
-          .operands()
-          .forEach(
-              it ->
-                  add(node, "operands")
-                      .put("text", it.text())
-                      .put("kind", it.kind().sdl())
-                      .put("pattern", it.isPattern()));
+              .put("rate", flow.pacing().bytesPerSecond());
+      write(node, flow.filter());
+    }
+    for (RetentionRule rule : layout.retention()) {
+      ObjectNode node =
+          add(root, "retention").put("role", rule.role()).put("collection", rule.collection());
+      rule.labels()
+          .forEach((label, values) -> put(node.withObjectProperty("labels"), label, values));
+      rule.settings().forEach(node.putObject("settings")::put);
+      if (rule.filter() != null) {
+        write(node, rule.filter());
+      }
     }
     for (ListedPeer peer : layout.peers()) {
       ObjectNode labels =
@@ -121,6 +122,16 @@ final class DescriptionCodec {
               .put("role", peer.role())
               .putObject("labels");
       peer.labels().forEach(labels::put);
+    }
+  }
+
+  private static void write(ObjectNode node, FilterTemplate filter) {
+    put(node.put("source", filter.source()), "pieces", filter.pieces());
+    for (Operand operand : filter.operands()) {
+      add(node, "operands")
+          .put("text", operand.text())
+          .put("kind", operand.kind().sdl())
+          .put("pattern", operand.isPattern());
     }
   }
 
@@ -178,6 +189,7 @@ final class DescriptionCodec {
             it ->
                 new Role(Set.copyOf(texts(it.path("read"))), Set.copyOf(texts(it.path("write"))))),
         list(root.path("flows"), DescriptionCodec::flow),
+        list(root.path("retention"), DescriptionCodec::retentionRule),
         list(
             root.path("peers"),
             it ->
@@ -194,11 +206,24 @@ final class DescriptionCodec {
         text(flow, "role"),
         text(flow, "collection"),
         Flow.Kind.valueOf(text(flow, "kind")),
-        new FilterTemplate(
-            text(flow, "source"),
-            texts(flow.path("pieces")),
-            list(flow.path("operands"), DescriptionCodec::operand)),
+        filter(flow),
         new Pacing(flow.path("priority").asInt(), flow.path("rate").asLong()));
+  }
+
+  private static RetentionRule retentionRule(JsonNode rule) {
+    return new RetentionRule(
+        text(rule, "role"),
+        map(rule.path("labels"), DescriptionCodec::texts),
+        text(rule, "collection"),
+        rule.has("pieces") ? filter(rule) : null,
+        map(rule.path("settings"), JsonNode::asText));
+  }
+
+  private static FilterTemplate filter(JsonNode node) {
+    return new FilterTemplate(
+        text(node, "source"),
+        texts(node.path("pieces")),
+        list(node.path("operands"), DescriptionCodec::operand));
   }
 
   private static Operand operand(JsonNode operand) {

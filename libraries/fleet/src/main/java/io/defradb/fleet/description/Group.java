@@ -17,11 +17,13 @@ public record Group(String name, Map<String, List<String>> selector) {
   }
 
   boolean selects(Map<String, String> labels) {
-    return !selector.isEmpty()
-        && selector.entrySet().stream()
-            .allMatch(
-                it ->
-                    it.getValue().stream()
-                        .anyMatch(value -> value.equals(labels.get(it.getKey()))));
+    return !selector.isEmpty() && matches(selector, labels);
+  }
+
+  /** Returns whether every label of a selector has one of its accepted values. */
+  static boolean matches(Map<String, List<String>> selector, Map<String, String> labels) {
+    return selector.entrySet().stream()
+        .allMatch(
+            it -> it.getValue().stream().anyMatch(value -> value.equals(labels.get(it.getKey()))));
   }
 }

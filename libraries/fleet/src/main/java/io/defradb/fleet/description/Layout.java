@@ -6,9 +6,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The hubs, rights and flows of a fleet, with all defaults filled in.
+ * The hubs, rights, flows and retention of a fleet, with all defaults filled in.
  *
  * @param roles by name, without the role of hubs
+ * @param retention in the order of the file; the first rule that selects a member applies
  */
 public record Layout(
     String name,
@@ -16,6 +17,7 @@ public record Layout(
     List<Group> groups,
     Map<String, Role> roles,
     List<Flow> flows,
+    List<RetentionRule> retention,
     List<ListedPeer> peers,
     boolean signsWholeCommits) {
   /** Copies the collections. */
@@ -24,6 +26,7 @@ public record Layout(
     groups = List.copyOf(groups);
     roles = Collections.unmodifiableMap(new TreeMap<>(roles));
     flows = List.copyOf(flows);
+    retention = List.copyOf(retention);
     peers = List.copyOf(peers);
   }
 }

@@ -198,6 +198,19 @@ public final class FleetSharing implements Sharing {
   }
 
   @Override
+  public boolean onlySends(CollectionVersion collection) {
+    FleetState state = records.state().orElse(null);
+    Member self = state == null ? null : state.member().orElse(null);
+    return state != null
+        && self != null
+        && state
+            .description()
+            .map(it -> it.access(self.role(), self.name(), self.labels(), collection.name()))
+            .filter(access -> access.up().isPresent() && access.readable().isEmpty())
+            .isPresent();
+  }
+
+  @Override
   public Pacing pacing(PeerId peer, CollectionVersion collection) {
     return pair(peer).map(pair -> pacing(pair, collection)).orElse(Pacing.NONE);
   }

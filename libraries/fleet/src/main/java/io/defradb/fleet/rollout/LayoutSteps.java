@@ -5,6 +5,7 @@ import io.defradb.fleet.description.Group;
 import io.defradb.fleet.description.Hub;
 import io.defradb.fleet.description.Layout;
 import io.defradb.fleet.description.ListedPeer;
+import io.defradb.fleet.description.RetentionRule;
 import io.defradb.replication.Sharing.Pacing;
 import io.defradb.text.Quotation;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Names the changes of hubs, groups, roles, flows and listed peers in sentences. */
+/** Names the changes of hubs, groups, roles, flows, retention and listed peers in sentences. */
 final class LayoutSteps {
   private LayoutSteps() {}
 
@@ -45,6 +46,9 @@ final class LayoutSteps {
       if (!order.equals(selecting(before, after))) {
         steps.add(
             "Match the groups in the order " + String.join(", ", selecting(after, after)) + ".");
+      }
+      if (!commonRules(after, before).equals(commonRules(before, after))) {
+        steps.add("Match the retention rules in their new order.");
       }
     }
     if (after.signsWholeCommits() != (before == null || before.signsWholeCommits())) {
@@ -79,16 +83,7 @@ final class LayoutSteps {
           "group " + group.name(),
           group.selector().isEmpty()
               ? "devices that no other group takes"
-              : "devices with "
-                  + group.selector().entrySet().stream()
-                      .map(
-                          it ->
-                              it.getKey()
-                                  + " = "
-                                  + it.getValue().stream()
-                                      .map(Quotation::of)
-                                      .collect(Collectors.joining(" or ")))
-                      .collect(Collectors.joining(" and ")));
+              : "devices with " + labels(group.selector()));
     }
     layout
         .roles()
@@ -98,6 +93,7 @@ final class LayoutSteps {
                     "role " + name,
                     "reads " + names(role.read()) + "; writes " + names(role.write())));
     layout.flows().forEach(flow -> parts.put(phrase(flow), pacing(flow.pacing())));
+    layout.retention().forEach(rule -> parts.put(phrase(rule), settings(rule)));
     for (ListedPeer peer : layout.peers()) {
       parts.put(
           "peer " + peer.name(),
@@ -119,6 +115,39 @@ final class LayoutSteps {
         + " the role "
         + flow.role()
         + (source.isEmpty() ? "" : " where " + source);
+  }
+
+  private static String phrase(RetentionRule rule) {
+    return "retention of "
+        + rule.collection()
+        + " for the role "
+        + rule.role()
+        + (rule.labels().isEmpty() ? "" : " with " + labels(rule.labels()));
+  }
+
+  private static String settings(RetentionRule rule) {
+    return rule.settings().entrySet().stream()
+            .map(it -> it.getKey() + " " + it.getValue())
+            .collect(Collectors.joining(", "))
+        + (rule.filter() == null
+            ? ""
+            : (rule.settings().isEmpty() ? "" : ", ") + "where " + rule.filter().source());
+  }
+
+  /** Returns the rules that both layouts have, in the order of the first. */
+  private static List<String> commonRules(Layout layout, Layout other) {
+    List<String> common = other.retention().stream().map(LayoutSteps::phrase).toList();
+    return layout.retention().stream().map(LayoutSteps::phrase).filter(common::contains).toList();
+  }
+
+  private static String labels(Map<String, List<String>> selector) {
+    return selector.entrySet().stream()
+        .map(
+            it ->
+                it.getKey()
+                    + " = "
+                    + it.getValue().stream().map(Quotation::of).collect(Collectors.joining(" or ")))
+        .collect(Collectors.joining(" and "));
   }
 
   private static String pacing(Pacing pacing) {

@@ -15,8 +15,10 @@ import io.defradb.event.EventBus;
 import io.defradb.fleet.Plan;
 import io.defradb.fleet.description.Definitions;
 import io.defradb.fleet.description.Description;
+import io.defradb.fleet.description.FilterTemplate;
 import io.defradb.fleet.description.Flow;
 import io.defradb.fleet.description.NamedPolicy;
+import io.defradb.fleet.description.RetentionRule;
 import io.defradb.fleet.yaml.FleetFile;
 import io.defradb.graphql.GraphqlParser;
 import io.defradb.graphql.execution.JsonFilters;
@@ -144,7 +146,10 @@ public record Rollout(Database database) {
     return new Result(imported.droppedIds(), List.copyOf(notes));
   }
 
-  /** Finds the views and filters that are invalid, or that need types which only this node has. */
+  /**
+   * Finds the views, filters and retention rules that are invalid, or that need types which only
+   * this node has.
+   */
   private static void tryOnNewMember(Description description) {
     var settings =
         new EngineSettings(
@@ -166,20 +171,40 @@ public record Rollout(Database database) {
         Transaction transaction = empty.database().begin(false)) {
       install(empty.database(), transaction, description, Principal.NODE);
       Catalog catalog = transaction.catalog();
-      var filters = new JsonFilters(new GraphqlParser());
       for (Flow flow : description.layout().flows()) {
-        try {
-          filters.compileForNode(
-              catalog.requireByName(flow.collection()),
-              JsonTrees.parse(Bytes.utf8(flow.filter().sample()).unsafeArray()),
-              catalog);
-        } catch (DefraException | IOException invalid) {
-          throw new DefraException(
-              ErrorCode.INVALID_ARGUMENT,
-              "the filter " + flow.filter().source() + " is invalid for " + flow.collection(),
-              invalid);
-        }
+        checkFilter(catalog, flow.collection(), flow.filter());
       }
+      description.layout().retention().forEach(rule -> checkRetention(catalog, rule));
+    }
+  }
+
+  private static void checkRetention(Catalog catalog, RetentionRule rule) {
+    if (rule.filter() != null) {
+      checkFilter(catalog, rule.collection(), rule.filter());
+    }
+    int keepers = Integer.parseInt(rule.settings().getOrDefault("confirmations", "1").strip());
+    rule.sample(keepers)
+        .misfit(catalog.requireByName(rule.collection()))
+        .ifPresent(
+            reason -> {
+              throw new DefraException(
+                  ErrorCode.INVALID_ARGUMENT,
+                  "the retention of " + rule.collection() + " is invalid: " + reason);
+            });
+  }
+
+  private static void checkFilter(Catalog catalog, String collection, FilterTemplate filter) {
+    try {
+      new JsonFilters(new GraphqlParser())
+          .compileForNode(
+              catalog.requireByName(collection),
+              JsonTrees.parse(Bytes.utf8(filter.sample()).unsafeArray()),
+              catalog);
+    } catch (DefraException | IOException invalid) {
+      throw new DefraException(
+          ErrorCode.INVALID_ARGUMENT,
+          "the filter " + filter.source() + " is invalid for " + collection,
+          invalid);
     }
   }
 }

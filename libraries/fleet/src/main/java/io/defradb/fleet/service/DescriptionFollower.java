@@ -2,7 +2,6 @@ package io.defradb.fleet.service;
 
 import io.defradb.acp.Principal;
 import io.defradb.fleet.description.Description;
-import io.defradb.fleet.flow.FlowPlan;
 import io.defradb.fleet.flow.Flows;
 import io.defradb.fleet.rollout.Rollout;
 import io.defradb.fleet.signed.Fields;
@@ -24,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Makes the database and the flows conform to the newest description, and repeats a failed attempt
- * with backoff. Thread-safe.
+ * Makes the database, its retention and the flows conform to the newest description, and repeats a
+ * failed attempt with backoff. Thread-safe.
  */
 final class DescriptionFollower {
   private static final Logger LOG = Loggers.get("fleet");
@@ -99,9 +98,12 @@ final class DescriptionFollower {
     Signed<Description> description = state.signedDescription();
     boolean isRetryDue =
         !progress.error.isEmpty() && links.host().loop().nanoTime() - retryNanos >= 0;
-    if (description != null && (isRetryDue || !description.fingerprint().equals(attempted))) {
+    if (description != null
+        && (isRetryDue
+            || !description.fingerprint().equals(attempted)
+            || hasOtherKeepers(state, description.value()))) {
       attempted = description.fingerprint();
-      attempt(description.value(), FlowPlans.of(state));
+      attempt(description.value(), state);
     }
     if (isRetryDue || !state.equals(followed)) { // rights can change although the plan does not
       flows.update(FlowPlans.of(state));
@@ -109,14 +111,27 @@ final class DescriptionFollower {
     }
   }
 
-  private void attempt(Description description, FlowPlan plan) {
+  private boolean hasOtherKeepers(FleetState state, Description description) {
+    FleetState before = followed;
+    return before != null
+        && !description.layout().retention().isEmpty()
+        && !before.charter().hubs().equals(state.charter().hubs());
+  }
+
+  private void attempt(Description description, FleetState state) {
     try {
       links.database().signWholeCommits(description.signsWholeCommits());
       try {
         apply(description);
       } finally { // the flows change even if the schema cannot
-        newNotes.addAll(flows.describeWithheld(plan));
+        newNotes.addAll(flows.describeWithheld(FlowPlans.of(state)));
       }
+      links
+          .retention()
+          .map(retention -> new MemberRetention(retention, store))
+          .ifPresent(
+              retention ->
+                  state.member().ifPresent(self -> retention.apply(state, self, description)));
       List<String> notes = progress.notes;
       if (progress.number != description.number()) {
         notes = List.copyOf(newNotes);

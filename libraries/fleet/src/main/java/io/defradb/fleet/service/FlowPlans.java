@@ -49,7 +49,8 @@ final class FlowPlans {
     return new FlowPlan(hubs, state.isHub(), pushed, pulled);
   }
 
-  private static List<PeerAddresses> hubsOfGroup(FleetState state, Member self) {
+  /** Returns the other hubs of a member's group, in its order of preference. */
+  static List<PeerAddresses> hubsOfGroup(FleetState state, Member self) {
     Optional<String> group = state.group(self);
     return otherHubs(state)
         .filter(

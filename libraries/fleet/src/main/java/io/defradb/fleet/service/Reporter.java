@@ -1,6 +1,8 @@
 package io.defradb.fleet.service;
 
 import io.defradb.db.merge.DeliveryCheck;
+import io.defradb.db.retention.Retention;
+import io.defradb.db.retention.RetentionSummary;
 import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.flow.FlowStatus;
@@ -19,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +66,11 @@ final class Reporter {
     FlowStatus status = flows.status();
     List<String> problems = new ArrayList<>(ownProblems(state));
     status.problems().forEach(problem -> problems.add(withHubName(state, problem).toString()));
+    for (RetentionSummary summary : links.retention().map(Retention::summaries).orElse(List.of())) {
+      Stream.of(summary.fullCause(), summary.alarm())
+          .filter(problem -> !problem.isEmpty())
+          .forEach(problem -> problems.add(summary.collection() + ": " + problem));
+    }
     DescriptionFollower.Progress progress = follower.progress();
     List<String> notes = new ArrayList<>(progress.notes());
     for (DeliveryCheck.Rejection rejection : links.rejectedWrites()) {

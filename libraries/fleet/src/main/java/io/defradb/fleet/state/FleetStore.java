@@ -19,6 +19,7 @@ public record FleetStore(Database database) {
     CERTIFICATE('s'),
     REVOCATION('r'),
     APPLIED('a'),
+    RETENTION('t'),
     MEMBER('m'),
     INVITATION('i');
 

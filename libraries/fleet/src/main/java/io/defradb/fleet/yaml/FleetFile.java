@@ -34,6 +34,7 @@ public record FleetFile(
         "policies",
         "roles",
         "flows",
+        "retention",
         "peers",
         "signatures");
     String name = file.get("name").name();
@@ -60,6 +61,8 @@ public record FleetFile(
             MemberReader.groups(file, hubs),
             roles,
             reader.flows(),
+            new RetentionReader(types, hubs, roles.keySet(), reader.flows())
+                .read(file.get("retention")),
             MemberReader.peers(file.get("peers"), hubs, roles.keySet(), reader.flows()),
             signsWholeCommits);
     return new FleetFile(layout, types, policies, views(file.get("views"), types));

@@ -91,16 +91,7 @@ final class MemberReader {
                 + "."
                 + Suggestions.didYouMean(group.key(), unlisted));
       }
-      Map<String, List<String>> selector = new TreeMap<>();
-      group
-          .map()
-          .forEach(
-              (label, values) -> {
-                if (values.list().isEmpty()) {
-                  throw values.error(label + " needs a value");
-                }
-                selector.put(label, values.list().stream().map(YamlValue::text).toList());
-              });
+      Map<String, List<String>> selector = selector(group);
       if (selector.isEmpty() && hasRest) {
         throw group.error(
             "only one group can take the remaining members: give " + group.key() + " a label");
@@ -116,6 +107,21 @@ final class MemberReader {
       groups.add(new Group(name, Map.of()));
     }
     return groups;
+  }
+
+  /** Reads the accepted values of labels. */
+  static Map<String, List<String>> selector(YamlValue labels) {
+    Map<String, List<String>> selector = new TreeMap<>();
+    labels
+        .map()
+        .forEach(
+            (label, values) -> {
+              if (values.list().isEmpty()) {
+                throw values.error(label + " needs a value");
+              }
+              selector.put(label, values.list().stream().map(YamlValue::text).toList());
+            });
+    return selector;
   }
 
   static List<ListedPeer> peers(

@@ -80,11 +80,39 @@ class RolloutTest {
             "Add the type Reading.",
             "Add the index Reading(site).",
             "Protect Note with the policy notes.",
+            "Add the retention of Reading for the role device: evictAfter 7d, maxSize 200MB.",
             "Add the flow of Reading up from the role device where site = ${label.site}: at most"
                 + " 64000 bytes per second.");
     Rollout.Prepared second = hub.prepare((char) 0xFEFF + yaml.replace("\n", "\r\n"));
     assertThat(second.plan().steps()).isEmpty();
     assertThat(second.next()).isSameAs(first.next());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {collection: A}                                                | needs an age, a filter, a size
+          {collection: A, evictAfter: soon}                              | line 5: invalid retention
+          {collection: A, evictAftr: 1d}                                 | evictAfter
+          {collection: A, evictAfter: 1d, confirmations: 2}              | exceeds that of the keepers
+          {collection: A, evictAfter: 1d, role: }                        | role needs a value
+          {collection: A, evictAfter: 1d}, {collection: A, maxSize: 5MB} | put rules with labels first
+          {collection: A, filter: y = 1}                                 | unknown field of A
+          {collection: A, role: hub, evictAfter: 1d}                     | name a connector
+          {collection: A, role: hub, evictAfter: 1d, connector: c}       | accept-limits
+          {collection: U, evictAfter: 1d}                                | unique index
+          {collection: L, evictAfter: 1d}                                | has no flow
+          """)
+  void givenAnInvalidRetentionRule_whenPrepared_thenTheErrorNamesTheCause(
+      String rules, String cause) {
+    String yaml =
+        file("type A { x: Int } type U { x: Int @index(unique: true) } type L { x: Int }")
+            + "flows: [{collections: [A, U], direction: up}]\nretention: ["
+            + rules
+            + "]";
+    assertThatThrownBy(() -> hub.prepare(yaml)).hasMessageContaining(cause);
   }
 
   @Test

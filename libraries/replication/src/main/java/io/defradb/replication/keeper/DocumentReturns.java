@@ -65,6 +65,15 @@ public record DocumentReturns(
     return attempt(collection, docIds, sources, "no peer is connected");
   }
 
+  /** Returns the documents that this node does not store, among some documents. */
+  public List<DocId> absent(CollectionVersion collection, List<DocId> docIds) {
+    try (Transaction transaction = database.begin(true)) {
+      return docIds.stream()
+          .filter(docId -> transaction.commits().tip(collection, docId).isEmpty())
+          .toList();
+    }
+  }
+
   private CompletionStage<Void> attempt(
       CollectionVersion collection,
       List<DocId> docIds,

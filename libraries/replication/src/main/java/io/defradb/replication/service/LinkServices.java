@@ -14,18 +14,23 @@ import io.defradb.replication.clone.ClonedPeers;
 import io.defradb.replication.headexchange.DocumentFetcher;
 import io.defradb.replication.headexchange.HeadReports;
 import io.defradb.replication.keeper.DocumentReturns;
+import io.defradb.replication.keeper.FilteredSync;
 import io.defradb.replication.keeper.KeeperServer;
 import io.defradb.replication.keeper.NetworkRetention;
 import io.defradb.replication.pushlog.PushLogReceiver;
 import io.defradb.replication.replicator.FilterCompiler;
 import io.defradb.replication.replicator.Replicators;
 import io.defradb.replication.rights.RightsExchange;
+import io.defradb.schema.CollectionVersion;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The services with which a caller keeps a database in sync with chosen peers. A node and an
@@ -35,6 +40,7 @@ public final class LinkServices {
   private final PeerContext context;
   private final ReceivingServices receiving;
   private final PushingServices pushing;
+  private volatile @Nullable Retention served;
 
   LinkServices(PeerContext context, ReceivingServices receiving, PushingServices pushing) {
     this.context = context;
@@ -146,6 +152,24 @@ public final class LinkServices {
         .serve(host());
     retention.connect(new NetworkRetention(host(), database(), pushing.replicators, workers()));
     pushing.afterClose = () -> retention.connect(RetentionPeers.NONE);
+    served = retention;
+  }
+
+  /** Returns the retention that was given to {@link #serve}. */
+  public Optional<Retention> retention() {
+    return Optional.ofNullable(served);
+  }
+
+  /**
+   * Fetches the documents that match a filter in JSON, see {@link FilteredSync}. Reads the store,
+   * and throws if the collection is unknown or the filter does not fit it.
+   */
+  public CompletableFuture<Long> fetchMatching(String collection, String filter) {
+    try (Transaction transaction = database().begin(true)) {
+      CollectionVersion version = transaction.catalog().requireByName(collection);
+      pushing.filters.compile(version, filter, transaction.catalog());
+      return new FilteredSync(receiving.returns, version, filter).start();
+    }
   }
 
   /** Returns the service that brings evicted documents back. */

@@ -29,7 +29,6 @@ import io.defradb.replication.Subscriptions;
 import io.defradb.replication.docsync.DocumentSync;
 import io.defradb.replication.headexchange.HeadReports;
 import io.defradb.replication.keeper.DocumentReturns;
-import io.defradb.replication.keeper.FilteredSync;
 import io.defradb.replication.keeper.NetworkRetention;
 import io.defradb.replication.replicator.Replicators;
 import io.defradb.replication.schema.SchemaPuller;
@@ -66,12 +65,15 @@ final class PeerReplication implements Replication {
   private final Sharing sharing;
   private final Ping ping;
   private final DocumentReturns returns;
+  private final LinkServices links;
 
   PeerReplication(
       PeerNetwork network,
       PeerContext context,
       ReceivingServices receiving,
-      PushingServices pushing) {
+      PushingServices pushing,
+      LinkServices links) {
+    this.links = links;
     this.network = network;
     this.database = context.database();
     this.sharing = context.sharing();
@@ -143,22 +145,22 @@ final class PeerReplication implements Replication {
           CollectionVersion version = collection(collection);
           return returns
               .bringBack(version, documents, returns.sources(version))
-              .thenCompose(
+              .thenComposeAsync(
                   returned ->
-                      documentSync.sync(
-                          version.collectionId(),
-                          documents,
-                          timeout == null ? SYNC_LIMIT : timeout));
+                      sharing.onlySends(version) && returns.absent(version, documents).isEmpty()
+                          ? CompletableFuture.<Void>completedFuture(
+                              null) // no peer would list later commits
+                          : documentSync.sync(
+                              version.collectionId(),
+                              documents,
+                              timeout == null ? SYNC_LIMIT : timeout),
+                  workers);
         });
   }
 
   @Override
   public CompletableFuture<Long> syncMatching(String collection, String filter) {
-    try (var transaction = database.begin(true)) {
-      CollectionVersion version = transaction.catalog().requireByName(collection);
-      pushing.filters.compile(version, filter, transaction.catalog());
-      return new FilteredSync(returns, version, filter).start();
-    }
+    return links.fetchMatching(collection, filter);
   }
 
   private CollectionVersion collection(String name) {

@@ -120,7 +120,7 @@ public final class PeerServices implements AutoCloseable {
     pushing = new PushingServices(context, gossip, blocks, receiving);
     links = new LinkServices(context, receiving, pushing);
     announcing = new AnnouncingServices(context, gossip, blocks, pushing);
-    replication = new PeerReplication(network, context, receiving, pushing);
+    replication = new PeerReplication(network, context, receiving, pushing, links);
     periodicTasks = new PeriodicTasks(network.host().loop(), workers, maintenanceTasks());
   }
 

@@ -1,13 +1,22 @@
 package io.defradb.replication.sync;
 
+import io.defradb.db.Transaction;
+import io.defradb.document.DocId;
+import io.defradb.document.DocIds;
 import io.defradb.embedded.sync.Sync;
 import io.defradb.embedded.sync.SyncStatus;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.event.EventBus;
+import io.defradb.graphql.execution.FilterText;
 import io.defradb.libp2p.host.Host;
+import io.defradb.replication.keeper.DocumentReturns;
 import io.defradb.replication.service.DeviceServices;
+import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** A started sync: its network services, its driver and the listeners of its status. */
@@ -47,6 +56,49 @@ public final class RunningSync implements Sync {
   @Override
   public void awaitSynced(Duration timeout) throws InterruptedException {
     driver.awaitSynced(timeout);
+  }
+
+  @Override
+  public long fetchWhere(String collection, String filter, Duration timeout)
+      throws InterruptedException {
+    requireOpen();
+    return await(services.links().fetchMatching(collection, FilterText.toJson(filter)), timeout);
+  }
+
+  @Override
+  public void fetch(String collection, List<String> docIds, Duration timeout)
+      throws InterruptedException {
+    requireOpen();
+    List<DocId> documents = docIds.stream().map(DocIds::parse).toList();
+    CollectionVersion version;
+    try (Transaction transaction = services.links().database().begin(true)) {
+      version = transaction.catalog().requireByName(collection);
+    }
+    DocumentReturns returns = services.links().returns();
+    await(
+        returns.bringBack(version, documents, returns.sources(version)).toCompletableFuture(),
+        timeout);
+    List<DocId> absent = returns.absent(version, documents);
+    if (!absent.isEmpty()) {
+      throw new DefraException(
+          ErrorCode.UNAVAILABLE,
+          "this database does not remember evicting the document; fetch it by a filter",
+          "DocID",
+          absent.get(0).text());
+    }
+  }
+
+  private <T> T await(CompletableFuture<T> fetched, Duration timeout) throws InterruptedException {
+    try {
+      var unused = fetched.whenComplete((result, failure) -> changes.raise());
+      if (!changes.await(fetched::isDone, timeout)) {
+        throw new DefraException(
+            ErrorCode.PEER_TIMEOUT, "not all documents have arrived in time; fetch them again");
+      }
+      return changes.join(fetched);
+    } finally {
+      fetched.cancel(false);
+    }
   }
 
   @Override

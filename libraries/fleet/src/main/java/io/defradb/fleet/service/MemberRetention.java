@@ -1,0 +1,96 @@
+package io.defradb.fleet.service;
+
+import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.db.retention.Retention;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.fleet.description.Description;
+import io.defradb.fleet.description.RetentionRule;
+import io.defradb.fleet.signed.Fields;
+import io.defradb.fleet.signed.Member;
+import io.defradb.fleet.state.FleetState;
+import io.defradb.fleet.state.FleetStore;
+import io.defradb.libp2p.peer.PeerAddresses;
+import io.defradb.multiformats.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Sets the retention policies that the description has for this member, and removes those of
+ * earlier descriptions. The operator's policies for other collections stay.
+ */
+record MemberRetention(Retention retention, FleetStore store) {
+  private static final String COLLECTIONS = "collections";
+
+  /**
+   * Makes the policies conform to a description whose types exist. If a rule does not fit, its
+   * collection is left without a policy, the other rules are applied, and the error is thrown.
+   */
+  void apply(FleetState state, Member self, Description description) {
+    Map<String, RetentionRule> rules = new TreeMap<>();
+    description
+        .retention(self.role(), self.labels())
+        .forEach(rule -> rules.put(rule.collection(), rule));
+    Set<String> managed = managed();
+    if (managed.addAll(rules.keySet())) {
+      setManaged(
+          managed); // first, so that a crash leaves no policy that a later description misses
+    }
+    if (managed.isEmpty()) {
+      return;
+    }
+    List<String> keepers =
+        FlowPlans.hubsOfGroup(state, self).stream().map(MemberRetention::keeper).toList();
+    Map<String, RetentionPolicy> current = retention.policies();
+    List<String> errors = new ArrayList<>();
+    for (String collection : managed) {
+      RetentionRule rule = rules.get(collection);
+      try {
+        if (rule != null && keepers.isEmpty() && !state.isHub()) {
+          throw new DefraException(
+              ErrorCode.UNAVAILABLE, "no hub of this member's group has joined");
+        }
+        RetentionPolicy policy =
+            rule == null ? null : rule.policy(self.name(), self.labels(), keepers);
+        if (!Objects.equals(policy, current.get(collection))) { // setting it would end an alarm
+          retention.set(collection, policy);
+        }
+      } catch (DefraException failure) {
+        if (current.containsKey(collection)) {
+          retention.set(collection, null);
+        }
+        errors.add("the retention of " + collection + " cannot be set: " + failure.getMessage());
+      }
+    }
+    if (managed.retainAll(rules.keySet())) {
+      setManaged(managed);
+    }
+    if (!errors.isEmpty()) {
+      throw new DefraException(ErrorCode.INVALID_ARGUMENT, String.join("; ", errors));
+    }
+  }
+
+  private static String keeper(PeerAddresses hub) {
+    return hub.addresses().isEmpty()
+        ? hub.id().toString()
+        : hub.id().in(hub.addresses().get(0)).toString();
+  }
+
+  private Set<String> managed() {
+    Set<String> names = new TreeSet<>();
+    store
+        .list(FleetStore.Table.RETENTION)
+        .forEach(it -> names.addAll(it.list(COLLECTIONS, String.class)));
+    return names;
+  }
+
+  private void setManaged(Set<String> names) {
+    Fields value = new Fields().put(COLLECTIONS, List.copyOf(names));
+    store.write(List.of(new FleetStore.Change(FleetStore.Table.RETENTION, Bytes.EMPTY, value)));
+  }
+}
