@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.Transaction;
+import io.defradb.db.marker.Eviction;
 import io.defradb.db.merge.Replica;
 import io.defradb.db.write.WriteRandom;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
+import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +75,32 @@ class ProvidedHeadsTest {
     assertThat(announceAll()).isEmpty();
     now = Duration.ofHours(7);
     assertThat(announceAll()).containsExactly(head(docId));
+  }
+
+  @Test
+  void givenEvictedAndCutDocuments_thenOnlyDocumentsWithTheirWholeHistoryAreAnnounced() {
+    DocId evicted = create(1);
+    DocId cut = create(2);
+    DocId whole = create(3);
+    replica.update("User", cut, "{\"name\":\"x\"}");
+    long oldSeq = replica.storeDatabase().lastSeq();
+    replica.update("User", cut, "{\"name\":\"y\"}");
+    assertThat(announceAll()).hasSize(3);
+    var marker =
+        new Eviction(Eviction.State.EVICTED, List.of(head(evicted)), List.of(), 1, 0, true, false);
+
+    replica
+        .storeDatabase()
+        .remove(
+            removal -> {
+              CollectionVersion users = removal.transaction().catalog().requireByName("User");
+              removal.evict(users, evicted, marker);
+              return removal.cut(users, cut).orElseThrow().remove(List.of(oldSeq), null, false);
+            });
+    replica.update("User", cut, "{\"name\":\"z\"}");
+    now = Duration.ofHours(7);
+
+    assertThat(announceAll()).containsExactly(head(whole));
   }
 
   @Test
