@@ -1,15 +1,14 @@
 package io.defradb.http.endpoint.fleet;
 
-import io.defradb.acp.NodeAccess;
 import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.Fleet;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
+import io.defradb.http.LocalAdministration;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
-import java.util.List;
 import java.util.Objects;
 
 /**
@@ -18,10 +17,6 @@ import java.util.Objects;
  * While it is not enabled, only programs on the node's machine may change the fleet.
  */
 record FleetEndpoint(FleetRoute route, Fleet fleet) implements Endpoint {
-  /** Browsers and proxies send these headers; they act for a caller that may be anywhere. */
-  private static final List<String> INTERMEDIARY_HEADERS =
-      List.of("Origin", "Forwarded", "Via", "X-Forwarded-For", "X-Real-IP");
-
   @Override
   public Operation operation() {
     return route.operation();
@@ -30,15 +25,7 @@ record FleetEndpoint(FleetRoute route, Fleet fleet) implements Endpoint {
   @Override
   public Response handle(HttpCall call) {
     Permission permission = Objects.requireNonNull(operation().permission());
-    boolean isAdministrator =
-        call.transactSeparately(
-            true,
-            transaction -> {
-              NodeAccess access = transaction.nodeAccess();
-              access.require(call.principal(), permission);
-              return access.status() == NodeAccess.Status.ENABLED;
-            });
-    if (permission != Permission.PEER_READ && !isAdministrator && !isLocalProgram(call)) {
+    if (!LocalAdministration.isAllowed(call, permission) && permission != Permission.PEER_READ) {
       throw new DefraException(
           ErrorCode.FORBIDDEN,
           "without node access control, only programs on the hub's machine may change the fleet:"
@@ -50,9 +37,5 @@ record FleetEndpoint(FleetRoute route, Fleet fleet) implements Endpoint {
           ErrorCode.UNSUPPORTED, "operations of a fleet cannot be part of a transaction");
     }
     return route.handler().handle(fleet, call);
-  }
-
-  private static boolean isLocalProgram(HttpCall call) {
-    return call.isLocal() && INTERMEDIARY_HEADERS.stream().allMatch(it -> call.header(it) == null);
   }
 }

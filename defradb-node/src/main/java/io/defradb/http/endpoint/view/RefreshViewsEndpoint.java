@@ -5,16 +5,13 @@ import io.defradb.ddl.CollectionEditor;
 import io.defradb.ddl.CollectionFilter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import io.defradb.graphql.view.ViewSources;
+import io.defradb.graphql.view.MaterializedViews;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 import io.defradb.query.RequestRunner;
-import io.defradb.schema.CollectionVersion;
-import java.util.ArrayList;
-import java.util.Comparator;
 
 /**
  * The HTTP endpoint {@code POST /api/v0/view/refresh}, which recomputes materialized views by
@@ -58,7 +55,7 @@ final class RefreshViewsEndpoint implements Endpoint {
           if (filter.name() != null) {
             transaction.catalog().requireByName(filter.name());
           }
-          var versions = new ArrayList<>(editor.find(transaction, filter));
+          var versions = editor.find(transaction, filter);
           if (versions.isEmpty() && filter.collectionId() != null) {
             throw new DefraException(
                 ErrorCode.COLLECTION_NOT_FOUND,
@@ -66,14 +63,7 @@ final class RefreshViewsEndpoint implements Endpoint {
                 "CollectionID",
                 filter.collectionId());
           }
-          ViewSources sources = ViewSources.of(transaction.catalog().active());
-          versions.sort(Comparator.comparing(CollectionVersion::name, sources.sourcesFirst()));
-          for (CollectionVersion version : versions) {
-            boolean isKept = version.query().isPresent() && version.isMaterialized();
-            if (isKept && !version.isEmbeddedOnly()) {
-              runner.refresh(version, transaction);
-            }
-          }
+          new MaterializedViews(runner).refresh(versions, transaction);
           return Response.empty();
         });
   }

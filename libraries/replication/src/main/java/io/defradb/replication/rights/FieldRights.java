@@ -51,7 +51,7 @@ public record FieldRights(
   public boolean isHomeOfCopy(Principal identity, DocId docId) {
     return !scopes.isEnforced()
         && transaction.access().owner(collection, docId) == null
-        && KnownRights.firstEntry(transaction, collection, docId)
+        && FirstCommit.entry(transaction, collection, docId)
             .filter(first -> identity.did().equals(first.signer()))
             .isPresent();
   }
@@ -87,7 +87,7 @@ public record FieldRights(
       return own.equals(provenance);
     }
     if (own.isEmpty()) {
-      if (KnownRights.origin(transaction, collection, docId)
+      if (FirstCommit.origin(transaction, collection, docId)
           .filter(origin -> !origin.equals(new Origin.Remote(sender.toString())))
           .isPresent()) {
         FieldKeys.of(transaction, collection).noteThirdParty(docId);

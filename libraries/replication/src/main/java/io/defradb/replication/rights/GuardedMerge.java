@@ -209,7 +209,7 @@ final class GuardedMerge implements RightsGuard.Check {
         && ownership != null
         && !ownership.creator().isEmpty()
         && !ownership.creator().equals(context.peers().self().toString())
-        && KnownRights.firstEntry(transaction, collection, docId)
+        && FirstCommit.entry(transaction, collection, docId)
             .filter(first -> signer.equals(first.signer()))
             .isPresent();
   }

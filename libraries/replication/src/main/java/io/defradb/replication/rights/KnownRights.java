@@ -2,19 +2,14 @@ package io.defradb.replication.rights;
 
 import io.defradb.acp.DocumentRights;
 import io.defradb.acp.RightsStore;
-import io.defradb.db.CommitReader;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
-import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
-import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
@@ -61,7 +56,7 @@ final class KnownRights {
     RightsStore store = transaction.rights();
     RightsStore.Ownership ownership = store.ownership(collection, docId);
     if (ownership == null) {
-      return origin(transaction, collection, docId)
+      return FirstCommit.origin(transaction, collection, docId)
           .filter(origin -> !(origin instanceof Origin.Remote))
           .map(local -> new DocumentRights(DocumentRights.PUBLIC, self));
     }
@@ -70,32 +65,5 @@ final class KnownRights {
             ownership.owner(),
             ownership.creator().isEmpty() ? self : ownership.creator(),
             store.relationships(collection, docId)));
-  }
-
-  /** Returns where the first commit of a document came from; empty if it is not stored. */
-  static Optional<Origin> origin(
-      Transaction transaction, CollectionVersion collection, DocId docId) {
-    return firstEntry(transaction, collection, docId).map(LogEntry::origin);
-  }
-
-  /**
-   * Returns the log entry of a document's first commit on this node; empty if it is not stored.
-   * Several nodes can create the same document, so its history can have several roots.
-   */
-  static Optional<LogEntry> firstEntry(
-      Transaction transaction, CollectionVersion collection, DocId docId) {
-    CommitReader commits = transaction.commits();
-    List<Cid> parents =
-        commits.tip(collection, docId).map(CommitReader.Tip::heads).orElse(List.of());
-    TreeMap<Long, LogEntry> unvisited = new TreeMap<>();
-    LogEntry oldest = null;
-    while (true) {
-      parents.forEach(cid -> commits.entry(cid).ifPresent(it -> unvisited.put(it.seq(), it)));
-      if (unvisited.isEmpty()) {
-        return Optional.ofNullable(oldest);
-      }
-      oldest = unvisited.pollLastEntry().getValue();
-      parents = oldest.heads();
-    }
   }
 }

@@ -101,7 +101,7 @@ record RightsReceiver(RightsContext context) {
       Transaction transaction, PeerId peer, CollectionVersion collection, DocId docId) {
     return !context.peers().isAuthority(peer)
         && (known(transaction, collection, docId) == null
-            ? KnownRights.origin(transaction, collection, docId)
+            ? FirstCommit.origin(transaction, collection, docId)
                 .filter(origin -> !origin.equals(new Origin.Remote(peer.toString())))
                 .isPresent()
             : !context.peers().mayChangeRights(transaction, peer, collection, docId));
