@@ -25,19 +25,22 @@ record CommandLookup(List<Group> groups, Entry end, List<String> rest) {
     while (at instanceof Group group) {
       groups.add(group);
       int next = firstWord(groups, rest);
-      Optional<Entry> found =
-          next < 0
-              ? Optional.empty()
-              : group.entries().get().stream()
-                  .filter(entry -> entry.name().equals(rest.get(next)))
-                  .findFirst();
+      Optional<Entry> found = next < 0 ? Optional.empty() : entry(group, rest.get(next));
+      if (found.isPresent()) {
+        rest.remove(next);
+      } else if (!List.of("-h", "--help").containsAll(rest)) {
+        found = entry(group, group.defaultCommand());
+      }
       if (found.isEmpty()) {
         break;
       }
-      rest.remove(next);
       at = found.get();
     }
     return new CommandLookup(groups, at, rest);
+  }
+
+  private static Optional<Entry> entry(Group group, String name) {
+    return group.entries().get().stream().filter(entry -> entry.name().equals(name)).findFirst();
   }
 
   /** Returns the word that should name an entry of the last group; empty if there is none. */

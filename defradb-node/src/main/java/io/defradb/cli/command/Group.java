@@ -9,9 +9,19 @@ import java.util.function.Supplier;
  *
  * @param flags flags of all commands in the group
  * @param entries created when first needed
+ * @param defaultCommand the entry that runs if other words follow the group; empty = none
  */
-public record Group(String name, String summary, List<Flag> flags, Supplier<List<Entry>> entries)
+public record Group(
+    String name,
+    String summary,
+    List<Flag> flags,
+    Supplier<List<Entry>> entries,
+    String defaultCommand)
     implements Entry {
+  public Group(String name, String summary, List<Flag> flags, Supplier<List<Entry>> entries) {
+    this(name, summary, flags, entries, "");
+  }
+
   public Group(String name, String summary, Supplier<List<Entry>> entries) {
     this(name, summary, List.of(), entries);
   }
