@@ -4,8 +4,8 @@ import io.defradb.acp.NodeAccess;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.backup.UnfinishedExports;
+import io.defradb.db.erasure.Erasures;
 import io.defradb.db.feed.FeedConsumer;
-import io.defradb.db.reclaim.Reclaimer;
 import io.defradb.db.retention.Retention;
 import io.defradb.engine.DatabaseEngine;
 import io.defradb.engine.EngineSettings;
@@ -65,6 +65,7 @@ final class DatabaseServices implements AutoCloseable {
             engine.database(),
             engine.feedState(),
             engine::retention,
+            engine.erasures(),
             events,
             memory,
             sessions,
@@ -72,6 +73,7 @@ final class DatabaseServices implements AutoCloseable {
             config.acp().scope(),
             backups(config),
             clock);
+    engine.refreshViewsWith(httpApiFactory::refreshViews);
     if (!NativeMemory.isTrimmedByJava()) {
       engine.every(NATIVE_MEMORY, new NativeMemory());
     }
@@ -165,8 +167,8 @@ final class DatabaseServices implements AutoCloseable {
     return engine.retention();
   }
 
-  Reclaimer reclaimer() {
-    return engine.reclaimer();
+  Erasures erasures() {
+    return engine.erasures();
   }
 
   Database database() {

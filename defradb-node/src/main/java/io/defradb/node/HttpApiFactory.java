@@ -4,6 +4,7 @@ import io.defradb.acp.NodeAccess;
 import io.defradb.acp.Principal;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
+import io.defradb.db.erasure.Erasures;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.FeedMarks;
 import io.defradb.db.feed.FeedState;
@@ -15,6 +16,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.event.EventBus;
 import io.defradb.graphql.GraphqlParser;
 import io.defradb.graphql.execution.GraphqlExecutor;
+import io.defradb.graphql.view.MaterializedViews;
 import io.defradb.graphql.view.StoredViewQueries;
 import io.defradb.heap.HeapBudget;
 import io.defradb.heap.HeapLimits;
@@ -31,6 +33,7 @@ import io.defradb.http.endpoint.block.BlockEndpoints;
 import io.defradb.http.endpoint.changes.ChangesEndpoints;
 import io.defradb.http.endpoint.collection.CollectionEndpoints;
 import io.defradb.http.endpoint.documents.DocumentEndpoints;
+import io.defradb.http.endpoint.erasure.ErasureEndpoints;
 import io.defradb.http.endpoint.fleet.FleetEndpoints;
 import io.defradb.http.endpoint.graphql.FilteredDocuments;
 import io.defradb.http.endpoint.graphql.GraphqlEndpoints;
@@ -48,6 +51,7 @@ import io.defradb.http.endpoint.store.StoreEndpoints;
 import io.defradb.http.endpoint.tx.TxEndpoints;
 import io.defradb.http.endpoint.view.ViewEndpoints;
 import io.defradb.lens.Lenses;
+import io.defradb.query.RequestRunner;
 import io.defradb.query.operator.QueryLimits;
 import io.defradb.replication.Replication;
 import io.defradb.v019.Dialect;
@@ -62,6 +66,7 @@ record HttpApiFactory(
     Database database,
     FeedState feedState,
     Supplier<Retention> retention,
+    Erasures erasures,
     EventBus events,
     HeapBudget memory,
     TransactionSessions sessions,
@@ -108,6 +113,16 @@ record HttpApiFactory(
     }
   }
 
+  /** Recomputes all materialized views. */
+  void refreshViews(Transaction transaction) {
+    new MaterializedViews(runner(new StoredViewQueries(new GraphqlParser())))
+        .refreshAll(transaction);
+  }
+
+  private RequestRunner runner(StoredViewQueries views) {
+    return Dialect.newRequestRunner(QueryLimits.of(HeapLimits.ofProcess(), memory), views);
+  }
+
   Feed feed() {
     return new Feed(database, feedState, events, clock);
   }
@@ -116,7 +131,7 @@ record HttpApiFactory(
       NodeControl control, @Nullable Replication replication, boolean hasConsole) {
     var graphqlParser = new GraphqlParser();
     var views = new StoredViewQueries(graphqlParser);
-    var runner = Dialect.newRequestRunner(QueryLimits.of(HeapLimits.ofProcess(), memory), views);
+    var runner = runner(views);
     var editor = new CollectionEditor();
     var endpoints = new ArrayList<Endpoint>();
     endpoints.addAll(
@@ -128,6 +143,7 @@ record HttpApiFactory(
     endpoints.addAll(IndexEndpoints.all(editor));
     endpoints.addAll(new RetentionEndpoints(retention, replication).all());
     endpoints.addAll(StoreEndpoints.all(control.store()));
+    endpoints.addAll(new ErasureEndpoints(erasures).all());
     endpoints.addAll(TxEndpoints.all(sessions));
     endpoints.addAll(ChangesEndpoints.all(feed(), graphqlParser, clock));
     endpoints.addAll(

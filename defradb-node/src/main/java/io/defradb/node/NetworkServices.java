@@ -41,7 +41,7 @@ record NetworkServices(PeerServices peers, FleetServices fleet) implements AutoC
             InstantSource.system(),
             random);
     try {
-      peers.links().serve(database.retention());
+      peers.links().serve(database.retention(), database.erasures());
       fleet.attach(peers.links(), new Rollout(database.database()));
     } catch (RuntimeException | Error failure) {
       peers.close();

@@ -31,8 +31,8 @@ import java.util.stream.IntStream;
 
 /**
  * Simulates devices that evict documents and cut histories around a hub, which is their keeper.
- * Nodes are killed, separated for a long time and restored from older copies, disks fill up, and
- * old commits arrive again. The seed determines everything.
+ * Documents are erased, nodes are killed, separated for a long time and restored from older copies,
+ * disks fill up, and old commits arrive again. The seed determines everything.
  */
 final class ForgettingSimulation {
   private static final String METER = "Meter";
@@ -63,6 +63,7 @@ final class ForgettingSimulation {
   private final List<PushLog> oldCommits = new ArrayList<>();
   private final List<Runnable> repairs = new ArrayList<>();
 
+  private final ErasureLedger erasures = new ErasureLedger(METER);
   private int count;
 
   ForgettingSimulation(long seed) {
@@ -87,6 +88,7 @@ final class ForgettingSimulation {
         default -> {} // it only sends
       }
       setPolicy(device);
+      hub.erasures().trust(device.id().toString());
     }
     if (random.nextInt(3) == 0) {
       devices.get(0).replication().setReplicator(devices.get(1).asTarget(false));
@@ -140,6 +142,7 @@ final class ForgettingSimulation {
     }
     run(random.nextInt(900));
     nodes.stream().filter(SimulatedNode::isRunning).forEach(this::checkCounters);
+    nodes.stream().filter(SimulatedNode::isRunning).forEach(erasures::follow);
   }
 
   /** Lets less time pass than retention leaves an entry in the log. */
@@ -173,6 +176,7 @@ final class ForgettingSimulation {
       case 15, 16 -> copyOrRestore(any(devices));
       case 17 -> devices.stream().filter(node::equals).forEach(this::setPolicy);
       case 18 -> network.delay(Duration.ZERO, Duration.ofMillis(1 + random.nextInt(300)));
+      case 19 -> erase(node, any(documents));
       default -> IntStream.rangeClosed(0, random.nextInt(5)).forEach(i -> change(node, docId));
     }
   }
@@ -210,6 +214,13 @@ final class ForgettingSimulation {
     }
   }
 
+  /** The first document has the longest history, so it is erased rarely. */
+  private void erase(SimulatedNode node, DocId docId) {
+    if (!docId.equals(documents.get(0)) || random.nextInt(4) == 0) {
+      erasures.order(node, docId);
+    }
+  }
+
   /** Few values of the register make concurrent commits share their field blocks. */
   private void change(SimulatedNode node, DocId docId) {
     long amount = 1 + random.nextInt(1_000);
@@ -237,6 +248,7 @@ final class ForgettingSimulation {
           .entrySet()
           .removeIf(
               write -> write.getValue() == device && !ledger.events(hub).contains(write.getKey()));
+      erasures.restart(device, hub);
       device.kill();
       device.disk().restore(copies.remove(device));
       ledger.restart(device);
@@ -304,6 +316,11 @@ final class ForgettingSimulation {
     }
     network.delay(Duration.ofMillis(1), Duration.ofMillis(3));
     await(() -> nodes.stream().allMatch(SimulatedNode::isCaughtUp));
+    List<SimulatedNode> all = new ArrayList<>(nodes);
+    all.add(judge);
+    await(() -> erasures.isSettled(hub, all));
+    Set<DocId> erased = erasures.check(hub, all);
+    acknowledged.keySet().removeIf(commit -> erased.contains(ledger.docId(commit)));
     assertThat(ledger.events(hub)).as("acknowledged commits").containsAll(acknowledged.keySet());
     devices.forEach(device -> device.retention().set(METER, null));
     for (SimulatedNode device : devices) {
@@ -330,6 +347,10 @@ final class ForgettingSimulation {
       }
       run(500);
     }
+  }
+
+  int countOrders() {
+    return hub.erasures().list("", Integer.MAX_VALUE).size();
   }
 
   /** Returns a figure of retention, summed over the devices. */

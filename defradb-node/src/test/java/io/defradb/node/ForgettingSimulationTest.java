@@ -39,7 +39,7 @@ class ForgettingSimulationTest {
   }
 
   @Test
-  void givenAFewSeeds_thenDocumentsWereEvictedAndHistoriesCut() {
+  void givenAFewSeeds_thenDocumentsWereEvictedAndErasedAndHistoriesCut() {
     List<ForgettingSimulation> runs =
         LongStream.range(1, 11).mapToObj(ForgettingSimulationTest::run).toList();
 
@@ -47,5 +47,6 @@ class ForgettingSimulationTest {
         .isGreaterThan(10);
     assertThat(runs.stream().mapToLong(run -> run.total(Figure.CUT_COMMITS)).sum())
         .isGreaterThan(100);
+    assertThat(runs.stream().mapToInt(ForgettingSimulation::countOrders).sum()).isGreaterThan(5);
   }
 }

@@ -4,12 +4,12 @@ import io.defradb.crdt.Delta;
 import io.defradb.crypto.KeyType;
 import io.defradb.crypto.PrivateKey;
 import io.defradb.dag.BlockCodec;
+import io.defradb.db.erasure.Erasures;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.merge.DeferredChanges;
 import io.defradb.db.merge.MergeQueue;
 import io.defradb.db.merge.PendingCommit;
 import io.defradb.db.merge.Replica;
-import io.defradb.db.reclaim.Reclaimer;
 import io.defradb.db.retention.Retention;
 import io.defradb.db.write.WriteRandom;
 import io.defradb.document.DocId;
@@ -211,7 +211,7 @@ final class SimulatedNode {
     }
     if (isForgetting) {
       background = new SimulatedRetention(process, replica, clock, random);
-      services.links().serve(retention());
+      services.links().serve(retention(), erasures());
     }
     if (fleet != null) {
       fleet.attach(services.links(), new Rollout(replica.database()));
@@ -247,8 +247,8 @@ final class SimulatedNode {
     return Objects.requireNonNull(background).retention;
   }
 
-  Reclaimer reclaimer() {
-    return Objects.requireNonNull(background).reclaimer;
+  Erasures erasures() {
+    return Objects.requireNonNull(background).erasures;
   }
 
   Feed feed() {

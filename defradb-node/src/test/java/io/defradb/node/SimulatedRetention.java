@@ -2,6 +2,7 @@ package io.defradb.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.defradb.db.erasure.Erasures;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.FeedState;
 import io.defradb.db.merge.Replica;
@@ -22,7 +23,8 @@ import java.util.Random;
 final class SimulatedRetention implements Retention.Worker {
   final Feed feed;
   final Retention retention;
-  final Reclaimer reclaimer;
+  final Erasures erasures;
+  private final Reclaimer reclaimer;
   private final SimulatedProcess process;
   private long rounds;
 
@@ -40,6 +42,7 @@ final class SimulatedRetention implements Retention.Worker {
     retention =
         new Retention(database, replica.store(), feed, clock, JsonFilters::parse, orders, this);
     reclaimer = new Reclaimer(database, replica.store(), feed, orders, this::check);
+    erasures = new Erasures(database, feed, reclaimer, JsonFilters::parse, clock);
     scheduleRound();
   }
 
@@ -58,6 +61,7 @@ final class SimulatedRetention implements Retention.Worker {
   private void reclaim() {
     try {
       reclaimer.run();
+      erasures.advance();
     } catch (DefraException failure) {
       assertThat(failure.code()).isEqualTo(ErrorCode.STORAGE_FULL);
     }

@@ -118,6 +118,37 @@ class SyncedObjectsTest {
   }
 
   @Test
+  void givenLiveQueries_whenTheHubErasesAnObject_thenTheDeviceConfirmsAndBothResultsLoseIt()
+      throws Exception {
+    var here = new AtomicReference<List<Task>>();
+    var there = new AtomicReference<List<Task>>();
+    Task erased = local.save(new Task("a", "open", "Ann"));
+    Task kept = local.save(new Task("b", "open", "Bob"));
+    try (Sync sync = device.sync().with(hub.address()).pushAndPull(local).start();
+        Watch first = local.orderBy(Task::id).watch(here::set);
+        Watch second = remote.orderBy(Task::id).watch(there::set)) {
+      await().atMost(PATIENCE).until(there::get, List.of(erased, kept)::equals);
+      String docIds =
+          hub.send(
+                  "POST",
+                  "/erasure/preview",
+                  "{\"collection\":\"Task\",\"filter\":{\"id\":{\"_eq\":\"a\"}}}")
+              .get("docIDs")
+              .toString();
+
+      hub.send("POST", "/erasure/orders", "{\"collection\":\"Task\",\"docIDs\":" + docIds + "}");
+
+      await().atMost(PATIENCE).until(here::get, List.of(kept)::equals);
+      await().atMost(PATIENCE).until(there::get, List.of(kept)::equals);
+      await()
+          .atMost(PATIENCE)
+          .until(
+              () -> hub.send("GET", "/erasure/orders", "").at("/0/states/confirmed").asInt() == 2);
+      sync.awaitSynced(PATIENCE);
+    }
+  }
+
+  @Test
   void givenLiveQueries_whenTheHubRestartsAndTheOtherSideWrites_thenBothGetTheSyncedObjects()
       throws Exception {
     var here = new AtomicReference<List<Task>>();

@@ -40,6 +40,7 @@ public final class ClientGroup {
             call -> NodeCall.of(call).get("/debug/dump", Map.of())),
         new Group(
             "encryption", "Rotate the key that encrypts the store", EncryptionCommands::entries),
+        ErasureCommands.group(),
         new Group("index", "Secondary indexes of a collection", IndexCommands::entries),
         new Group("lens", "Migrations between collection versions", LensCommands::entries),
         BlockCommands.nodeIdentity(),

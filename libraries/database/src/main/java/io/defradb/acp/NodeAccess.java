@@ -87,7 +87,8 @@ public final class NodeAccess {
     NODE_DUMP,
     FEED_CONSUME,
     FEED_INGEST,
-    METRICS_READ;
+    METRICS_READ,
+    DOCUMENT_ERASE;
 
     /** Returns the name used in the policy and in error messages. */
     public String word() {

@@ -50,6 +50,8 @@ public interface LocalState {
     HISTORY_CUT(Markers.CUT_SPACE),
     /** The erased documents. */
     ERASED(Markers.ERASED_SPACE),
+    /** Orders to erase documents, their receipts, and the peers that they concern. */
+    ERASURE(24),
     /** The keys of the values of secret fields, and the list of the missing keys. */
     FIELD_KEY(25);
 

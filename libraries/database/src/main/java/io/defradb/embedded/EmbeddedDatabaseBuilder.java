@@ -13,6 +13,7 @@ import io.defradb.event.EventBus;
 import io.defradb.graphql.GraphqlParser;
 import io.defradb.graphql.execution.GraphqlExecutor;
 import io.defradb.graphql.execution.JsonFilters;
+import io.defradb.graphql.view.MaterializedViews;
 import io.defradb.graphql.view.StoredViewQueries;
 import io.defradb.heap.HeapLimits;
 import io.defradb.identity.Identity;
@@ -158,15 +159,16 @@ public final class EmbeddedDatabaseBuilder {
         engine,
         new Feed(engine.database(), engine.feedState(), events, clock),
         exports,
-        services(author),
+        services(engine, author),
         new SyncStarter(engine, events, author, directory));
   }
 
-  private static RequestServices services(DatabaseIdentity author) {
+  private static RequestServices services(DatabaseEngine engine, DatabaseIdentity author) {
     HeapLimits heap = HeapLimits.ofProcess();
     var limits = new QueryLimits(heap.queryBytesMax(), heap.answerBytesMax());
     var parser = new GraphqlParser();
     var runner = Dialect.newRequestRunner(limits, new StoredViewQueries(parser));
+    engine.refreshViewsWith(new MaterializedViews(runner)::refreshAll);
     return new RequestServices(new GraphqlExecutor(parser, runner), new CollectionEditor(), author);
   }
 }

@@ -55,7 +55,7 @@ final class SyncStarter implements OpenResources.Resource {
             identity.current(),
             directory,
             engine.retention(),
-            engine.reclaimer());
+            engine.erasures());
     Sync sync = provider.start(synced, settings, () -> running = null);
     running = sync;
     return sync;

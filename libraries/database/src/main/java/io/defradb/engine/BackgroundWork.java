@@ -1,5 +1,6 @@
 package io.defradb.engine;
 
+import io.defradb.db.erasure.Erasures;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.order.OrderLimits;
 import io.defradb.db.order.OrderMaintainer;
@@ -23,6 +24,7 @@ final class BackgroundWork implements Retention.Worker, AutoCloseable {
   final Retention retention;
   final Reclaimer reclaimer;
   final @Nullable KeyRotation rotation;
+  final Erasures erasures;
   private final KeyValueStore store;
   private final OrderMaintainer orders;
   private final BackgroundWorker sorting = new BackgroundWorker("index-order", "Sorting indexes");
@@ -41,6 +43,7 @@ final class BackgroundWork implements Retention.Worker, AutoCloseable {
         store instanceof SealedStore sealed ? new KeyRotation(sealed, StoreLocation.COLUMNS) : null;
     this.orders = new OrderMaintainer(database, store, OrderLimits.DEFAULT, sorting::requireOpen);
     this.reclaimer = new Reclaimer(database, store, feed, orders, reclaiming::requireOpen);
+    this.erasures = new Erasures(database, feed, reclaimer, filters, clock);
     this.retention = new Retention(database, store, feed, clock, filters, orders, this);
   }
 
@@ -56,7 +59,11 @@ final class BackgroundWork implements Retention.Worker, AutoCloseable {
 
   /** Runs the work that compacts the store, which only one thread may do. */
   private void rewrite() {
-    reclaimer.run();
+    try {
+      reclaimer.run();
+    } finally {
+      erasures.advance();
+    }
     if (rotation != null) {
       rotation.run();
     }

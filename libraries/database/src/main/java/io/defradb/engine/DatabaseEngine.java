@@ -1,5 +1,7 @@
 package io.defradb.engine;
 
+import io.defradb.db.Transaction;
+import io.defradb.db.erasure.Erasures;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.FeedState;
 import io.defradb.db.reclaim.Reclaimer;
@@ -23,6 +25,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Opens, owns and closes the core of a node or embedded database: the key-value store, the document
@@ -128,6 +131,15 @@ public final class DatabaseEngine implements AutoCloseable {
 
   public Reclaimer reclaimer() {
     return background.reclaimer;
+  }
+
+  public Erasures erasures() {
+    return background.erasures;
+  }
+
+  /** Sets how materialized views are recomputed, which an erasure needs. */
+  public void refreshViewsWith(Consumer<Transaction> refresh) {
+    background.reclaimer.refreshViewsWith(refresh);
   }
 
   /** Returns the rotation of the store's key; empty if the store is not encrypted. */

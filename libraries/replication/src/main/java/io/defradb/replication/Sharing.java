@@ -2,6 +2,7 @@ package io.defradb.replication;
 
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.schema.CollectionVersion;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -36,6 +37,9 @@ public interface Sharing {
     /** Has the default priority and no limit. */
     public static final Pacing NONE = new Pacing(0, 0);
   }
+
+  /** A member of this node's fleet. */
+  record FleetNode(PeerId peer, String name, boolean isRevoked) {}
 
   /** Returns the filter of the documents that are sent to a peer, as JSON; empty if none are. */
   Optional<String> sentFilter(PeerId peer, CollectionVersion collection);
@@ -95,6 +99,16 @@ public interface Sharing {
    */
   default boolean isAuthority(PeerId peer) {
     return false;
+  }
+
+  /** Returns whether a node is a hub of this node's fleet, in any group. */
+  default boolean isHub(PeerId node) {
+    return false;
+  }
+
+  /** Returns all members of the fleet on a hub, and the hubs on a device. */
+  default List<FleetNode> members() {
+    return List.of();
   }
 
   /** Returns the DID that a member has proven when it joined; empty for other peers. */

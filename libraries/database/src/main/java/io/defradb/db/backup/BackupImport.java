@@ -52,10 +52,8 @@ public final class BackupImport {
       var documents = new DocumentImport(transaction, principal, imported, null);
       try (BackupReader reader = reader(transaction, file, wording)) {
         for (BackupDocument next = reader.next(); next != null; next = reader.next()) {
-          documents.create(next);
+          documents.create(next, warnings);
           imported.keep();
-          warnings.noteCreated(
-              BackupExport.collection(transaction.catalog(), next.collection()), principal);
         }
       }
       if (imported.hasMoved()) {

@@ -57,6 +57,7 @@ public final class BackupWarnings {
     UNSHOWN(
         "the values of %s are stored but not shown, because this node lacks these fields or defines"
             + " them differently"),
+    ERASED("documents of %s are left out, because they were erased"),
     NOT_UNIQUE("restored documents violate a unique index of %s");
 
     private final String format;

@@ -160,10 +160,7 @@ public final class BatchedImport implements AutoCloseable {
     int found = 0;
     try {
       for (BackupDocument document : batch) {
-        if (creating.create(document)) {
-          warnings.noteCreated(
-              BackupExport.collection(transaction.catalog(), document.collection()), principal);
-        } else {
+        if (!creating.create(document, warnings)) {
           found++;
         }
       }

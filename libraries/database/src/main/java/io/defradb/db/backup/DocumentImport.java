@@ -71,12 +71,35 @@ final class DocumentImport {
   }
 
   /**
-   * Creates a document. Returns false if it existed before.
+   * Creates a document. Returns false if it existed before, or was erased.
    *
    * @throws DefraException COLLECTION_NOT_FOUND, and the errors of a create
    */
-  boolean create(BackupDocument document) throws IOException {
+  boolean create(BackupDocument document, BackupWarnings warnings) throws IOException {
     BackupFields fields = fields(document);
+    if (!isErased(fields, document.formerId()) && !isErased(fields, document.newId())) {
+      try {
+        boolean isNew = create(document, fields);
+        if (isNew) {
+          warnings.noteCreated(fields.collection(), principal);
+        }
+        return isNew;
+      } catch (DefraException refused) {
+        if (refused.code() != ErrorCode.DOCUMENT_ERASED) {
+          throw refused;
+        }
+      }
+    }
+    warnings.add(BackupWarnings.Kind.ERASED, document.collection());
+    return false;
+  }
+
+  private boolean isErased(BackupFields fields, @Nullable DocId docId) {
+    return docId != null
+        && transaction.markers().erasedAt(fields.collection().collectionId(), docId).isPresent();
+  }
+
+  private boolean create(BackupDocument document, BackupFields fields) throws IOException {
     Map<String, Value> values = values(document, fields);
     if (fields.collection().identity().hasKey()) {
       return createByKey(document, fields, values);

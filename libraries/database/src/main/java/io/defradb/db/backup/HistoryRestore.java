@@ -1,11 +1,13 @@
 package io.defradb.db.backup;
 
 import io.defradb.acp.Principal;
+import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
 import io.defradb.dag.EncryptionBlock;
 import io.defradb.dag.SealedBlocks;
 import io.defradb.db.BlockMerger;
+import io.defradb.db.CommitAccess;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
 import io.defradb.db.UnshownField;
@@ -173,12 +175,31 @@ public final class HistoryRestore {
         transaction -> {
           BlockMerger merger = transaction.merger();
           keys.forEach(merger::keepKey);
-          fetched.forEach(merger::keep);
+          fetched.forEach(
+              (cid, block) -> {
+                if (!isErased(transaction, block)) {
+                  merger.keep(cid, block);
+                }
+              });
           return true;
         });
     fetched.clear();
     keys.clear();
     bytes = 0;
+  }
+
+  private static boolean isErased(Transaction transaction, Bytes block) {
+    if (!BlockCodec.isCommit(block.unsafeArray())) {
+      return false;
+    }
+    Delta delta = BlockCodec.decode(block.unsafeArray()).delta();
+    DocId docId = CommitAccess.docId(delta);
+    return docId != null
+        && transaction
+            .catalog()
+            .byVersionId(delta.schemaVersionId())
+            .flatMap(version -> transaction.markers().erasedAt(version.collectionId(), docId))
+            .isPresent();
   }
 
   private void apply() {
@@ -222,6 +243,10 @@ public final class HistoryRestore {
       CollectionVersion collection,
       HistoryMark.Unit unit) {
     DocId docId = docId(unit.docId());
+    if (docId != null && transaction.markers().erasedAt(unit.collectionId(), docId).isPresent()) {
+      warnings.add(Kind.ERASED, collection.name());
+      return true;
+    }
     var rights = new RestoreRights(transaction, principal, collection, docId);
     if (docId != null && fieldKeys.containsKey(docId)) {
       merger.keepFieldKeys(collection, fieldKeys.get(docId));

@@ -49,7 +49,7 @@ public final class DocumentMarkers {
     if (isErased()) {
       throw new DefraException(
           ErrorCode.DOCUMENT_ERASED,
-          "a document with this key or these values was erased, and cannot return",
+          "a document with this key or these values was erased, and cannot return. To use a key again, set the field generation to a higher number",
           "DocID",
           docId);
     }

@@ -1,5 +1,7 @@
 package io.defradb.db.reclaim;
 
+import io.defradb.db.ConflictRetry;
+import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.order.OrderMaintainer;
@@ -12,6 +14,8 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.storage.KeyValueStore;
 import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Erases documents, sweeps the log and compacts the store. Its work continues after a restart.
@@ -40,6 +44,7 @@ public final class Reclaimer {
   private final DroppedCollections dropped;
   private final Runnable check;
   private volatile String obstacle = "";
+  private volatile @Nullable Consumer<Transaction> viewRefresh;
   private long lastGarbage;
   private int quietCalls;
   private long pausedCalls;
@@ -98,6 +103,11 @@ public final class Reclaimer {
     }
   }
 
+  /** Sets how all materialized views are recomputed, because their rows copy erased values. */
+  public void refreshViewsWith(Consumer<Transaction> refresh) {
+    viewRefresh = refresh;
+  }
+
   /** Returns why the last call of {@link #run} has failed; empty if it has not. */
   public String obstacle() {
     return obstacle;
@@ -141,10 +151,31 @@ public final class Reclaimer {
     sweep.finishEvictions();
     if (documents.stream().anyMatch(SweptDocument::isErased)) {
       sweep.removeOtherCopies();
+      refreshViews();
       orders.rebuild();
       compact(store::scrub);
       sweep.finishErasures();
     }
+  }
+
+  private void refreshViews() {
+    try (Transaction transaction = database.begin(true)) {
+      if (transaction.local().list(Space.VIEW_ROW, new byte[0], 1).isEmpty()) {
+        return;
+      }
+    }
+    Consumer<Transaction> refresh = viewRefresh;
+    if (refresh == null) {
+      throw new DefraException(ErrorCode.BUSY, "materialized views cannot be refreshed yet");
+    }
+    ConflictRetry.OWN.execute(
+        () -> {
+          try (Transaction transaction = database.begin(false)) {
+            transaction.onRead(check);
+            refresh.accept(transaction);
+            transaction.commit();
+          }
+        });
   }
 
   private boolean isWorthCompacting() {

@@ -1,7 +1,7 @@
 package io.defradb.embedded.spi;
 
 import io.defradb.db.Database;
-import io.defradb.db.reclaim.Reclaimer;
+import io.defradb.db.erasure.Erasures;
 import io.defradb.db.retention.Retention;
 import io.defradb.event.EventBus;
 import io.defradb.identity.Identity;
@@ -20,4 +20,4 @@ public record SyncedDatabase(
     @Nullable Identity identity,
     @Nullable Path directory,
     Retention retention,
-    Reclaimer reclaimer) {}
+    Erasures erasures) {}

@@ -51,7 +51,7 @@ public final class EmbeddedFleetProvider implements FleetProvider {
             peerKey,
             new PeerPolicy(database.identity(), true, settings.hasKeyExchange()),
             fleet.sharing());
-    services.links().serve(database.retention());
+    services.links().serve(database.retention(), database.erasures());
     try {
       fleet.attach(services.links(), new Rollout(database.database()));
       var changes = new Signal();

@@ -58,7 +58,7 @@ public final class Registry {
     return Optional.ofNullable(signers.get(did));
   }
 
-  Collection<RegisteredDevice> all() {
+  public Collection<RegisteredDevice> all() {
     return devices.values();
   }
 

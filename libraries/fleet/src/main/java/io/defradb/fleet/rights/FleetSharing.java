@@ -8,6 +8,7 @@ import io.defradb.fleet.state.FleetState;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.Sharing;
 import io.defradb.schema.CollectionVersion;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -185,6 +186,25 @@ public final class FleetSharing implements Sharing {
   @Override
   public boolean isAuthority(PeerId peer) {
     return pair(peer).filter(pair -> pair.isHub(pair.peer)).isPresent();
+  }
+
+  @Override
+  public boolean isHub(PeerId node) {
+    return records.state().filter(state -> state.isHub(node)).isPresent();
+  }
+
+  @Override
+  public List<Sharing.FleetNode> members() {
+    return records.state().stream()
+        .flatMap(
+            state ->
+                directory
+                    .all(state)
+                    .map(
+                        it ->
+                            new Sharing.FleetNode(
+                                it.peer(), it.name(), state.isRevoked(it.peer()))))
+        .toList();
   }
 
   @Override

@@ -7,8 +7,10 @@ import io.defradb.fleet.signed.Charter;
 import io.defradb.fleet.signed.Member;
 import io.defradb.fleet.state.FleetState;
 import io.defradb.libp2p.peer.PeerId;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Finds the members that this node knows. A hub knows all. A device knows the hubs, the listed
@@ -51,6 +53,21 @@ public final class MemberDirectory {
                 state.isHub()
                     ? registry.find(peer).map(RegisteredDevice::member)
                     : neighbour(peer));
+  }
+
+  /** Returns the hubs, and on a hub also the listed peers and all devices, even revoked devices. */
+  Stream<Member> all(FleetState state) {
+    Stream<Member> hubs = state.charter().hubs().stream().map(Charter.CharterHub::toMember);
+    if (!state.isHub()) {
+      return hubs;
+    }
+    Stream<Member> listed =
+        state.description().stream()
+            .flatMap(description -> description.peers().stream())
+            .map(peer -> new Member(peer.name(), peer.id(), "", peer.role(), peer.labels()));
+    Stream<Member> devices = registry.all().stream().map(RegisteredDevice::member);
+    return Stream.concat(
+        hubs, Stream.concat(listed, devices).sorted(Comparator.comparing(Member::name)));
   }
 
   private Optional<Member> neighbour(PeerId peer) {

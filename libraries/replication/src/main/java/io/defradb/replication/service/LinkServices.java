@@ -2,6 +2,7 @@ package io.defradb.replication.service;
 
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
+import io.defradb.db.erasure.Erasures;
 import io.defradb.db.merge.DeliveryCheck;
 import io.defradb.db.retention.Retention;
 import io.defradb.db.retention.RetentionPeers;
@@ -11,6 +12,7 @@ import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.Problem;
 import io.defradb.replication.clone.ClonedPeers;
+import io.defradb.replication.erasure.ErasureExchange;
 import io.defradb.replication.headexchange.DocumentFetcher;
 import io.defradb.replication.headexchange.HeadReports;
 import io.defradb.replication.keeper.DocumentReturns;
@@ -143,15 +145,29 @@ public final class LinkServices {
   }
 
   /**
-   * Lets a database's retention use this network, and makes this node a keeper for peers that ask.
-   * Call it before listening.
+   * Lets a database's retention and erasure use this network, and makes this node a keeper for
+   * peers that ask. Call it before listening.
    */
-  public void serve(Retention retention) {
+  public void serve(Retention retention, Erasures erasures) {
     new KeeperServer(
             retention.keeper(), context.sharing(), receiving.returns.fetcher(), clock(), workers())
         .serve(host());
     retention.connect(new NetworkRetention(host(), database(), pushing.replicators, workers()));
-    pushing.afterClose = () -> retention.connect(RetentionPeers.NONE);
+    var exchange =
+        new ErasureExchange(
+            host(),
+            context.key(),
+            database(),
+            erasures,
+            context.sharing(),
+            pushing.replicators,
+            workers());
+    exchange.start();
+    pushing.afterClose =
+        () -> {
+          retention.connect(RetentionPeers.NONE);
+          exchange.close();
+        };
     served = retention;
   }
 

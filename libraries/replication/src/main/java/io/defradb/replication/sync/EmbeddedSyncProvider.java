@@ -35,7 +35,7 @@ public final class EmbeddedSyncProvider implements SyncProvider {
             store.peerKey(settings),
             new PeerPolicy(database.identity(), true, settings.hasKeyExchange()),
             new NamedCollections(settings));
-    services.links().serve(database.retention());
+    services.links().serve(database.retention(), database.erasures());
     try {
       var context = new SyncContext(database.database(), settings, services, store, new Signal());
       checkFilters(context);

@@ -23,6 +23,7 @@ class ReferencePagesTest {
       List.of(
           "access-control.md",
           "concepts.md",
+          "erasure.md",
           "guide.md",
           "production.md",
           "security.md",

@@ -1,0 +1,124 @@
+package io.defradb.cli.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.defradb.cli.command.Arguments;
+import io.defradb.cli.command.Call;
+import io.defradb.cli.command.Command;
+import io.defradb.cli.command.CommandException;
+import io.defradb.cli.command.Entry;
+import io.defradb.cli.command.Group;
+import io.defradb.cli.command.Terminal;
+import io.defradb.client.oneshot.OneShotClient;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+
+/** The CLI commands below {@code defradb client erase}. */
+final class ErasureCommands {
+  private static final String ORDERS = "/erasure/orders";
+
+  private ErasureCommands() {}
+
+  static Group group() {
+    return new Group(
+        "erase",
+        "Remove documents and their history from all nodes, permanently",
+        List.of(),
+        ErasureCommands::entries,
+        EraseCommand.NAME);
+  }
+
+  private static List<Entry> entries() {
+    Arguments peer = Arguments.exactly(1, "<peerID>");
+    return List.of(
+        EraseCommand.command(Terminal::isAttached),
+        Command.named("export", "Print all orders, one per line", ErasureCommands::export)
+            .taking(Arguments.none()),
+        Command.named(
+                "forget",
+                "Stop trusting a peer, and waiting for its receipts",
+                call -> changePeer(call, "DELETE"))
+            .taking(peer),
+        Command.named(
+                "import", "Carry out exported orders, as after a restore", ErasureCommands::repeat)
+            .taking(Arguments.exactly(1, "<file>")),
+        Command.named("peers", "List the trusted and the known peers", ErasureCommands::peers)
+            .taking(Arguments.none()),
+        Command.named(
+                "status",
+                "Show which nodes have confirmed an order, or list all orders",
+                ErasureCommands::status)
+            .taking(Arguments.between(0, 1, "[<order>]")),
+        Command.named("trust", "Accept all orders of a peer", call -> changePeer(call, "PUT"))
+            .taking(peer));
+  }
+
+  private static void status(Call call) throws IOException {
+    NodeCall node = NodeCall.of(call);
+    node.print(
+        call.arguments().isEmpty()
+            ? JsonBody.utf8(orders(node).toString())
+            : node.get(ORDERS + "/" + OneShotClient.escape(call.arguments().get(0)), Map.of()));
+  }
+
+  /** Returns the summaries of all orders, the oldest first. */
+  private static List<JsonNode> orders(NodeCall node) throws IOException {
+    List<JsonNode> orders = new ArrayList<>();
+    JsonNode page;
+    do {
+      String after = orders.isEmpty() ? "" : id(orders.get(orders.size() - 1));
+      page = NodeCall.parse(node.get(ORDERS, Map.of("after", after)));
+      page.forEach(orders::add);
+    } while (!page.isEmpty());
+    orders.sort(Comparator.comparing(order -> Instant.parse(order.path("time").asText())));
+    return orders;
+  }
+
+  private static String id(JsonNode status) {
+    return status.path("order").asText();
+  }
+
+  private static void export(Call call) throws IOException {
+    NodeCall node = NodeCall.of(call);
+    for (JsonNode order : orders(node)) {
+      byte[] exported = node.get(ORDERS + "/" + id(order) + "/export", Map.of());
+      call.console().out().println(new String(exported, UTF_8).strip());
+    }
+  }
+
+  private static void repeat(Call call) throws IOException {
+    String file = call.arguments().get(0);
+    String text = file.equals("-") ? call.console().readInput() : call.console().readFile(file);
+    NodeCall node = NodeCall.of(call);
+    int imported = 0;
+    for (String line : text.lines().filter(each -> !each.isBlank()).toList()) {
+      try {
+        node.send("POST", "/erasure/import", Map.of(), JsonBody.utf8(line));
+      } catch (CommandException failure) {
+        throw new CommandException(
+            "order " + (imported + 1) + " of the file: " + failure.getMessage(), failure);
+      }
+      imported++;
+    }
+    node.print(JsonBody.object().json("orders", Integer.toString(imported)).bytes());
+  }
+
+  private static void peers(Call call) throws IOException {
+    NodeCall node = NodeCall.of(call);
+    node.print(node.get("/erasure/peers", Map.of()));
+  }
+
+  private static void changePeer(Call call, String method) {
+    NodeCall.of(call)
+        .send(
+            method,
+            "/erasure/peers/" + OneShotClient.escape(call.arguments().get(0)),
+            Map.of(),
+            null);
+  }
+}

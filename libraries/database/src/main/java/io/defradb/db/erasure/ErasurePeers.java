@@ -1,0 +1,59 @@
+package io.defradb.db.erasure;
+
+import io.defradb.db.LocalState.Space;
+import io.defradb.db.Transaction;
+import java.util.List;
+
+/**
+ * What erasure needs to know of other nodes. The defaults are those of a database whose replication
+ * is not running. Thread-safe.
+ */
+public interface ErasurePeers {
+  /** Reaches no peer. */
+  ErasurePeers NONE = new ErasurePeers() {};
+
+  /**
+   * A node that may have copies of documents.
+   *
+   * @param name its name in the fleet; empty outside a fleet
+   * @param obstacle why it cannot confirm an order; empty if it can
+   */
+  record Node(String peerId, String name, String obstacle) {
+    /** The obstacle of a node without the protocol. */
+    public static final String NOT_CAPABLE =
+        "it is a Go node, or older than version 0.2: it keeps its copy";
+
+    /** Returns a node outside a fleet. */
+    public static Node of(String peerId, boolean isCapable) {
+      return new Node(peerId, "", isCapable ? "" : NOT_CAPABLE);
+    }
+  }
+
+  /** Returns this node's peer ID; empty if it is not known. */
+  default String self() {
+    return "";
+  }
+
+  /** Returns why other nodes would ignore the orders of this node; empty if they may not. */
+  default String issuingObstacle(Transaction transaction) {
+    return transaction.local().list(Space.FLEET, new byte[0], 1).isEmpty()
+        ? ""
+        : "a member of a fleet issues orders only while its network is running";
+  }
+
+  /** Returns the other nodes from which this node expects receipts. */
+  default List<Node> nodes(Transaction transaction) {
+    return new PeerRecords(transaction.local())
+        .known().entrySet().stream().map(peer -> Node.of(peer.getKey(), peer.getValue())).toList();
+  }
+
+  default boolean isConnected(String peerId) {
+    return false;
+  }
+
+  /** Reports that an order or a receipt was stored. Does not block. */
+  default void journalChanged() {}
+
+  /** Reports that orders may be accepted that were not before. Does not block. */
+  default void trustChanged() {}
+}

@@ -1,0 +1,15 @@
+package io.defradb.db.erasure;
+
+import io.defradb.document.DocId;
+import java.util.List;
+
+/**
+ * What an erasure would remove.
+ *
+ * @param docIds all selected documents
+ * @param deleted the number of selected documents that are deleted, and still have their history
+ * @param unknown the selected documents of which this node has no trace
+ * @param warnings the copies that the erasure would miss
+ */
+public record ErasurePreview(
+    List<DocId> docIds, int deleted, List<DocId> unknown, List<String> warnings) {}

@@ -1,0 +1,49 @@
+package io.defradb.db.erasure;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The progress of an order, as far as this node knows.
+ *
+ * @param signer the peer ID of the node that has issued the order
+ * @param nodes this node first
+ * @param consumers the consumers of this node's change feed, and whether each has read the erasure
+ */
+public record ErasureStatus(
+    ErasureOrder order, String signer, List<Node> nodes, SortedMap<String, Boolean> consumers) {
+  /** The state of an order at one node. */
+  public enum State {
+    /** No file of the node has the documents, and it never accepts them again. */
+    CONFIRMED,
+    /** The node has no copy, but does not accept the order for all documents. */
+    NO_COPY,
+    /** The node is connected, and has not finished. */
+    PENDING,
+    /** The node is not connected to this node, and has sent no receipt. */
+    OFFLINE,
+    /** The node keeps documents, because it does not accept the order. */
+    REJECTED,
+    /** The node cannot confirm. */
+    UNSUPPORTED
+  }
+
+  /**
+   * One node.
+   *
+   * @param name its name in the fleet; empty outside a fleet
+   * @param time of its receipt, by its own clock
+   * @param detail a cause or a remedy; may be empty
+   */
+  public record Node(
+      String peerId, String name, State state, @Nullable Instant time, String detail) {}
+
+  /** Returns whether no known node has a copy, and all consumers have read the erasure. */
+  public boolean isComplete() {
+    return !consumers.containsValue(false)
+        && nodes.stream()
+            .allMatch(node -> node.state == State.CONFIRMED || node.state == State.NO_COPY);
+  }
+}

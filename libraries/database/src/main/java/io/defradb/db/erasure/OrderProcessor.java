@@ -1,0 +1,202 @@
+package io.defradb.db.erasure;
+
+import io.defradb.db.Transaction;
+import io.defradb.db.reclaim.Reclaimer;
+import io.defradb.db.txn.StoreDatabase;
+import io.defradb.document.DocId;
+import io.defradb.schema.CollectionVersion;
+import java.time.InstantSource;
+import java.util.BitSet;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Carries out the orders that this node accepts, and stores receipts. An order is stored before any
+ * document is removed, so a kill cannot leave it half done. Thread-safe.
+ */
+public final class OrderProcessor {
+  private static final int ORDERS_AT_ONCE = 1_000;
+  private static final int RECEIPT_PEERS_MAX = 1_024;
+
+  private final StoreDatabase database;
+  private final Reclaimer reclaimer;
+  private final InstantSource clock;
+  private final Supplier<ErasurePeers> peers;
+
+  OrderProcessor(
+      StoreDatabase database,
+      Reclaimer reclaimer,
+      InstantSource clock,
+      Supplier<ErasurePeers> peers) {
+    this.database = database;
+    this.reclaimer = reclaimer;
+    this.clock = clock;
+    this.peers = peers;
+  }
+
+  /** Runs a transaction that also works on a nearly full disk. */
+  public <T> T write(Function<Transaction, T> work) {
+    return database.remove(removal -> work.apply(removal.transaction()));
+  }
+
+  /**
+   * Accepts an order for further documents. On return they have left the queries.
+   *
+   * @param accepted its signature is verified
+   */
+  public void accept(AcceptedOrder accepted) {
+    String id = accepted.order().id();
+    if (write(transaction -> store(transaction, id, accepted))) {
+      peers.get().journalChanged();
+    }
+    apply(id);
+  }
+
+  /** Stores an order, and returns whether it is accepted for more documents than before. */
+  static boolean store(Transaction transaction, String id, AcceptedOrder accepted) {
+    var records = new ErasureRecords(transaction.local());
+    AcceptedOrder known =
+        records.order(id).orElse(new AcceptedOrder(accepted.signed(), new BitSet()));
+    var all = (BitSet) known.accepted().clone();
+    all.or(accepted.accepted());
+    if (all.equals(known.accepted())) {
+      return false;
+    }
+    records.putOrder(id, new AcceptedOrder(known.signed(), all));
+    return true;
+  }
+
+  /** Removes the documents of a stored order from the queries, unless that is done. */
+  void apply(String id) {
+    AcceptedOrder stored;
+    try (Transaction transaction = database.begin(true)) {
+      var records = new ErasureRecords(transaction.local());
+      stored = records.appliedSeq(id).isPresent() ? null : records.order(id).orElse(null);
+    }
+    if (stored != null) {
+      ErasureOrder order = stored.order();
+      reclaimer.erase(order.collectionId(), order.select(stored.accepted()));
+      writeIfUnchanged(
+          id,
+          stored,
+          transaction -> {
+            new ErasureRecords(transaction.local()).setApplied(id, transaction.log().newestSeq());
+            return true;
+          });
+    }
+  }
+
+  /** Resumes interrupted orders, and confirms the orders whose documents have left the files. */
+  void advance() {
+    List<String> waiting;
+    try (Transaction transaction = database.begin(true)) {
+      waiting = new ErasureRecords(transaction.local()).waiting(ORDERS_AT_ONCE);
+    }
+    for (String id : waiting) {
+      apply(id);
+      confirm(id);
+    }
+  }
+
+  private void confirm(String id) {
+    AcceptedOrder stored;
+    Receipt receipt;
+    try (Transaction transaction = database.begin(true)) {
+      stored = new ErasureRecords(transaction.local()).order(id).orElseThrow();
+      ErasureOrder order = stored.order();
+      if (!reclaimer.isScrubbed(order.collectionId(), order.select(stored.accepted()))) {
+        return;
+      }
+      receipt = receipt(transaction, order, stored.accepted());
+    }
+    writeIfUnchanged(
+        id,
+        stored,
+        transaction -> {
+          new ErasureRecords(transaction.local()).complete(receipt);
+          return true;
+        });
+    peers.get().journalChanged();
+  }
+
+  /** Writes unless the order was meanwhile accepted for more documents. */
+  private void writeIfUnchanged(
+      String id, AcceptedOrder expected, Function<Transaction, Boolean> work) {
+    write(
+        transaction ->
+            new ErasureRecords(transaction.local()).order(id).orElseThrow().equals(expected)
+                && work.apply(transaction));
+  }
+
+  /** Returns the receipt that this node sends once the accepted documents have left its files. */
+  public Receipt receipt(Transaction transaction, ErasureOrder order, BitSet accepted) {
+    BitSet others = order.all();
+    others.andNot(accepted);
+    SortedMap<String, Boolean> known = new TreeMap<>();
+    for (ErasurePeers.Node node : peers.get().nodes(transaction)) {
+      if (node.name().isEmpty() && known.size() < RECEIPT_PEERS_MAX) {
+        known.put(node.peerId(), node.obstacle().isEmpty());
+      }
+    }
+    return new Receipt(
+        order.id(),
+        clock.instant(),
+        others.cardinality(),
+        countStored(transaction, order.collectionId(), order.select(others)),
+        known);
+  }
+
+  private static int countStored(Transaction transaction, String collectionId, List<DocId> docIds) {
+    CollectionVersion collection =
+        transaction
+            .catalog()
+            .activeById(collectionId)
+            .or(() -> transaction.catalog().byVersionId(collectionId))
+            .filter(any -> !transaction.catalog().isRemoved(collectionId))
+            .orElse(null);
+    return collection == null
+        ? 0
+        : (int)
+            docIds.stream()
+                .filter(docId -> transaction.commits().tip(collection, docId).isPresent())
+                .count();
+  }
+
+  /**
+   * Stores the receipts of other nodes for the orders that this node has.
+   *
+   * @param receipts their signatures are verified
+   * @param perOrderMax the limit of receipts for one order; 0 = none
+   */
+  public void addReceipts(List<Signed> receipts, int perOrderMax) {
+    if (!receipts.isEmpty()
+        && write(
+            transaction -> {
+              boolean isChanged = false;
+              for (Signed signed : receipts) {
+                isChanged |= add(new ErasureRecords(transaction.local()), signed, perOrderMax);
+              }
+              return isChanged;
+            })) {
+      peers.get().journalChanged();
+    }
+  }
+
+  private static boolean add(ErasureRecords records, Signed signed, int perOrderMax) {
+    Receipt receipt = Receipt.decode(signed.payload());
+    String id = receipt.orderId();
+    boolean isNew =
+        records.order(id).isPresent()
+            && records
+                .receipt(id, signed.signer())
+                .map(receipt::replaces)
+                .orElseGet(() -> perOrderMax == 0 || records.countReceipts(id) < perOrderMax);
+    if (isNew) {
+      records.putReceipt(id, signed);
+    }
+    return isNew;
+  }
+}

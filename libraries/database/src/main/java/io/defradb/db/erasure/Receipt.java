@@ -1,0 +1,55 @@
+package io.defradb.db.erasure;
+
+import io.defradb.db.log.ByteSink;
+import io.defradb.db.log.ByteSource;
+import io.defradb.multiformats.Bytes;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * A node's statement that no file of its store has the documents of an order that it has accepted.
+ *
+ * @param unaccepted the number of documents for which the node does not accept the order
+ * @param kept the number of unaccepted documents that the node still stores
+ * @param peers the node's own peers outside a fleet, and whether each understands orders
+ */
+public record Receipt(
+    String orderId, Instant time, int unaccepted, int kept, SortedMap<String, Boolean> peers) {
+  /** Copies the map. */
+  public Receipt {
+    peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
+  }
+
+  /** Returns whether this receipt is newer than another of its node, and reports something else. */
+  boolean replaces(Receipt other) {
+    // A node never withdraws an acceptance, so a wrong clock cannot hide a confirmation.
+    return unaccepted < other.unaccepted
+        || (unaccepted == other.unaccepted
+            && time.isAfter(other.time)
+            && (kept != other.kept || !peers.equals(other.peers)));
+  }
+
+  /** Returns the bytes that are signed. */
+  public Bytes encode() {
+    var out = new ByteSink().text(orderId).varint(time.toEpochMilli());
+    out.varint(unaccepted).varint(kept).varint(peers.size());
+    peers.forEach((peer, isCapable) -> out.text(peer).bool(isCapable));
+    return Bytes.wrap(out.toBytes());
+  }
+
+  /** Decodes a receipt. Throws CORRUPT. */
+  public static Receipt decode(Bytes bytes) {
+    var in = new ByteSource(bytes.unsafeArray());
+    String orderId = in.text();
+    Instant time = Instant.ofEpochMilli(in.varint());
+    int unaccepted = in.small();
+    int kept = in.small();
+    SortedMap<String, Boolean> peers = new TreeMap<>();
+    for (int i = in.count(); i > 0; i--) {
+      peers.put(in.text(), in.bool());
+    }
+    return new Receipt(orderId, time, unaccepted, kept, peers);
+  }
+}
