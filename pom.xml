@@ -60,6 +60,7 @@
     <!-- Run time -->
     <acme4j.version>4.0.0</acme4j.version>
     <asm.version>9.11.1</asm.version>
+    <aws-lightweight-client.version>0.1.24</aws-lightweight-client.version>
     <bouncycastle.version>1.86</bouncycastle.version>
     <chicory.version>1.7.5</chicory.version>
     <dbus-java.version>5.2.2</dbus-java.version>
@@ -362,6 +363,11 @@
         <groupId>com.graphql-java</groupId>
         <artifactId>graphql-java</artifactId>
         <version>${graphql-java.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.davidmoten</groupId>
+        <artifactId>aws-lightweight-client-java</artifactId>
+        <version>${aws-lightweight-client.version}</version>
       </dependency>
       <dependency>
         <groupId>org.shredzone.acme4j</groupId>

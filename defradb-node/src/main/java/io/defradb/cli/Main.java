@@ -1,5 +1,6 @@
 package io.defradb.cli;
 
+import io.defradb.cli.backup.BackupGroup;
 import io.defradb.cli.client.ClientGroup;
 import io.defradb.cli.client.FleetGroup;
 import io.defradb.cli.command.CommandException;
@@ -62,6 +63,7 @@ public final class Main {
 
   private static List<Entry> entries() {
     return List.of(
+        BackupGroup.group(),
         ClientGroup.group(),
         CompletionGroup.group(Main::root),
         ConfigCommand.command(),

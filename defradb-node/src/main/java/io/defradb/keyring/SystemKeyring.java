@@ -82,6 +82,14 @@ public final class SystemKeyring implements Keyring {
   }
 
   @Override
+  public synchronized List<byte[]> replaced(String name) {
+    return call(store::names).stream()
+        .filter(stored -> stored.startsWith("." + name + "."))
+        .flatMap(stored -> get(stored).stream())
+        .toList();
+  }
+
+  @Override
   public synchronized void set(String name, byte[] key) {
     requireName(name, isPrintable(name) && !name.startsWith("."));
     String password = Base64.getEncoder().encodeToString(key);

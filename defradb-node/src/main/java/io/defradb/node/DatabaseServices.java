@@ -72,6 +72,7 @@ final class DatabaseServices implements AutoCloseable {
             engine.lenses(),
             config.acp().scope(),
             backups(config),
+            new NodeCheckpoints(config, engine, clock, random),
             clock);
     engine.refreshViewsWith(httpApiFactory::refreshViews);
     if (!NativeMemory.isTrimmedByJava()) {

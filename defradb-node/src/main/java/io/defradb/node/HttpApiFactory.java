@@ -29,6 +29,7 @@ import io.defradb.http.endpoint.RefusedEndpoint;
 import io.defradb.http.endpoint.acp.AcpEndpoints;
 import io.defradb.http.endpoint.backup.BackupEndpoints;
 import io.defradb.http.endpoint.backup.BackupPaths;
+import io.defradb.http.endpoint.backup.CheckpointSource;
 import io.defradb.http.endpoint.block.BlockEndpoints;
 import io.defradb.http.endpoint.changes.ChangesEndpoints;
 import io.defradb.http.endpoint.collection.CollectionEndpoints;
@@ -73,6 +74,7 @@ record HttpApiFactory(
     Lenses lenses,
     NodeAccess.Scope guarded,
     BackupPaths backups,
+    CheckpointSource checkpoints,
     InstantSource clock) {
 
   /**
@@ -149,7 +151,7 @@ record HttpApiFactory(
     endpoints.addAll(
         HubEndpoints.all(new FeedMarks(database, feedState::feedId, clock), database, replication));
     endpoints.addAll(IngestEndpoints.all(new Ingest(database, feedState::feedId, clock)));
-    endpoints.addAll(BackupEndpoints.all(backups, database));
+    endpoints.addAll(BackupEndpoints.all(backups, database, checkpoints));
     endpoints.addAll(BlockEndpoints.all());
     endpoints.addAll(ViewEndpoints.all(editor, views, runner));
     endpoints.addAll(LensEndpoints.all(editor, lenses));

@@ -60,7 +60,7 @@ record NodeKeys(
     return new NodeKeys(key, identity, peer, fleet);
   }
 
-  private static @Nullable Keyring keyring(NodeConfig.Keys keys, SecureRandom random) {
+  static @Nullable Keyring keyring(NodeConfig.Keys keys, SecureRandom random) {
     String namespace = keys.systemKeyring();
     if (namespace != null) {
       return SystemKeyring.open(namespace, new DaemonThreads("keyring"));

@@ -42,6 +42,18 @@ final class DeliveryProgress {
     }
   }
 
+  /** Returns the last offsets of these partitions that were passed to Connect. */
+  Map<SourcePartition, SourceOffset> lastSent(List<SourcePartition> partitions) {
+    Map<SourcePartition, SourceOffset> offsets = new HashMap<>();
+    for (SourcePartition partition : partitions) {
+      SourceOffset offset = SourceOffset.parse(sent.get(partition.toPartition()));
+      if (offset != null) {
+        offsets.put(partition, offset);
+      }
+    }
+    return offsets;
+  }
+
   /** Returns whether a record has carried this position, so that Connect will commit it. */
   boolean isSent(SourcePartition partition, SourceOffset position) {
     return position.toMap().equals(sent.get(partition.toPartition()));

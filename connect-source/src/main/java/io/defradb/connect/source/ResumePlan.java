@@ -26,7 +26,8 @@ final class ResumePlan {
    *
    * @param newest its largest sequence number
    * @param oldestImage entries before this number have lost their images and contain only commits
-   * @param isPartial whether the node has evicted entries
+   * @param isPartial whether the feed may not report all documents, because the node has evicted
+   *     entries, or continues the feed of a backup
    */
   record Feed(String id, long newest, long oldestImage, boolean isPartial) {
     Feed(String id, long newest, long oldestImage) {
@@ -38,7 +39,7 @@ final class ResumePlan {
           info.path("feedId").asText(),
           info.path("newestSeq").asLong(),
           info.path("oldestImageSeq").asLong(),
-          info.path("oldestSeq").asLong() > 1);
+          info.path("oldestSeq").asLong() > 1 || info.has("restoredFrom"));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.defradb.connect.source;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.client.DefraClient;
 import io.defradb.connect.settings.Version;
@@ -148,7 +149,7 @@ final class StartedSource implements AutoCloseable {
       return pollNode();
     }
     if (!(phase instanceof TaskPhase.Planning) && hubs.isDue()) {
-      leaveHub();
+      planAgain();
     }
     List<SourceRecord> records = pollNode();
     hubs.sent(records);
@@ -156,7 +157,7 @@ final class StartedSource implements AutoCloseable {
   }
 
   /** Stops reading, and plans again from the records that were sent. */
-  private void leaveHub() {
+  private void planAgain() {
     if (phase instanceof TaskPhase.Snapshotting) {
       snapshotProgress.initialAborted();
     }
@@ -184,8 +185,9 @@ final class StartedSource implements AutoCloseable {
           && e.code().category().isRetryable()) { // otherwise the feed reader reports the state
         metrics.streaming().disconnected();
       }
-      if (e.code() == ErrorCode.FEED_GONE && failover != null && failover.isFeedReplaced()) {
-        leaveHub();
+      if (e.code() == ErrorCode.FEED_GONE
+          && (failover == null ? isRestored() : failover.isFeedReplaced())) {
+        planAgain();
       } else if (e.code() == ErrorCode.FEED_GONE && settings.snapshotMode().isRepeated()) {
         LOG.warn("The next feed entries have expired ({}): taking a new snapshot", e.getMessage());
         snapshotAgain();
@@ -195,6 +197,15 @@ final class StartedSource implements AutoCloseable {
         throw new ConnectException(explained(e), e);
       }
       return List.of();
+    }
+  }
+
+  /** Returns whether a restored node has replaced the node that the task was reading. */
+  private boolean isRestored() throws InterruptedException {
+    try {
+      return RestoredFeed.parse(client.changesInfo()).continues(feed.id());
+    } catch (DefraException unavailable) {
+      return false;
     }
   }
 
@@ -361,7 +372,14 @@ final class StartedSource implements AutoCloseable {
     Map<SourcePartition, SourceOffset> latest = failover == null ? all : failover.latest(all);
     Map<SourcePartition, SourceOffset> translated =
         failover == null ? all : chooseHub(failover, latest);
-    feed = ResumePlan.Feed.parse(client.changesInfo());
+    JsonNode info = client.changesInfo();
+    feed = ResumePlan.Feed.parse(info);
+    if (failover == null) {
+      translated =
+          RestoredFeed.parse(info)
+              .translate(
+                  all, delivery.lastSent(sourcePartitions), settings.snapshotMode().isRepeated());
+    }
     mapper.setFeedPartial(feed.isPartial());
     if (failover != null && failover.isFeedReplaced()) {
       throw new DefraException(ErrorCode.UNAVAILABLE, "the hub has restarted while it was chosen");

@@ -13,7 +13,8 @@ import java.util.Map;
  * running node over HTTP.
  */
 public final class ClientGroup {
-  static final Flag IDENTITY =
+  /** The flag that names the caller. */
+  public static final Flag IDENTITY =
       Flag.text("identity", "Identity of the caller: a file with a private key, or the key in hex")
           .withShorthand('i');
 

@@ -10,6 +10,7 @@ import io.defradb.client.NodeAnswer;
 import io.defradb.client.NodeTokens;
 import io.defradb.client.oneshot.NodeUrl;
 import io.defradb.client.oneshot.OneShotClient;
+import io.defradb.identity.Identity;
 import io.defradb.json.JsonIndent;
 import io.defradb.json.JsonTrees;
 import java.io.IOException;
@@ -55,10 +56,21 @@ final class NodeCall {
    * @param clock clock for the start of a token's validity
    */
   static NodeCall of(Call call, InstantSource clock) {
+    return of(call, clock, null);
+  }
+
+  /** Reads a command like {@link #of(Call)}, but sends the requests with another identity. */
+  static NodeCall as(Call call, Identity caller) {
+    return of(call, Clock.systemUTC(), caller);
+  }
+
+  private static NodeCall of(Call call, InstantSource clock, @Nullable Identity caller) {
     Settings settings = Settings.of(call);
     NodeUrl node = OneShotClient.parse(settings.text(Setting.ADDRESS));
     Optional<NodeTokens> tokens =
-        settings.identity().map(it -> CommandTokens.of(settings, it, clock));
+        Optional.ofNullable(caller)
+            .or(settings::identity)
+            .map(it -> CommandTokens.of(settings, it, clock));
     Map<String, String> headers = new LinkedHashMap<>();
     String transaction = call.word("tx").orElse("0");
     if (transaction(transaction) != 0) {

@@ -60,6 +60,11 @@ public record Console(
         new TerminalEscapingStream(file, Terminal.charset("stderr")), true, StandardCharsets.UTF_8);
   }
 
+  /** Returns whether the results of this console go to a terminal. */
+  public boolean isOutputTerminal() {
+    return in.equals(System.in) && Terminal.isOutput();
+  }
+
   /** Reads the whole standard input. */
   public String readInput() throws IOException {
     return decoded("standard input", in.readAllBytes());

@@ -56,6 +56,11 @@ final class ConfigFile {
     } catch (IOException e) {
       throw new CommandException("open " + file + ": " + FileReason.of(e), e);
     }
+    return readText(text);
+  }
+
+  /** Reads the content of a file. */
+  static Map<String, Object> readText(String text) {
     Map<String, Object> values = new TreeMap<>();
     try {
       Node root = parse(text);

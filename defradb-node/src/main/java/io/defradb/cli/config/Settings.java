@@ -39,6 +39,9 @@ public final class Settings {
   /** The variable with the token of a fleet. Like all secrets, it is never written to the file. */
   static final String JOIN = "DEFRA_JOIN";
 
+  /** The variable with the passphrase of the keys in a backup. */
+  public static final String BACKUP_PASSPHRASE = "DEFRA_BACKUP_PASSPHRASE";
+
   /** The Go node and curl use this variable, too. */
   private static final String TRUSTED = "SSL_CERT_FILE";
 
@@ -146,6 +149,11 @@ public final class Settings {
   public @Nullable Path trustedCertificates() {
     String file = environment.getOrDefault(TRUSTED, "");
     return file.isEmpty() ? null : Path.of(file);
+  }
+
+  /** Returns a variable of the environment or the secret file. */
+  public Optional<String> variable(String name) {
+    return Optional.ofNullable(environment.get(name)).filter(value -> !value.isEmpty());
   }
 
   /** Returns the root directory of the node. */

@@ -52,6 +52,7 @@ final class UnknownSettings {
                             && !name.equals(Settings.IDENTITY)
                             && !name.equals(Settings.JOIN))
                 .filter(name -> !name.equals(Settings.FAIL))
+                .filter(name -> !name.equals(Settings.BACKUP_PASSPHRASE))
                 .filter(name -> !knownVariables.contains(name)),
             keys.stream()
                 .filter(key -> key.indexOf('.') < 0 || sections.contains(section(key)))

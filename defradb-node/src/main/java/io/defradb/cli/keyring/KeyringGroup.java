@@ -58,7 +58,11 @@ public final class KeyringGroup {
   }
 
   private static Keyring keyring(Call call) {
-    Settings settings = Settings.of(call);
+    return keyring(Settings.of(call));
+  }
+
+  /** Opens the keyring that the settings name. */
+  public static Keyring keyring(Settings settings) {
     String namespace = settings.systemKeyring();
     if (namespace != null) {
       LogSettingsReader.apply(settings); // or libraries would log to standard output

@@ -169,7 +169,8 @@ public final class StartCommand {
         });
   }
 
-  static @Nullable Path natives() {
+  /** Returns the folder of the unpacked native libraries; {@code null} = none. */
+  public static @Nullable Path natives() {
     String directory = System.getProperty(NATIVES, "");
     return directory.isEmpty() ? null : Path.of(directory);
   }

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -95,6 +96,22 @@ public final class FileKeyring implements Keyring {
       throw failed("failed to read key", e);
     } catch (DefraException e) {
       throw e.code() == ErrorCode.INVALID_KEY ? damaged(name, e) : e;
+    }
+  }
+
+  @Override
+  public List<byte[]> replaced(String name) {
+    String former = Pattern.quote("." + name + ".") + "\\d+";
+    try (Stream<Path> files = Files.list(directory)) {
+      List<byte[]> keys = new ArrayList<>();
+      for (Path file : files.filter(it -> it.getFileName().toString().matches(former)).toList()) {
+        keys.add(open(TextEncoding.read(file)));
+      }
+      return keys;
+    } catch (NoSuchFileException e) {
+      return List.of();
+    } catch (IOException e) {
+      throw failed("failed to read key", e);
     }
   }
 

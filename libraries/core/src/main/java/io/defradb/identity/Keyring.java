@@ -22,6 +22,11 @@ public interface Keyring {
    */
   Optional<byte[]> get(String name);
 
+  /** Returns the keys that {@link #set} has replaced and kept. It fails like {@link #get}. */
+  default List<byte[]> replaced(String name) {
+    return List.of();
+  }
+
   /** Adds or replaces a key. */
   void set(String name, byte[] key);
 

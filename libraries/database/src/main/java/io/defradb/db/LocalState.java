@@ -53,7 +53,9 @@ public interface LocalState {
     /** Orders to erase documents, their receipts, and the peers that they concern. */
     ERASURE(24),
     /** The keys of the values of secret fields, and the list of the missing keys. */
-    FIELD_KEY(25);
+    FIELD_KEY(25),
+    /** What restores from backups have done to the log. */
+    RESTORE(29);
 
     private final int number;
 

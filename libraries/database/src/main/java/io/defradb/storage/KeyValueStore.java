@@ -1,6 +1,7 @@
 package io.defradb.storage;
 
 import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import java.util.Optional;
 
 /**
@@ -66,6 +67,17 @@ public interface KeyValueStore extends AutoCloseable {
    */
   default KeyValueStore openScratch() {
     throw new UnsupportedOperationException("there is no scratch store");
+  }
+
+  /**
+   * Copies the store's files with all acknowledged writes. Other calls continue meanwhile. Close
+   * the result before the store.
+   *
+   * @throws DefraException UNSUPPORTED if there are no files; STORAGE_FULL, STORAGE_FAILED
+   */
+  default StoreCheckpoint checkpoint() {
+    throw new DefraException(
+        ErrorCode.UNSUPPORTED, "a store in memory has no files to back up: use backup export");
   }
 
   /**

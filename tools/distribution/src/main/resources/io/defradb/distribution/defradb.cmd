@@ -14,7 +14,8 @@ set heap=-Xmx256m
 set archive=
 :word
 if "%~1"=="" goto run
-for %%w in (fleet keyring identity version completion help) do if "%~1"=="%%w" goto run
+if "%~1"=="backup" set "heap=-Xmx512m -XX:TieredStopAtLevel=4"
+for %%w in (backup fleet keyring identity version completion help) do if "%~1"=="%%w" goto run
 if "%~1"=="client" set archive=-XX:+AutoCreateSharedArchive "-XX:SharedArchiveFile=%home%\lib\client.jsa"
 if "%~1"=="start" set archive=-XX:+AutoCreateSharedArchive "-XX:SharedArchiveFile=%home%\lib\node.jsa"
 rem config shows what fits in the heap of a node.

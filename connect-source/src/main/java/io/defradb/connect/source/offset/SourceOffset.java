@@ -60,6 +60,9 @@ public sealed interface SourceOffset {
   /** Returns the offset in another hub's feed. {@code seqs} must not translate to a later state. */
   SourceOffset translated(String otherFeedId, LongUnaryOperator seqs);
 
+  /** Returns the offset in a feed that equals its own up to this position. */
+  SourceOffset inFeed(String otherFeedId);
+
   /** Returns an unmodifiable map, which is cheap until it is read. */
   Map<String, Object> toMap();
 
@@ -151,6 +154,12 @@ public sealed interface SourceOffset {
     @Override
     public long deletesReportedTo() {
       return seq;
+    }
+
+    @Override
+    public Streaming inFeed(String otherFeedId) {
+      return new Streaming(
+          otherFeedId, seq, index, parts, again, seen, supersedes, isTranslated, completeAfter);
     }
 
     @Override
@@ -267,6 +276,12 @@ public sealed interface SourceOffset {
     @Override
     public long deletesReportedTo() {
       return Math.min(deletedAfter, parts.firstSeq());
+    }
+
+    @Override
+    public Snapshotting inFeed(String otherFeedId) {
+      return new Snapshotting(
+          otherFeedId, parts, lastDocId, deletedAfter, supersedes, isTranslated, completeAfter);
     }
 
     @Override

@@ -5,13 +5,17 @@ import io.defradb.http.Endpoint;
 import java.util.List;
 
 /**
- * Lists the HTTP endpoints below {@code /api/v0/backup}, which export documents to a backup file
- * and import them from one.
+ * Lists the HTTP endpoints below {@code /api/v0/backup}, which back up the node, export documents
+ * and import them.
  */
 public final class BackupEndpoints {
   private BackupEndpoints() {}
 
-  public static List<Endpoint> all(BackupPaths places, Database database) {
-    return List.of(new ExportEndpoint(places), new ImportEndpoint(places, database));
+  public static List<Endpoint> all(
+      BackupPaths places, Database database, CheckpointSource checkpoints) {
+    return List.of(
+        new CreateBackupEndpoint(checkpoints),
+        new ExportEndpoint(places),
+        new ImportEndpoint(places, database));
   }
 }

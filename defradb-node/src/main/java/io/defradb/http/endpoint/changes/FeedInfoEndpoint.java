@@ -8,6 +8,7 @@ import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
+import java.util.Map;
 
 /**
  * The HTTP endpoint {@code GET /api/v0/changes/info}, which returns the ID of the node's change
@@ -18,6 +19,7 @@ final class FeedInfoEndpoint implements Endpoint {
       """
       {"type":"object","properties":{"feedId":{"type":"string"},"oldestSeq":{"type":"integer"},
       "newestSeq":{"type":"integer"},"oldestImageSeq":{"type":"integer"},
+      "restoredFrom":{"type":"object","additionalProperties":{"type":"integer"}},
       "time":{"type":"string"}}}\
       """;
 
@@ -46,6 +48,12 @@ final class FeedInfoEndpoint implements Endpoint {
     json.name("feedId").string(info.feedId()).name("oldestSeq").number(info.oldestSeq());
     json.name("newestSeq").number(info.newestSeq());
     json.name("oldestImageSeq").number(info.oldestImageSeq());
+    Map<String, Long> origins = feed.origins();
+    if (!origins.isEmpty()) {
+      json.name("restoredFrom").beginObject();
+      origins.forEach((feedId, seq) -> json.name(feedId).number(seq));
+      json.endObject();
+    }
     return Response.json(json.name("time").string(info.time().toString()).endObject());
   }
 }

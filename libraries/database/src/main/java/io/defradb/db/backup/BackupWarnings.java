@@ -25,10 +25,10 @@ public final class BackupWarnings {
     /** It does not say whether there are such documents, because the caller may not know that. */
     OTHER_OWNERS(
         "documents of other owners in %s are left out, unless this identity may read them. For a"
-            + " complete backup, copy the folder of the stopped node"),
+            + " complete backup, use defradb backup create"),
     RIGHTS(
         "owners and relationships of the documents in %s are left out: after an import, all belong"
-            + " to the importing identity. A copy of the stopped node's folder keeps them"),
+            + " to the importing identity. A backup by defradb backup create keeps them"),
     SECRET_FIELDS(
         "values of %s are left out where this identity may not read them or this node lacks their keys. Readers of the file can read the other values"),
     SEALED(

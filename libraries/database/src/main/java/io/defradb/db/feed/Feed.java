@@ -151,6 +151,13 @@ public final class Feed {
     return events.subscribe(event -> wake.run());
   }
 
+  /** Returns the feeds that this one continues after a restore; see {@link FeedOrigins#read}. */
+  public Map<String, Long> origins() {
+    try (Transaction transaction = database.begin(true)) {
+      return FeedOrigins.read(transaction.local());
+    }
+  }
+
   public FeedInfo info() {
     try (Transaction transaction = database.begin(true)) {
       LogReader log = transaction.log();

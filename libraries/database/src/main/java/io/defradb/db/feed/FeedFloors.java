@@ -28,7 +28,7 @@ public final class FeedFloors {
   }
 
   /** Returns the highest floor of the named collections, or of all if none is named. */
-  static long of(Transaction transaction, Set<String> names) {
+  public static long of(Transaction transaction, Set<String> names) {
     long highest = 0;
     for (Map.Entry<String, Long> floor : read(transaction.local()).entrySet()) {
       if (transaction

@@ -140,6 +140,22 @@ public final class Generations {
     }
   }
 
+  /**
+   * Reverts {@link #note} for a document that is removed as if it had never been created.
+   *
+   * @param content the document's first content
+   */
+  public static void forget(
+      LocalState local, CollectionVersion collection, Map<String, Value> content) {
+    long generation = of(collection, content);
+    var key = new HashMap<>(content);
+    key.remove(DocumentIdentity.GENERATION);
+    DocId base = docId(collection, key, 0);
+    if (generation > 0 && generation <= highest(local, base)) {
+      local.put(Space.GENERATION, key(base), BigInteger.valueOf(generation - 1).toByteArray());
+    }
+  }
+
   private static byte[] key(DocId base) {
     return base.text().getBytes(StandardCharsets.US_ASCII);
   }

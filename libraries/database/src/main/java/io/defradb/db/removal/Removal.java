@@ -4,6 +4,9 @@ import io.defradb.db.Catalog;
 import io.defradb.db.Transaction;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.Commit;
+import io.defradb.db.apply.HeadList;
+import io.defradb.db.apply.HeadSet;
+import io.defradb.db.catalog.CatalogStore;
 import io.defradb.db.feed.FeedFloors;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
@@ -110,6 +113,19 @@ public final class Removal {
       }
       append(LogEntry.Kind.ERASURE, docId, collection.versionId());
     }
+  }
+
+  /** Removes a document without a marker. The caller removes its values from the {@link #log}. */
+  public void discard(CollectionVersion collection, DocId docId) {
+    removeState(collection, target.markers().of(collection.collectionId(), docId));
+    isDigestChanged = true;
+  }
+
+  /** Replaces the heads of a branchable collection's own commits. */
+  public void resetHeads(String collectionId, HeadSet heads) {
+    byte[] key = CatalogStore.collectionHeadsKey(collectionId);
+    target.overlay().put(ColumnFamilies.SYSTEM, key, HeadList.encode(heads.heads()));
+    isDigestChanged = true;
   }
 
   /** Begins to remove older commits of a document; empty if the document is not stored. */

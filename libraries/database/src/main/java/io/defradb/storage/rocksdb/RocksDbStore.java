@@ -9,6 +9,7 @@ import io.defradb.storage.ColumnFamily;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.Snapshot;
+import io.defradb.storage.StoreCheckpoint;
 import io.defradb.storage.WriteBatch;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -206,6 +207,29 @@ public final class RocksDbStore implements KeyValueStore {
   @Override
   public KeyValueStore openScratch() {
     return ScratchStore.open(opener.directory(), opener.columns(), space);
+  }
+
+  @Override
+  public StoreCheckpoint checkpoint() {
+    space.check(0);
+    return RocksDbCheckpoint.create(this, opener);
+  }
+
+  /** Runs a change while no large write is half applied. */
+  void betweenLargeWrites(Change change) {
+    change(
+        instance -> {
+          long stamp = agreement.readLock();
+          try {
+            DefraException obstacle = recovery.obstacle();
+            if (obstacle != null) {
+              throw obstacle;
+            }
+            change.run(instance);
+          } finally {
+            agreement.unlockRead(stamp);
+          }
+        });
   }
 
   @Override

@@ -1,18 +1,15 @@
 package io.defradb.storage.rocksdb;
 
 import io.defradb.error.DefraException;
+import io.defradb.file.FileTrees;
 import io.defradb.storage.ColumnFamily;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.Snapshot;
 import io.defradb.storage.WriteBatch;
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -45,7 +42,7 @@ final class ScratchStore implements KeyValueStore {
       try {
         return new ScratchStore(folder, opener.openWritable(), space);
       } catch (DefraException e) {
-        delete(folder);
+        FileTrees.delete(folder);
         throw e;
       }
     } catch (IOException e) {
@@ -55,30 +52,7 @@ final class ScratchStore implements KeyValueStore {
 
   /** Deletes scratch stores that a killed process has left in {@code directory}. */
   static void clear(Path directory) throws IOException {
-    delete(directory.resolve(FOLDER));
-  }
-
-  private static void delete(Path folder) throws IOException {
-    if (!Files.exists(folder)) {
-      return;
-    }
-    Files.walkFileTree(
-        folder,
-        new SimpleFileVisitor<>() {
-          @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-              throws IOException {
-            Files.delete(file);
-            return FileVisitResult.CONTINUE;
-          }
-
-          @Override
-          public FileVisitResult postVisitDirectory(Path visited, @Nullable IOException failure)
-              throws IOException {
-            Files.delete(visited);
-            return FileVisitResult.CONTINUE;
-          }
-        });
+    FileTrees.delete(directory.resolve(FOLDER));
   }
 
   @Override
@@ -107,7 +81,7 @@ final class ScratchStore implements KeyValueStore {
     instance.close();
     instance.awaitFreed();
     try {
-      delete(folder);
+      FileTrees.delete(folder);
     } catch (IOException e) {
       // The next opening of the store deletes it.
     }

@@ -58,6 +58,13 @@ public final class StoreFolder {
    *     contains tables, but not the file that lists the valid ones
    */
   public static void requireUsable(Path directory) {
+    if (StagedStore.isPending(directory)) {
+      throw new DefraException(
+          ErrorCode.CORRUPT,
+          "a restore into this folder is running or was interrupted: repeat `defradb backup restore`",
+          "Directory",
+          directory);
+    }
     List<Path> files = files(directory);
     boolean isOwn = files.stream().anyMatch(file -> name(file).equals(CURRENT));
     boolean hasBadger = files.stream().anyMatch(file -> BADGER.matcher(name(file)).matches());
@@ -94,6 +101,7 @@ public final class StoreFolder {
   /** Deletes the temporary files that a killed process has left in a locked directory. */
   static void deleteTemporaryFiles(Path directory) throws IOException {
     ScratchStore.clear(directory);
+    RocksDbCheckpoint.clear(directory);
     Files.deleteIfExists(directory.resolve(RocksDbStore.LOADED_FILE));
     Files.deleteIfExists(directory.resolve(FormatFile.PART));
     if (!LargeWrite.isDecided(directory)) {
@@ -106,11 +114,18 @@ public final class StoreFolder {
    * files remain, because it can be a mount point or contain a configuration.
    */
   public static void deleteStore(Path directory) throws IOException {
+    deleteStoreExcept(directory, "");
+  }
+
+  static void deleteStoreExcept(Path directory, String keptName) throws IOException {
     LargeWrite.clear(directory); // first: otherwise the next store here would complete it
     ScratchStore.clear(directory);
+    RocksDbCheckpoint.clear(directory);
     Files.deleteIfExists(directory.resolve(AcknowledgedWrites.NAME)); // before the writes are gone
     for (Path file : list(directory)) {
-      if (OWN.matcher(name(file)).matches() && Files.isRegularFile(file)) {
+      if (OWN.matcher(name(file)).matches()
+          && !name(file).equals(keptName)
+          && Files.isRegularFile(file)) {
         Files.delete(file);
       }
     }

@@ -64,13 +64,27 @@ public final class KeyRotation {
    *
    * @param keyring stores the new key durably. While it runs, both keys open the store
    */
-  public synchronized void begin(Consumer<Bytes> keyring, SecureRandom random) {
+  public void begin(Consumer<Bytes> keyring, SecureRandom random) {
+    byte[] bytes = new byte[KEY_BYTES];
+    random.nextBytes(bytes);
+    begin(Bytes.wrap(bytes), keyring, random);
+  }
+
+  /**
+   * Completes an unfinished rotation, and begins one to a key that the keyring already has. Nothing
+   * else may use the store meanwhile.
+   */
+  public void beginWith(Bytes next, SecureRandom random) {
+    while (status().isOldKeyNeeded()) {
+      run();
+    }
+    begin(next, stored -> {}, random);
+  }
+
+  private synchronized void begin(Bytes next, Consumer<Bytes> keyring, SecureRandom random) {
     if (store.keys().former() != null) {
       return;
     }
-    byte[] bytes = new byte[KEY_BYTES];
-    random.nextBytes(bytes);
-    Bytes next = Bytes.wrap(bytes);
     records.offer(store.keys(), next, random);
     keyring.accept(next);
     values = 0;

@@ -7,6 +7,7 @@ import io.defradb.storage.ColumnFamily;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.Snapshot;
+import io.defradb.storage.StoreCheckpoint;
 import io.defradb.storage.WriteBatch;
 import java.security.SecureRandom;
 import java.util.Map;
@@ -152,6 +153,11 @@ public final class SealedStore implements KeyValueStore {
   @Override
   public KeyValueStore openScratch() {
     return new SealedStore(store.openScratch(), keys, sealer);
+  }
+
+  @Override
+  public StoreCheckpoint checkpoint() {
+    return store.checkpoint();
   }
 
   @Override

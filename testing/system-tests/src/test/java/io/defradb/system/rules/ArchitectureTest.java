@@ -32,6 +32,7 @@ class ArchitectureTest {
           "cli",
           "node",
           "http",
+          "backup",
           "fleet",
           "replication",
           "embedded",
@@ -218,6 +219,7 @@ class ArchitectureTest {
     onlyIn("com.sun.jna..", "io.defradb.node..", "io.defradb.keyring");
     onlyIn("org.freedesktop..", "io.defradb.keyring");
     onlyIn("org.shredzone..", "io.defradb.http.acme");
+    onlyIn("com.github.davidmoten..", "io.defradb.backup.s3");
     onlyIn("graphql..", "io.defradb.graphql..");
     onlyIn("picocli..", "io.defradb.quickstart..", "io.defradb.streams..");
     onlyIn(

@@ -1,5 +1,6 @@
 package io.defradb.system.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.defradb.client.ClientSettings;
@@ -8,12 +9,16 @@ import io.defradb.crypto.KeyType;
 import io.defradb.engine.DatabaseEngine;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.file.FileTrees;
 import io.defradb.node.DefraNode;
 import io.defradb.node.NodeConfig;
 import io.defradb.testing.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.assertj.core.util.introspection.FieldSupport;
 
 /** A node with a store on disk that can be stopped and restarted at the same address. */
@@ -61,6 +66,41 @@ final class RestartingNode implements AutoCloseable {
   synchronized void restart() {
     node.close();
     node = DefraNode.start(config());
+  }
+
+  /** Loses the node's store, and starts the node again with a restored backup. */
+  synchronized void restore(Path target) throws IOException, InterruptedException {
+    node.close();
+    FileTrees.delete(folder.resolve("data"));
+    backup("restore", target);
+    node = DefraNode.start(config());
+  }
+
+  /** Runs a command of {@code defradb backup}. */
+  void backup(String command, Path target) throws IOException, InterruptedException {
+    Path log = folder.resolve("backup.log");
+    Process process =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                "io.defradb.cli.Main",
+                "backup",
+                command,
+                target.toString(),
+                "--rootdir=" + folder,
+                "--no-keyring",
+                "--url=127.0.0.1:" + port)
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile())
+            .start();
+    try {
+      assertThat(process.waitFor(3, TimeUnit.MINUTES)).isTrue();
+      assertThat(process.exitValue()).as(Files.readString(log)).isZero();
+    } finally {
+      process.destroyForcibly();
+    }
   }
 
   private NodeConfig config() {

@@ -1,0 +1,157 @@
+package io.defradb.backup;
+
+import io.defradb.backup.BackupManifest.StoreFile;
+import io.defradb.backup.BackupRepository.Backup;
+import io.defradb.document.JsonWriter;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.identity.Keyring;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongConsumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds one backup to a target. It stores only the files that no earlier backup has, and writes the
+ * manifest last, so an interruption leaves the earlier backups as they are. For one thread.
+ */
+public final class BackupWriter {
+  private final BackupRepository repository;
+  private final List<Backup> earlier;
+  private final Map<String, StoreFile> reusable = new HashMap<>();
+  private final LongConsumer progress;
+  private long addedBytes;
+
+  /**
+   * Prepares a backup.
+   *
+   * @param earlier the backups in the target
+   * @param isFull whether all files are stored again
+   * @param progress receives the size of each part that was read from the node; it may wait
+   */
+  public BackupWriter(
+      BackupRepository repository, List<Backup> earlier, boolean isFull, LongConsumer progress)
+      throws IOException {
+    this.repository = repository;
+    this.earlier = List.copyOf(earlier);
+    this.progress = progress;
+    if (!isFull) {
+      Map<String, BackupTarget.Item> chunks = repository.chunks();
+      earlier.stream()
+          .flatMap(backup -> backup.manifest().files().stream())
+          .filter(file -> !file.id().isEmpty() && isStored(file, chunks))
+          .forEach(file -> reusable.put(file.id(), file));
+    }
+  }
+
+  private static boolean isStored(StoreFile file, Map<String, BackupTarget.Item> chunks) {
+    long size = 0;
+    for (String digest : file.chunks()) {
+      BackupTarget.Item chunk = chunks.get(digest);
+      size += chunk == null ? 0 : chunk.size();
+    }
+    return size == file.size();
+  }
+
+  /** Returns the IDs of the files that the node need not send. */
+  public List<String> knownFiles() {
+    return List.copyOf(reusable.keySet());
+  }
+
+  /** Returns the number of bytes that were written to the target. */
+  public long addedBytes() {
+    return addedBytes;
+  }
+
+  /**
+   * Stores the backup that a node sends in response to {@link #knownFiles}.
+   *
+   * @param passphrase encrypts the keys in the response; {@code null} = they are not included
+   * @param random a cryptographic source
+   * @throws DefraException INVALID_ARGUMENT if the target has the backups of another node
+   */
+  public Backup write(InputStream response, @Nullable String passphrase, RandomGenerator random)
+      throws IOException {
+    BackupHeader header = BackupHeader.read(response);
+    BackupManifest sent = header.manifest();
+    requireSameNode(sent);
+    List<StoreFile> files = new ArrayList<>();
+    for (StoreFile file : sent.files()) {
+      StoreFile known = reusable.get(file.id());
+      List<String> chunks = known == null ? copy(response, file.size()) : known.chunks();
+      files.add(new StoreFile(file.name(), file.size(), file.id(), chunks));
+    }
+    Map<String, BackupTarget.Item> stored = repository.chunks();
+    if (!files.stream().allMatch(file -> isStored(file, stored))) {
+      throw new DefraException(
+          ErrorCode.BUSY, "files were deleted from the target during the backup: repeat it");
+    }
+    BackupKeys keys =
+        passphrase == null || header.keys().isEmpty()
+            ? sent.keys()
+            : BackupKeys.seal(header.keys(), passphrase, random);
+    BackupManifest manifest = sent.with(keys, files);
+    byte[] content = manifest.write(new JsonWriter()).toBytes();
+    TreeMap<Integer, String> names = repository.names();
+    int number = names.isEmpty() ? 1 : names.lastKey() + 1;
+    String name = BackupRepository.manifestName(number, content);
+    put(name, content);
+    return new Backup(number, name, manifest);
+  }
+
+  /** Rejects a second node, whose backups would displace those of the first under a keep rule. */
+  private void requireSameNode(BackupManifest manifest) {
+    if (!earlier.isEmpty()
+        && !peerKey(earlier.get(earlier.size() - 1).manifest()).equals(peerKey(manifest))) {
+      throw new DefraException(
+          ErrorCode.INVALID_ARGUMENT,
+          "the target has the backups of a node with another peer key: choose another target");
+    }
+  }
+
+  private static String peerKey(BackupManifest manifest) {
+    return manifest.keys().fingerprints().getOrDefault(Keyring.PEER_KEY, "");
+  }
+
+  private List<String> copy(InputStream response, long size) throws IOException {
+    List<String> digests = new ArrayList<>();
+    for (long left = size; left > 0; left -= BackupRepository.CHUNK_BYTES) {
+      byte[] chunk = new byte[(int) Math.min(left, BackupRepository.CHUNK_BYTES)];
+      fill(chunk, response);
+      String digest = BackupRepository.digest(chunk);
+      put(BackupRepository.chunkName(digest), chunk);
+      digests.add(digest);
+    }
+    return digests;
+  }
+
+  private void fill(byte[] chunk, InputStream response) {
+    try {
+      for (int filled = 0; filled < chunk.length; ) {
+        int count = response.read(chunk, filled, chunk.length - filled);
+        if (count < 0) {
+          throw new EOFException("unexpected end of the response");
+        }
+        filled += count;
+        progress.accept(count);
+      }
+    } catch (IOException e) {
+      throw new DefraException(
+          ErrorCode.UNAVAILABLE,
+          "the node stopped sending the backup, and earlier backups are unchanged",
+          e);
+    }
+  }
+
+  private void put(String name, byte[] content) throws IOException {
+    repository.target().put(name, content);
+    addedBytes += content.length;
+  }
+}

@@ -1,0 +1,121 @@
+package io.defradb.cli.backup;
+
+import io.defradb.backup.BackupManifest;
+import io.defradb.backup.BackupRepository;
+import io.defradb.backup.BackupRepository.Backup;
+import io.defradb.backup.BackupTarget;
+import io.defradb.backup.BackupWriter;
+import io.defradb.backup.KeepRule;
+import io.defradb.cli.client.ClientGroup;
+import io.defradb.cli.client.NodeDownload;
+import io.defradb.cli.command.Call;
+import io.defradb.cli.command.Command;
+import io.defradb.cli.command.CommandException;
+import io.defradb.cli.command.Flag;
+import io.defradb.cli.config.Settings;
+import io.defradb.document.JsonWriter;
+import io.defradb.identity.Identity;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+
+/** The CLI command {@code defradb backup create}, which copies a running node to a target. */
+final class CreateCommand {
+  private static final int MEGABYTES_PER_SECOND = 50;
+
+  private CreateCommand() {}
+
+  static Command command() {
+    return Command.named(
+            "create",
+            "Write a complete backup of a running node",
+            BackupGroup.explaining(CreateCommand::run))
+        .taking(BackupGroup.TARGET)
+        .with(
+            ClientGroup.IDENTITY,
+            Flag.on("full", "Copy all files again, also those that the target has"),
+            Flag.on("include-keys", "Include the keys, under " + Settings.BACKUP_PASSPHRASE),
+            Flag.number("keep", "Delete all but this many backups"),
+            Flag.number("keep-days", "Delete older backups, except those that --keep keeps"),
+            Flag.number("rate", "Megabytes per second to read from the node; 0 for no limit")
+                .withDefault(String.valueOf(MEGABYTES_PER_SECOND)));
+  }
+
+  private static void run(Call call) throws IOException {
+    Settings settings = Settings.of(call);
+    String passphrase = call.isOn("include-keys") ? passphrase(settings) : null;
+    KeepRule rule = keepRule(call);
+    var transfer =
+        new Transfer(call, "copied", BackupGroup.number(call, "rate", 0, MEGABYTES_PER_SECOND));
+    PrintStream err = call.console().err();
+    try (BackupTarget target = NamedTarget.of(call).forWriting()) {
+      var repository = new BackupRepository(target);
+      List<Backup> earlier =
+          repository.all(damage -> err.println("Warning: " + damage.getMessage()));
+      var writer = new BackupWriter(repository, earlier, call.isOn("full"), transfer);
+      Backup backup;
+      try (InputStream response = request(call, settings, writer, passphrase != null)) {
+        backup = writer.write(response, passphrase, new SecureRandom());
+      }
+      explainKeys(backup.manifest(), err);
+      if (!NamedTarget.of(call).isStream()) {
+        JsonWriter json = BackupGroup.describe(new JsonWriter(), backup);
+        json.name("addedBytes").number(writer.addedBytes()).name("deleted").beginArray();
+        rule.apply(repository, Instant.now()).forEach(number -> json.number((long) number));
+        BackupGroup.print(call, json.endArray().endObject());
+      }
+    }
+  }
+
+  private static String passphrase(Settings settings) {
+    return settings
+        .variable(Settings.BACKUP_PASSPHRASE)
+        .orElseThrow(
+            () ->
+                new CommandException(
+                    "--include-keys needs "
+                        + Settings.BACKUP_PASSPHRASE
+                        + " in the environment or the secret file"));
+  }
+
+  private static KeepRule keepRule(Call call) {
+    boolean hasAge = call.isGiven("keep-days");
+    if (NamedTarget.of(call).isStream() && (hasAge || call.isGiven("keep"))) {
+      throw new CommandException("--keep and --keep-days need a folder or S3 as the target");
+    }
+    return new KeepRule(
+        BackupGroup.number(call, "keep", 1, hasAge ? 1 : Integer.MAX_VALUE),
+        Duration.ofDays(BackupGroup.number(call, "keep-days", 1, 0)));
+  }
+
+  private static InputStream request(
+      Call call, Settings settings, BackupWriter writer, boolean withKeys) throws IOException {
+    JsonWriter body = new JsonWriter().beginObject().name("keys").bool(withKeys);
+    body.name("known").beginArray();
+    writer.knownFiles().forEach(body::string);
+    Identity node = settings.identity().isPresent() ? null : LocalKeys.nodeIdentity(settings);
+    return new BufferedInputStream(
+        NodeDownload.open(call, node, "/backup/create", body.endArray().endObject().toBytes()));
+  }
+
+  private static void explainKeys(BackupManifest manifest, PrintStream err) {
+    if (!manifest.isEncrypted()) {
+      err.println("Warning: the node's store is not encrypted, and neither is the backup");
+    }
+    Set<String> names = manifest.keys().fingerprints().keySet();
+    if (manifest.keys().areIncluded()) {
+      err.println("A restore needs the passphrase. Keep it apart from the backup.");
+    } else if (!names.isEmpty()) {
+      err.println(
+          "A restore needs these keys, which are not in the backup: "
+              + String.join(", ", names)
+              + ". Keep a copy of the keyring and its secret, or use --include-keys.");
+    }
+  }
+}

@@ -1,0 +1,138 @@
+package io.defradb.cli.backup;
+
+import io.defradb.backup.BackupKeys;
+import io.defradb.backup.BackupManifest;
+import io.defradb.cli.command.CommandException;
+import io.defradb.cli.config.Setting;
+import io.defradb.cli.config.Settings;
+import io.defradb.cli.keyring.KeyringGroup;
+import io.defradb.identity.Identity;
+import io.defradb.identity.Keyring;
+import io.defradb.multiformats.Bytes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the keys of a backup: in the backup itself under the passphrase, or in the keyring that the
+ * command's settings name.
+ */
+final class LocalKeys {
+  private final Settings settings;
+  private final BackupManifest manifest;
+  private final SortedMap<String, Bytes> included;
+
+  /** Opens the included keys, if there is a passphrase. */
+  LocalKeys(Settings settings, BackupManifest manifest) throws IOException {
+    this.settings = settings;
+    this.manifest = manifest;
+    Optional<String> passphrase = settings.variable(Settings.BACKUP_PASSPHRASE);
+    this.included =
+        manifest.keys().areIncluded() && passphrase.isPresent()
+            ? manifest.keys().open(passphrase.get())
+            : new TreeMap<>();
+  }
+
+  /** Returns the identity in the keyring; {@code null} if there is no keyring or no secret. */
+  static @Nullable Identity nodeIdentity(Settings settings) {
+    boolean isLocked =
+        settings.systemKeyring() == null && settings.text(Setting.KEYRING_SECRET).isEmpty();
+    return isLocked || settings.isOn(Setting.NO_KEYRING)
+        ? null
+        : stored(settings, Keyring.NODE_IDENTITY_KEY)
+            .map(key -> Identity.fromStored(key.toArray()))
+            .orElse(null);
+  }
+
+  private static Optional<Keyring> keyring(Settings settings) {
+    return settings.systemKeyring() == null && !Files.isDirectory(settings.keyringFolder())
+        ? Optional.empty()
+        : Optional.of(KeyringGroup.keyring(settings));
+  }
+
+  private static Optional<Bytes> stored(Settings settings, String name) {
+    return keyring(settings).flatMap(keyring -> keyring.get(name)).map(Bytes::wrap);
+  }
+
+  /** Returns the key of the store; {@code null} if it is not encrypted. */
+  @Nullable Bytes encryption() {
+    String name = Keyring.ENCRYPTION_KEY;
+    if (!manifest.isEncrypted()) {
+      return null;
+    }
+    return Optional.ofNullable(included.get(name))
+        .or(() -> stored(settings, name).filter(key -> isRight(name, key)))
+        .or(
+            () ->
+                keyring(settings).stream()
+                    .flatMap(it -> it.replaced(name).stream())
+                    .map(Bytes::wrap)
+                    .filter(key -> isRight(name, key))
+                    .findAny())
+        .orElseThrow(
+            () ->
+                new CommandException(
+                    "the backup needs the "
+                        + name
+                        + " with the fingerprint "
+                        + manifest.keys().fingerprints().get(name)
+                        + (manifest.keys().areIncluded()
+                            ? ": set " + Settings.BACKUP_PASSPHRASE
+                            : ": copy the node's keyring of that time to "
+                                + settings.keyringFolder()
+                                + ", and set its secret")));
+  }
+
+  /** Returns the keyring's key for the store, if it is another one than that of the backup. */
+  Optional<Bytes> newerEncryption() {
+    String name = Keyring.ENCRYPTION_KEY;
+    return manifest.isEncrypted()
+        ? stored(settings, name).filter(key -> !isRight(name, key))
+        : Optional.empty();
+  }
+
+  private boolean isRight(String name, Bytes key) {
+    return BackupKeys.fingerprint(key).equals(manifest.keys().fingerprints().get(name));
+  }
+
+  /** Throws if the keyring cannot take the included keys. A stored key is never replaced. */
+  void requireStorable() {
+    if (!included.isEmpty()) {
+      Keyring keyring = KeyringGroup.keyring(settings);
+      for (String name : included.keySet()) {
+        if (!name.equals(Keyring.ENCRYPTION_KEY)
+            && keyring.get(name).filter(key -> !isRight(name, Bytes.wrap(key))).isPresent()) {
+          throw new CommandException(
+              "the keyring has another " + name + ": move it away, or choose another --rootdir");
+        }
+      }
+    }
+  }
+
+  /**
+   * Returns the names of the node's other keys that neither the backup nor the keyring provides.
+   */
+  List<String> missing() {
+    return manifest.keys().fingerprints().keySet().stream()
+        .filter(name -> !included.containsKey(name) && !name.equals(Keyring.ENCRYPTION_KEY))
+        .filter(name -> stored(settings, name).filter(key -> isRight(name, key)).isEmpty())
+        .toList();
+  }
+
+  /** Adds the included keys to the keyring. */
+  void store() {
+    if (!included.isEmpty()) {
+      Keyring keyring = KeyringGroup.keyring(settings);
+      included.forEach(
+          (name, key) -> {
+            if (keyring.get(name).isEmpty()) {
+              keyring.set(name, key.toArray());
+            }
+          });
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package io.defradb.cli.config;
+
+import io.defradb.file.FileSync;
+import io.defradb.file.PrivateFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+
+/** Writes the {@code config.yaml} of a node that is restored from a backup. */
+public final class RestoredConfig {
+  /** The settings that say where the restore has put the store and the keys. */
+  private static final List<Setting> LOCAL =
+      List.of(
+          Setting.DATA_PATH,
+          Setting.KEYRING_BACKEND,
+          Setting.KEYRING_NAMESPACE,
+          Setting.KEYRING_PATH,
+          Setting.SECRET_FILE);
+
+  private RestoredConfig() {}
+
+  /**
+   * Writes the file in one step, unless it exists. Returns whether it was written.
+   *
+   * @param saved the file of the node that was backed up
+   */
+  public static boolean write(Settings settings, String saved, boolean isEncrypted, boolean hasKeys)
+      throws IOException {
+    Path file = settings.root().resolve("config.yaml");
+    if (Files.exists(file)) {
+      return false;
+    }
+    Map<String, Object> values = ConfigFile.readText(saved);
+    values.replaceAll((key, value) -> typed(value));
+    LOCAL.forEach(setting -> values.put(setting.key(), settings.text(setting)));
+    values.put(Setting.STORE.key(), Setting.STORE.initial());
+    values.put(Setting.NO_ENCRYPTION.key(), !isEncrypted);
+    values.put(Setting.NO_KEYRING.key(), !hasKeys);
+    PrivateFiles.makeFolder(settings.root());
+    Path part = file.resolveSibling("config.yaml.part");
+    Files.deleteIfExists(part);
+    Files.writeString(Files.createFile(part, PrivateFiles.file()), ConfigFile.write("", values));
+    FileSync.sync(part);
+    Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+    FileSync.sync(settings.root());
+    return true;
+  }
+
+  private static Object typed(Object value) {
+    if (value.equals("true") || value.equals("false")) {
+      return value.equals("true");
+    }
+    return value instanceof String text && text.matches("0|[1-9]\\d{0,17}")
+        ? Long.valueOf(text)
+        : value;
+  }
+}

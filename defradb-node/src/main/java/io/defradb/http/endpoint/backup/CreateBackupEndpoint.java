@@ -1,0 +1,56 @@
+package io.defradb.http.endpoint.backup;
+
+import io.defradb.acp.NodeAccess.Permission;
+import io.defradb.http.Endpoint;
+import io.defradb.http.HttpCall;
+import io.defradb.http.Method;
+import io.defradb.http.Operation;
+import io.defradb.http.Response;
+import io.defradb.json.JsonMembers;
+import io.defradb.json.JsonShape;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * The HTTP endpoint {@code POST /api/v0/backup/create}, which streams a consistent copy of the
+ * node's store, without the files that the client already has.
+ */
+record CreateBackupEndpoint(CheckpointSource source) implements Endpoint {
+  static final String BINARY = "application/octet-stream";
+  static final String BINARY_SCHEMA = "{\"type\":\"string\",\"format\":\"binary\"}";
+
+  private static final JsonShape SHAPE = JsonShape.of("BackupRequest").texts("known").flag("keys");
+  private static final String REQUEST =
+      """
+      {"type":"object","properties":{"known":{"type":"array","items":{"type":"string"},
+      "description":"IDs of the files that are not sent"},
+      "keys":{"type":"boolean","description":"Include the keys of the keyring"}}}\
+      """;
+
+  @Override
+  public Operation operation() {
+    return Operation.guarded(
+            Permission.BACKUP_EXPORT,
+            Method.POST,
+            "/backup/create",
+            "backup_create",
+            "backup",
+            "Stream a complete backup of the node")
+        .jsonBody(REQUEST)
+        .answers(BINARY, BINARY_SCHEMA);
+  }
+
+  @Override
+  public boolean alwaysStreams() {
+    return true;
+  }
+
+  @Override
+  public Response handle(HttpCall call) {
+    JsonMembers body = call.bodyJson(SHAPE);
+    Set<String> known = new HashSet<>(body.texts("known"));
+    known.remove("");
+    CheckpointSource.Copy copy = source.take(call.principal(), body.flag("keys"), call.isLocal());
+    return Response.stream(BINARY, new CheckpointStream(copy, known));
+  }
+}

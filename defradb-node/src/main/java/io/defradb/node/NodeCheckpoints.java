@@ -1,0 +1,142 @@
+package io.defradb.node;
+
+import io.defradb.acp.NodeAccess;
+import io.defradb.acp.NodeAccess.Permission;
+import io.defradb.acp.Principal;
+import io.defradb.backup.BackupHeader;
+import io.defradb.backup.BackupKeys;
+import io.defradb.backup.BackupManifest;
+import io.defradb.db.Transaction;
+import io.defradb.db.log.LogReader;
+import io.defradb.engine.DatabaseEngine;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.http.endpoint.backup.CheckpointSource;
+import io.defradb.identity.Keyring;
+import io.defradb.multiformats.Bytes;
+import io.defradb.storage.StoreCheckpoint;
+import io.defradb.storage.rocksdb.FormatFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Semaphore;
+
+/** Takes copies of a running node for backups, and decides which callers get them. Thread-safe. */
+final class NodeCheckpoints implements CheckpointSource {
+  private static final int OPEN_MAX = 4;
+
+  private final NodeConfig config;
+  private final DatabaseEngine engine;
+  private final InstantSource clock;
+  private final SecureRandom random;
+  private final Semaphore open = new Semaphore(OPEN_MAX);
+
+  NodeCheckpoints(
+      NodeConfig config, DatabaseEngine engine, InstantSource clock, SecureRandom random) {
+    this.config = config;
+    this.engine = engine;
+    this.clock = clock;
+    this.random = random;
+  }
+
+  @Override
+  public Copy take(Principal caller, boolean withKeys, boolean isLocal) {
+    requireAllowed(caller, withKeys, isLocal);
+    if (!open.tryAcquire()) {
+      throw new DefraException(ErrorCode.BUSY, "too many backups are running", "Max", OPEN_MAX);
+    }
+    StoreCheckpoint checkpoint = null;
+    try {
+      SortedMap<String, Bytes> keys = keys();
+      Instant time = clock.instant();
+      checkpoint = engine.store().checkpoint();
+      if (!keys.equals(keys())) {
+        throw new DefraException(ErrorCode.BUSY, "the keys changed during the backup: repeat it");
+      }
+      var header =
+          new BackupHeader(manifest(checkpoint, time, keys), withKeys ? keys : new TreeMap<>());
+      return new Taken(header, checkpoint, open);
+    } catch (RuntimeException | Error failure) {
+      if (checkpoint != null) {
+        checkpoint.close();
+      }
+      open.release();
+      throw failure;
+    }
+  }
+
+  /**
+   * Rejects a caller who could read more from a copy than from the node. A node without access
+   * control has no administrators, so there only the node's identity gets protected data and keys.
+   */
+  private void requireAllowed(Principal caller, boolean withKeys, boolean isLocal) {
+    try (Transaction transaction = engine.database().begin(true)) {
+      NodeAccess access = transaction.nodeAccess();
+      access.require(caller, Permission.BACKUP_EXPORT);
+      boolean isAdministrator = caller.isTrusted() || access.status() == NodeAccess.Status.ENABLED;
+      if (!isAdministrator
+          && (withKeys
+              || transaction.catalog().all().stream().anyMatch(it -> it.policy() != null))) {
+        throw new DefraException(
+            ErrorCode.FORBIDDEN,
+            "a backup with keys or protected documents needs an administrator of the node, or the"
+                + " node's own identity: run the command with its --rootdir and keyring secret");
+      }
+    }
+    if (withKeys && !isLocal && config.api().tls() == null) {
+      throw new DefraException(
+          ErrorCode.FORBIDDEN, "keys are sent to another machine only with TLS: start with --tls");
+    }
+  }
+
+  private SortedMap<String, Bytes> keys() {
+    SortedMap<String, Bytes> keys = new TreeMap<>();
+    Keyring keyring = NodeKeys.keyring(config.keys(), random);
+    if (keyring != null) {
+      var names = new TreeSet<>(keyring.names());
+      names.addAll(List.of(Keyring.ENCRYPTION_KEY, Keyring.PEER_KEY, Keyring.NODE_IDENTITY_KEY));
+      names.forEach(name -> keyring.get(name).ifPresent(key -> keys.put(name, Bytes.wrap(key))));
+    }
+    return keys;
+  }
+
+  private BackupManifest manifest(
+      StoreCheckpoint checkpoint, Instant time, Map<String, Bytes> keys) {
+    return new BackupManifest(
+        time,
+        engine.feedState().feedId(),
+        checkpoint.read(snapshot -> new LogReader(snapshot).newestSeq()),
+        FormatFile.read(config.store().directory()),
+        config.store().isEncrypted() && !keys.isEmpty(),
+        BackupKeys.of(keys),
+        SettingsCopy.withoutSecrets(config.rootDirectory().resolve("config.yaml")),
+        checkpoint.parts().stream()
+            .map(
+                part ->
+                    new BackupManifest.StoreFile(
+                        part.path().getFileName().toString(), part.size(), part.id(), List.of()))
+            .toList());
+  }
+
+  private record Taken(BackupHeader header, StoreCheckpoint checkpoint, Semaphore permits)
+      implements Copy {
+    @Override
+    public InputStream open(String name) throws IOException {
+      return Files.newInputStream(checkpoint.parts().get(0).path().resolveSibling(name));
+    }
+
+    @Override
+    public void close() {
+      checkpoint.close();
+      permits.release();
+    }
+  }
+}

@@ -1,0 +1,211 @@
+package io.defradb.db.restore;
+
+import io.defradb.db.CommitReader;
+import io.defradb.db.EntryCollections;
+import io.defradb.db.LocalState.Space;
+import io.defradb.db.Transaction;
+import io.defradb.db.apply.HeadSet;
+import io.defradb.db.feed.FeedFloors;
+import io.defradb.db.feed.FeedOrigins;
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.LogKeys;
+import io.defradb.db.log.LogReader;
+import io.defradb.db.txn.StoreDatabase;
+import io.defradb.document.DocId;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.multiformats.Cid;
+import io.defradb.schema.CollectionVersion;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the documents of a restored store back to an earlier point of its log. Each document that
+ * has changed since is removed, and its earlier commits are applied again. Types, rights, erasures
+ * and positions stay as they are. Nothing else may use the store, and after a failure it is
+ * unusable.
+ */
+public final class Rollback {
+  /** The key of the log's end after the last rollback. Entries before it are out of order. */
+  private static final byte[] REWRITTEN = {'r'};
+
+  private static final int ENTRIES_MAX = 1_000;
+  private static final long BYTES_MAX = 16L << 20;
+
+  private final StoreDatabase database;
+  private final long point;
+  private final long end;
+  private final Set<String> branchable = new HashSet<>();
+
+  private Rollback(StoreDatabase database, long point) {
+    this.database = database;
+    this.point = point;
+    this.end = database.lastSeq();
+  }
+
+  /**
+   * Undoes the changes of documents after a point, and returns its sequence number.
+   *
+   * @throws DefraException INVALID_ARGUMENT if the store no longer has the state of that point
+   */
+  public static long run(StoreDatabase database, RestorePoint wanted) {
+    long point;
+    try (Transaction transaction = database.begin(true)) {
+      point = wanted.resolve(transaction.log());
+      if (point >= database.lastSeq()) {
+        return database.lastSeq();
+      }
+      requireHistory(transaction, point);
+    }
+    new Rollback(database, point).run();
+    return point;
+  }
+
+  private static void requireHistory(Transaction transaction, long point) {
+    byte[] rewritten = transaction.local().get(Space.RESTORE, REWRITTEN);
+    if (rewritten != null && point < LogKeys.seq(rewritten)) {
+      throw unreachable("the node was restored as of an earlier point since then");
+    }
+    if (FeedFloors.of(transaction, Set.of()) > point) {
+      throw unreachable("retention has removed later commits");
+    }
+    if (transaction.catalog().removedUpTo().values().stream().anyMatch(seq -> seq >= point)) {
+      throw unreachable("a collection was dropped since then");
+    }
+  }
+
+  private static DefraException unreachable(String reason) {
+    return new DefraException(
+        ErrorCode.INVALID_ARGUMENT,
+        "the backup cannot be taken back to that point, because "
+            + reason
+            + ": restore an earlier backup with --backup");
+  }
+
+  private void run() {
+    for (long done = point; done < end; ) {
+      done = undoAfter(done);
+    }
+    if (!branchable.isEmpty()) {
+      resetCollectionHeads();
+    }
+    try (Transaction transaction = database.begin(false)) {
+      transaction.local().put(Space.RESTORE, REWRITTEN, LogKeys.seq(database.lastSeq()));
+      FeedOrigins.clear(transaction.local());
+      transaction.commit();
+    }
+  }
+
+  /** Undoes the next entries, and returns the number of the last one. */
+  private long undoAfter(long done) {
+    Map<DocId, EarlierDocument> documents = new LinkedHashMap<>();
+    var seqs = new TreeSet<Long>();
+    long last = done;
+    long bytes = 0;
+    try (Transaction transaction = database.begin(true);
+        LogReader.Entries entries = transaction.log().after(done)) {
+      while (last < end && seqs.size() < ENTRIES_MAX && bytes < BYTES_MAX) {
+        LogEntry entry = entries.next();
+        if (entry == null || entry.seq() > end) {
+          last = end;
+          break;
+        }
+        last = entry.seq();
+        DocId docId = entry.docId();
+        if (entry.kind() == LogEntry.Kind.COLLECTION) {
+          branchable.add(collection(transaction, entry).collectionId());
+          seqs.add(last);
+        } else if (entry.kind() == LogEntry.Kind.DOCUMENT && docId != null) {
+          EarlierDocument document =
+              documents.containsKey(docId) ? null : read(transaction, entry, docId);
+          if (document != null) {
+            documents.put(docId, document);
+            seqs.addAll(document.seqs());
+            bytes += document.bytes();
+          }
+          seqs.add(last);
+        }
+      }
+    }
+    replace(documents.values(), seqs);
+    return last;
+  }
+
+  /** Returns {@code null} if the document is erased, or was already taken back. */
+  private @Nullable EarlierDocument read(Transaction transaction, LogEntry entry, DocId docId) {
+    CollectionVersion collection = collection(transaction, entry);
+    CommitReader.Tip tip = transaction.commits().tip(collection, docId).orElse(null);
+    if (tip == null || tip.seq() > end) {
+      return null;
+    }
+    if (transaction.commits().isCut(docId)) {
+      throw unreachable("retention has cut the history of a changed document").with("DocID", docId);
+    }
+    return new EarlierDocument(transaction, collection, docId, tip.heads(), point);
+  }
+
+  private static CollectionVersion collection(Transaction transaction, LogEntry entry) {
+    return EntryCollections.of(transaction.catalog(), transaction.commits(), entry)
+        .flatMap(transaction.catalog()::activeById)
+        .orElseThrow(() -> unreachable("a changed collection has no active version"));
+  }
+
+  private void replace(Collection<EarlierDocument> documents, TreeSet<Long> seqs) {
+    database.remove(
+        removal -> {
+          documents.forEach(document -> document.discard(removal));
+          return true;
+        });
+    while (!seqs.isEmpty()) {
+      long last =
+          database.remove(
+              removal -> {
+                long removed = 0;
+                for (Iterator<Long> next = seqs.iterator();
+                    next.hasNext() && !removal.log().isFull(); ) {
+                  removed = next.next();
+                  removal.log().remove(removed);
+                }
+                return removed;
+              });
+      seqs.headSet(last, true).clear();
+    }
+    try (Transaction transaction = database.begin(false)) {
+      documents.forEach(document -> document.rebuild(transaction));
+      transaction.commit();
+    }
+  }
+
+  /** Derives the heads of the collections' own commits from the remaining entries. */
+  private void resetCollectionHeads() {
+    Map<String, HeadSet> heads = new HashMap<>();
+    branchable.forEach(id -> heads.put(id, HeadSet.EMPTY));
+    try (Transaction transaction = database.begin(true);
+        LogReader.Entries entries = transaction.log().after(0)) {
+      for (LogEntry next = entries.next(); next != null; next = entries.next()) {
+        LogEntry entry = next;
+        if (entry.kind() == LogEntry.Kind.COLLECTION) {
+          Cid cid = Objects.requireNonNull(entry.cid());
+          EntryCollections.of(transaction.catalog(), transaction.commits(), entry)
+              .ifPresent(
+                  id ->
+                      heads.computeIfPresent(
+                          id, (same, set) -> set.advance(cid, entry.height(), entry.heads())));
+        }
+      }
+    }
+    database.remove(
+        removal -> {
+          heads.forEach(removal::resetHeads);
+          return true;
+        });
+  }
+}

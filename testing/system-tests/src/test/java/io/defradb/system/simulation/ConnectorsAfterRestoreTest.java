@@ -1,0 +1,146 @@
+package io.defradb.system.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Connectors whose node is replaced by {@code defradb backup restore}. */
+@Tag("slow")
+class ConnectorsAfterRestoreTest {
+  @TempDir Path folder;
+  private final SimulatedTopic topic = new SimulatedTopic("visits", 1);
+  private final Set<String> deadLetters = new HashSet<>();
+
+  @Test
+  void givenRecordsAfterTheBackup_whenRestored_thenTheConnectorsContinueByThemselves()
+      throws Exception {
+    try (var node = new RestartingNode(folder.resolve("node"))) {
+      node.sendRequest(
+          client ->
+              client.addSchema("type Visits { id: String visits: Int @crdt(type: pncounter) }"));
+      var sink = new SinkMember(topic, sinkSettings(node), deadLetters, new Random(1));
+      SourceMember behind = source(node, "behind");
+      SourceMember ahead = source(node, "ahead");
+      try {
+        sink.assign(Set.of(0));
+        visit(sink, "a");
+        read(behind, 1);
+        read(ahead, 1);
+        visit(sink, "b");
+        node.backup("create", folder.resolve("target"));
+        visit(sink, "a");
+        read(ahead, 3);
+        behind.kill();
+
+        node.restore(folder.resolve("target"));
+        visit(sink, "c");
+
+        assertThat(
+                node.sendRequest(
+                        client -> client.graphql("{Visits(order:{id:ASC}){visits}}", Map.of()))
+                    .findValuesAsText("visits"))
+            .containsExactly("2", "1", "1");
+        assertThat(read(behind, 4)).containsExactly("a=1", "b=1", "a=2", "c=1");
+        assertThat(read(ahead, 5)).containsExactly("a=1", "b=1", "a=2", "a=2", "c=1");
+        assertThat(headers(behind)).contains("defradb.partial").doesNotContain("defradb.group");
+        assertThat(headers(ahead)).as("marks events that can repeat").contains("defradb.group");
+
+        behind.kill();
+        ahead.kill();
+        visit(sink, "c");
+        assertThat(read(behind, 5)).hasSize(5).endsWith("c=2");
+        assertThat(read(ahead, 6)).hasSize(6).endsWith("c=2");
+        assertThat(deadLetters).isEmpty();
+      } finally {
+        sink.stop();
+        behind.stop();
+        ahead.stop();
+      }
+    }
+  }
+
+  private static Map<String, String> sinkSettings(RestartingNode node) {
+    return Map.of(
+        "name", "sink",
+        "topics", "visits",
+        "defradb.url", node.url(),
+        "collection.name.format", "Visits",
+        "crdt.increment.fields", "visits",
+        "flush.retry.delay.ms", "1");
+  }
+
+  private static SourceMember source(RestartingNode node, String name) {
+    Map<String, String> settings =
+        Map.of(
+            "name",
+            name,
+            "topic.prefix",
+            name,
+            "defradb.url",
+            node.url(),
+            "collection.include.list",
+            "Visits",
+            "poll.interval.ms",
+            "5",
+            "retriable.restart.connector.wait.ms",
+            "100");
+    return new SourceMember(new HashMap<>(settings), new Random(1), 0);
+  }
+
+  /** Writes a record, and waits until the node has it. */
+  private void visit(SinkMember sink, String id) {
+    topic.write(new SimulatedTopic.Entry(id, Map.of("visits", 1L)));
+    repeatUntil(
+        () -> {
+          sink.turn();
+          sink.commit();
+          return topic.isConsumed();
+        });
+  }
+
+  /** Waits until a source has sent at least {@code count} events, and returns their documents. */
+  private static List<String> read(SourceMember source, int count) {
+    repeatUntil(
+        () -> {
+          source.turn();
+          return events(source).size() >= count;
+        });
+    return events(source).stream()
+        .map(event -> ((Struct) event.value()).getStruct("after"))
+        .map(after -> after.get("id") + "=" + after.get("visits"))
+        .toList();
+  }
+
+  private static List<SourceRecord> events(SourceMember source) {
+    return source.committed().stream().filter(it -> it.topic().endsWith(".Visits")).toList();
+  }
+
+  private static Set<String> headers(SourceMember source) {
+    List<SourceRecord> events = events(source);
+    Set<String> names = new HashSet<>();
+    events.get(events.size() - 1).headers().forEach(header -> names.add(header.key()));
+    return names;
+  }
+
+  private static void repeatUntil(Callable<Boolean> step) {
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .pollInSameThread()
+        .pollInterval(Duration.ofMillis(5))
+        .until(step);
+  }
+}
