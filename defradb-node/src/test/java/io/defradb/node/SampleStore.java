@@ -231,6 +231,12 @@ record SampleStore(String host) {
     send("nobody", "PUT", "/api/v0/changes/consumers/" + consumer, body);
   }
 
+  long newestSeq() throws IOException, InterruptedException {
+    return JSON.readTree(send("nobody", "GET", "/api/v0/changes/info", ""))
+        .get("newestSeq")
+        .asLong();
+  }
+
   String create(String type, String input) throws IOException, InterruptedException {
     return docId(graphql("nobody", "mutation{create_" + type + "(input:{" + input + "}){_docID}}"));
   }

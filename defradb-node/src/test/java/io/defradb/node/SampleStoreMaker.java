@@ -58,9 +58,16 @@ class SampleStoreMaker {
     String name = System.getProperty("sample.format") + "-" + kind;
     try {
       var sample = new SampleStore(awaitApi(log));
+      var requests = new ArrayList<>(SampleStore.READS);
+      if (!name.startsWith("1-")) {
+        new SampleRetention(sample).fill();
+        requests.addAll(SampleRetention.READS);
+        String since = "/changes?since=" + sample.newestSeq() + "&"; // earlier entries are gone
+        requests.replaceAll(request -> request.replace("/changes?", since));
+      }
       sample.fill(PEER);
       var recorded = new ArrayList<String>();
-      for (String request : SampleStore.READS) {
+      for (String request : requests) {
         recorded.add(request);
         recorded.add(sample.read(request));
       }

@@ -53,6 +53,9 @@ class StoredVersionsTest {
       var store = new SampleStore("127.0.0.1:" + node.httpAddress().getPort());
       checkReads(store, Files.readAllLines(FOLDER.resolve(name + ".txt")));
       checkWrites(store);
+      if (!name.startsWith("1-")) {
+        new SampleRetention(store).check();
+      }
     }
     try (DefraNode node = DefraNode.start(config)) {
       var store = new SampleStore("127.0.0.1:" + node.httpAddress().getPort());
