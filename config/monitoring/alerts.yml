@@ -82,6 +82,22 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The store of {{ $labels.instance }} does not work: {{ $labels.reason }}"
+      - alert: CollectionFull
+        expr: defradb_retention_full == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} rejects writes to {{ $labels.collection }}: see defradb client retention status"
+      - alert: UnconfirmedDataDropped
+        expr: increase(defradb_retention_dropped_documents_total[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has removed documents of {{ $labels.collection }} that no keeper had confirmed"
+      - alert: KeeperLostData
+        expr: defradb_retention_alarm == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "A keeper may have lost documents of {{ $labels.collection }} that {{ $labels.instance }} has evicted"
       - alert: CertificateExpires
         expr: defradb_tls_certificate_expiry_seconds - time() < 7 * 86400
         for: 5m

@@ -12,6 +12,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -112,6 +113,13 @@ class MonitoringSystemTest {
             .as("from the topic to the edge, to the hub, to the topic")
             .hasSizeGreaterThanOrEqualTo(AIRPORTS);
       }
+      // Only a collection with a policy has the metrics of retention.
+      edge.client()
+          .call(
+              "PUT",
+              "/retention/Airport",
+              "{\"keepHistory\":\"1000\",\"dropUnconfirmed\":true}"
+                  .getBytes(StandardCharsets.UTF_8));
       Set<String> used = new TreeSet<>(names(expressions(home)));
       await()
           .atMost(PATIENCE)
