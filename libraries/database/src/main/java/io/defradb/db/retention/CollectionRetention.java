@@ -98,7 +98,7 @@ final class CollectionRetention {
       if (excess == 0 || !pass.isDue(round) || (rule == Rule.HANDOVER && !isKeeperForgetting)) {
         return false;
       }
-      request = select(rule, collection, excess, pass.begin(round));
+      request = select(rule, collection, excess, pass.begin(round), pass.batch());
       requests.put(rule, request);
     }
     if (!request.approved.isDone()) {
@@ -116,10 +116,12 @@ final class CollectionRetention {
     return pass.isDue(round);
   }
 
-  private Request select(Rule rule, CollectionVersion collection, long excess, long afterSeq) {
+  private Request select(
+      Rule rule, CollectionVersion collection, long excess, long afterSeq, int batch) {
     try (Transaction transaction = context.database().begin(true)) {
       Selection selection =
-          new Selection(context, transaction, collection, policy, rule, excess).read(afterSeq);
+          new Selection(context, transaction, collection, policy, rule, excess)
+              .read(afterSeq, batch);
       for (Candidate candidate : selection.candidates.values()) {
         if (candidate.isCut) {
           Tip tip =

@@ -1,5 +1,6 @@
 package io.defradb.db.retention;
 
+import io.defradb.db.keeper.ConfirmationRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +11,9 @@ final class LogPass {
   private static final int BLOCKED_ROUNDS_MAX = 3 * Retention.ROUNDS_PER_SECOND;
   private static final int REVISIT_ROUNDS_MAX = 60 * Retention.ROUNDS_PER_SECOND;
   private static final int REVISITED_PER_ROUND = 5_000 / Retention.ROUNDS_PER_SECOND;
+  private static final int BATCH_MIN = 32;
 
+  private int batch = ConfirmationRequest.CLAIMS_MAX;
   private long position;
   private long deferred = Long.MAX_VALUE;
   private long nextRound;
@@ -22,6 +25,14 @@ final class LogPass {
 
   boolean isDue(long round) {
     return round >= nextRound;
+  }
+
+  /**
+   * Returns the number of entries to select next. It is small after a selection that had to wait,
+   * because later entries wait for the same reason, and grows with each selection that did not.
+   */
+  int batch() {
+    return batch;
   }
 
   /** Returns the entry after which the next selection begins. */
@@ -54,8 +65,20 @@ final class LogPass {
     if (removed > 0) {
       revisitRounds = Retention.ROUNDS_PER_SECOND;
     }
-    blockedRounds =
-        !isBlocked ? 0 : removed > 0 ? 1 : Math.min(blockedRounds + 1, BLOCKED_ROUNDS_MAX);
+    // A cut waits for the newest state of its own document, which says nothing about later entries.
+    boolean hasCuts = selection.candidates.values().stream().anyMatch(each -> each.isCut);
+    batch = isBlocked && !hasCuts ? BATCH_MIN : Math.min(4 * batch, ConfirmationRequest.CLAIMS_MAX);
+    blockedRounds = isBlocked ? pauseAfterBlock(selection.rule, removed) : 0;
     nextRound = round + (isIdle ? Retention.ROUNDS_PER_SECOND : blockedRounds);
+  }
+
+  /**
+   * A handover frees no space, so it can wait for a larger batch and save the keeper a disk sync.
+   */
+  private int pauseAfterBlock(Rule rule, int removed) {
+    if (rule == Rule.HANDOVER) {
+      return BLOCKED_ROUNDS_MAX;
+    }
+    return removed > 0 ? 1 : Math.min(blockedRounds + 1, BLOCKED_ROUNDS_MAX);
   }
 }

@@ -117,7 +117,7 @@ final class Preview {
     while (isComplete && selectedBytes < excess) {
       Selection selection =
           new Selection(context, transaction, collection, policy, rule, excess - selectedBytes)
-              .read(position);
+              .read(position, ConfirmationRequest.CLAIMS_MAX);
       selection
           .candidates
           .values()

@@ -94,8 +94,8 @@ final class Selection {
             : context.filters().compile(collection, policy.filter(), transaction.catalog());
   }
 
-  /** Examines the entries after a position. */
-  Selection read(long afterSeq) {
+  /** Examines the entries after a position, until it has selected {@code selectedMax} of them. */
+  Selection read(long afterSeq, int selectedMax) {
     end = afterSeq;
     long newest = transaction.log().newestSeq();
     Instant due = now.minus(age());
@@ -118,6 +118,7 @@ final class Selection {
         end = entry.seq();
         isAtEnd =
             ++examined < ENTRIES_MAX
+                && selected < selectedMax
                 && selected + leftovers.size() < ConfirmationRequest.CLAIMS_MAX
                 && bytes < excess;
       }
