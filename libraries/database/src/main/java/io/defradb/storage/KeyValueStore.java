@@ -109,9 +109,12 @@ public interface KeyValueStore extends AutoCloseable {
    * Rewrites the files without the deleted entries that no snapshot needs. Other calls continue
    * meanwhile.
    *
+   * @return false if an older snapshot was open, so that deleted entries may remain
    * @throws java.util.concurrent.CancellationException after {@link #cancelCompactions}
    */
-  default void compact() {}
+  default boolean compact() {
+    return true;
+  }
 
   /**
    * Compacts the store so that no file contains a key or value that was deleted before this call.

@@ -34,6 +34,8 @@ public final class Reclaimer {
 
   private static final double QUIET_GARBAGE_SHARE = 0.02;
   private static final int QUIET_CALLS = 30;
+  private static final int HELD_CALLS_MIN = 15;
+  private static final int HELD_CALLS_MAX = 600;
 
   /** The pause after a sweep grows with the log, so that sweeps take a small share of the time. */
   private static final int SWEPT_PER_CALL = 20_000;
@@ -48,6 +50,12 @@ public final class Reclaimer {
   private long lastGarbage;
   private int quietCalls;
   private long pausedCalls;
+
+  /** The removed bytes that cause no compaction during the next {@link #heldCalls} calls. */
+  private long heldGarbage;
+
+  private int heldCalls;
+  private int heldBackoff = HELD_CALLS_MIN;
 
   /** {@code check} runs often during long work, and throws to cancel it. */
   public Reclaimer(
@@ -120,7 +128,7 @@ public final class Reclaimer {
         sweep();
       }
       if (isWorthCompacting()) {
-        compact(store::compact);
+        compact();
       }
       obstacle = "";
     } catch (DefraException failure) {
@@ -153,7 +161,9 @@ public final class Reclaimer {
       sweep.removeOtherCopies();
       refreshViews();
       orders.rebuild();
-      compact(store::scrub);
+      long garbage = garbage();
+      store.scrub();
+      noteFreed(garbage);
       sweep.finishErasures();
     }
   }
@@ -179,7 +189,8 @@ public final class Reclaimer {
   }
 
   private boolean isWorthCompacting() {
-    long garbage = garbage();
+    heldCalls = Math.max(0, heldCalls - 1);
+    long garbage = garbage() - (heldCalls > 0 ? heldGarbage : 0);
     quietCalls = garbage == lastGarbage ? Math.min(quietCalls + 1, QUIET_CALLS) : 0;
     lastGarbage = garbage;
     return garbage >= GARBAGE_MIN
@@ -188,9 +199,23 @@ public final class Reclaimer {
                 * (quietCalls == QUIET_CALLS ? QUIET_GARBAGE_SHARE : GARBAGE_SHARE);
   }
 
-  private void compact(Runnable compaction) {
+  /**
+   * Compacts the store. What an open transaction or export still reads is tried again with backoff.
+   */
+  private void compact() {
     long garbage = garbage();
-    compaction.run();
+    if (store.compact()) {
+      noteFreed(garbage);
+    } else {
+      heldGarbage = garbage;
+      heldCalls = heldBackoff;
+      heldBackoff = Math.min(2 * heldBackoff, HELD_CALLS_MAX);
+    }
+  }
+
+  private void noteFreed(long garbage) {
+    heldCalls = 0;
+    heldBackoff = HELD_CALLS_MIN;
     database.remove(
         removal -> {
           Garbage.add(removal.transaction().local(), -garbage);

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
@@ -22,7 +23,8 @@ final class ManualCompaction {
   static final int MANIFEST_BYTES = 1 << 20;
 
   private static final int MANIFEST_FLUSHES_MAX = 1_000;
-  private static final int SNAPSHOT_POLLS_MAX = 100;
+  private static final int COMPACT_POLLS_MAX = 20;
+  private static final int SCRUB_POLLS_MAX = 100;
   private static final long POLL_MILLIS = 50;
 
   private final RocksDbStore store;
@@ -38,7 +40,16 @@ final class ManualCompaction {
   }
 
   /** See {@link io.defradb.storage.KeyValueStore#compact}. */
-  void compact() {
+  boolean compact() {
+    var isComplete = new AtomicBoolean();
+    store.change(
+        instance ->
+            isComplete.set(awaitOlderSnapshots(instance, instance.sequence(), COMPACT_POLLS_MAX)));
+    compactColumns();
+    return isComplete.get();
+  }
+
+  private void compactColumns() {
     store.flush();
     for (ColumnFamily column : columns) {
       if (column.access() != ColumnFamily.Access.RUNS) {
@@ -92,17 +103,25 @@ final class ManualCompaction {
   /** See {@link io.defradb.storage.KeyValueStore#scrub}. */
   void scrub() {
     store.change(this::awaitSnapshots);
-    compact();
+    compactColumns();
     store.change(this::awaitSnapshots); // their cursors keep the replaced files
     store.change(this::replaceManifest);
   }
 
   private void awaitSnapshots(RocksDbInstance instance) throws RocksDBException {
-    long now = instance.writeMarker();
-    for (int polls = 0; polls < SNAPSHOT_POLLS_MAX; polls++) {
+    if (!awaitOlderSnapshots(instance, instance.writeMarker(), SCRUB_POLLS_MAX)) {
+      throw new DefraException(
+          ErrorCode.BUSY, "an open transaction, snapshot or export still reads the removed data");
+    }
+  }
+
+  /** Returns whether all snapshots before a sequence number have been closed in time. */
+  private boolean awaitOlderSnapshots(RocksDbInstance instance, long sequence, int pollsMax)
+      throws RocksDBException {
+    for (int polls = 0; polls < pollsMax; polls++) {
       long oldest = instance.database().getLongProperty("rocksdb.oldest-snapshot-sequence");
-      if (oldest == 0 || oldest >= now) {
-        return;
+      if (oldest == 0 || oldest >= sequence) {
+        return true;
       }
       requireNotCancelled();
       try {
@@ -112,8 +131,7 @@ final class ManualCompaction {
         break;
       }
     }
-    throw new DefraException(
-        ErrorCode.BUSY, "an open transaction, snapshot or export still reads the removed data");
+    return false;
   }
 
   /**

@@ -233,8 +233,8 @@ public final class RocksDbStore implements KeyValueStore {
   }
 
   @Override
-  public void compact() {
-    compaction.compact();
+  public boolean compact() {
+    return compaction.compact();
   }
 
   @Override

@@ -181,8 +181,8 @@ public final class SealedStore implements KeyValueStore {
   }
 
   @Override
-  public void compact() {
-    store.compact();
+  public boolean compact() {
+    return store.compact();
   }
 
   @Override
