@@ -11,6 +11,7 @@ import io.defradb.quickstart.server.ServerSettings;
 import io.defradb.quickstart.server.Servers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,7 @@ final class Pipeline implements AutoCloseable {
   private final ServerSettings settings;
   private final LakeServer lake;
   private final Deque<ManagedProcess> processes = new ConcurrentLinkedDeque<>();
+  private final List<ManagedProcess> nodes = new ArrayList<>();
 
   Pipeline(ServerSettings settings) {
     this.settings = settings;
@@ -41,7 +43,9 @@ final class Pipeline implements AutoCloseable {
     var servers = new Servers(settings, List.of("-XX:TieredStopAtLevel=1"));
     servers.requireFreePorts();
     for (LocalNode node : settings.nodes()) {
-      servers.startNode(own(servers.node(node, true, "--no-mdns", "--log-level", "error")), node);
+      ManagedProcess process = own(servers.node(node, true, "--no-mdns", "--log-level", "error"));
+      nodes.add(process);
+      servers.startNode(process, node);
     }
     for (String collection : collections) {
       String type = "type " + collection + " { sensor: String time: DateTime value: Float }";
@@ -83,6 +87,11 @@ final class Pipeline implements AutoCloseable {
   private ManagedProcess own(ManagedProcess process) {
     processes.push(process);
     return process;
+  }
+
+  /** Returns the CPU time that edge and hub have used together. */
+  Duration nodesCpuTime() {
+    return nodes.stream().map(ManagedProcess::cpuTime).reduce(Duration.ZERO, Duration::plus);
   }
 
   String hubInfo() throws InterruptedException {

@@ -17,13 +17,15 @@ final class ReadingWriter {
   private final DefraClient edge;
   private final String collection;
   private final long lagMax;
-  private final Duration timeMax;
+  private final boolean isOneDocument;
+  private String path;
   private volatile int written;
   private int rejections;
 
   /** {@code lagMax} is the number of commits that may wait for the hub. */
-  ReadingWriter(DefraClient edge, String collection, long lagMax, Duration timeMax) {
-    this.timeMax = timeMax;
+  ReadingWriter(DefraClient edge, String collection, long lagMax, boolean isOneDocument) {
+    this.isOneDocument = isOneDocument;
+    this.path = "/collections/" + collection;
     this.edge = edge;
     this.collection = collection;
     this.lagMax = lagMax;
@@ -38,13 +40,13 @@ final class ReadingWriter {
   }
 
   /**
-   * Returns the readings per second, until the hub has them all. Each update has its own
-   * transaction, because the source makes one event for a document and transaction.
+   * Writes until it has written {@code count} readings in all or the time has passed, and waits
+   * until the hub has them. Each update has its own transaction, because the source makes one event
+   * for a document and transaction.
    */
-  double write(int count, boolean isOneDocument) throws InterruptedException {
+  void write(int count, Duration timeMax) throws InterruptedException {
     long begin = System.nanoTime();
-    String path = "/collections/" + collection;
-    if (isOneDocument) {
+    if (isOneDocument && written == 0) {
       send("POST", path, reading(0));
       path +=
           "/"
@@ -68,7 +70,6 @@ final class ReadingWriter {
       awaitLag(lagMax);
     }
     awaitLag(0);
-    return written * 1e9 / (System.nanoTime() - begin);
   }
 
   private static String reading(int number) {

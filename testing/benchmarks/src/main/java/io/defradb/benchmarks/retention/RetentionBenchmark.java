@@ -19,7 +19,9 @@ import picocli.CommandLine.Option;
 
 /**
  * Writes readings through an edge with a size limit to a hub and the lake, and then writes to a
- * collection without a policy for comparison. Exits with 1 if the lake lacks a reading.
+ * collection without a policy for comparison. The rate with retention is that of the second half,
+ * when the nodes are warm and remove as much as they receive. Exits with 1 if the lake lacks a
+ * reading.
  */
 @Command(
     name = "retention-benchmark",
@@ -74,21 +76,50 @@ public final class RetentionBenchmark implements Callable<Integer> {
         limit(pipeline.hub, "\"acceptLimits\":true,\"connector\":\"" + Pipeline.CONNECTOR + "\"");
       }
       limit(pipeline.edge, "\"keepers\":[" + pipeline.hubInfo() + "]");
-      var writer = new ReadingWriter(pipeline.edge, LIMITED, lagMax, Duration.ofMinutes(minutes));
-      double rate = measure(writer, folder);
+      var writer = new ReadingWriter(pipeline.edge, LIMITED, lagMax, isOneDocument);
+      Speed with = writeWithRetention(pipeline, writer, folder);
       print("Edge's storage: %s", pipeline.edge.call("GET", "/storage", null));
       long rows = pipeline.awaitLake(LIMITED, writer.written());
       print("Lake: %d of %d readings", rows, writer.written());
       if (baseline > 0) {
         pipeline.edge.call("DELETE", "/retention/" + LIMITED, null);
         pipeline.hub.call("DELETE", "/retention/" + LIMITED, null);
-        double without =
-            new ReadingWriter(pipeline.edge, UNLIMITED, lagMax, Duration.ofMinutes(minutes))
-                .write(baseline, isOneDocument);
-        print("Without retention: %.0f readings/s; ratio %.2f", without, rate / without);
+        Speed without =
+            measure(
+                pipeline,
+                new ReadingWriter(pipeline.edge, UNLIMITED, lagMax, isOneDocument),
+                baseline);
+        print("Without retention: %s", without);
+        print(
+            "Ratio: %.2f by rate, %.2f by CPU time",
+            with.perSecond / without.perSecond, without.cpuMicros / with.cpuMicros);
       }
       return rows == writer.written() ? 0 : 1;
     }
+  }
+
+  /** {@code cpuMicros} is the CPU time of edge and hub for one reading. */
+  private record Speed(double perSecond, double cpuMicros) {
+    @Override
+    public String toString() {
+      return String.format(
+          Locale.ROOT,
+          "%.0f readings/s, %.0f microseconds of the nodes' CPU time each",
+          perSecond,
+          cpuMicros);
+    }
+  }
+
+  private Speed measure(Pipeline pipeline, ReadingWriter writer, int count)
+      throws InterruptedException {
+    int before = writer.written();
+    Duration cpuBefore = pipeline.nodesCpuTime();
+    long begin = System.nanoTime();
+    writer.write(count, Duration.ofMinutes(minutes).dividedBy(2));
+    double written = writer.written() - before;
+    return new Speed(
+        written * 1e9 / (System.nanoTime() - begin),
+        pipeline.nodesCpuTime().minus(cpuBefore).toNanos() / 1e3 / written);
   }
 
   private void limit(DefraClient node, String fields) throws InterruptedException {
@@ -97,7 +128,8 @@ public final class RetentionBenchmark implements Callable<Integer> {
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // the tasks do not throw
-  private double measure(ReadingWriter writer, Path folder) throws InterruptedException {
+  private Speed writeWithRetention(Pipeline pipeline, ReadingWriter writer, Path folder)
+      throws InterruptedException {
     var edge = new FolderSizes(folder.resolve("edge"));
     var hub = new FolderSizes(folder.resolve("hub"));
     ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
@@ -114,11 +146,12 @@ public final class RetentionBenchmark implements Callable<Integer> {
           30,
           30,
           TimeUnit.SECONDS);
-      double rate = writer.write(readings, isOneDocument);
-      print("With retention: %.0f readings/s, %d rejected requests", rate, writer.rejections());
+      measure(pipeline, writer, readings / 2);
+      Speed speed = measure(pipeline, writer, readings);
+      print("With retention: %s, %d rejected requests", speed, writer.rejections());
       print("Edge's folder: %s", edge.summary());
       print("Hub's folder: %s", hub.summary());
-      return rate;
+      return speed;
     } finally {
       timer.shutdownNow();
     }
