@@ -76,7 +76,9 @@
     <logback.version>1.6.6</logback.version>
     <lz4.version>1.10.1</lz4.version>
     <micrometer.version>1.17.2</micrometer.version>
+    <mock-oauth2-server.version>6.0.2</mock-oauth2-server.version>
     <netty.version>4.2.18.Final</netty.version>
+    <nimbus-jose.version>10.11.1</nimbus-jose.version>
     <parquet.version>1.17.1</parquet.version>
     <picocli.version>4.7.7</picocli.version>
     <react.version>18.3.1</react.version>
@@ -368,6 +370,16 @@
         <groupId>com.github.davidmoten</groupId>
         <artifactId>aws-lightweight-client-java</artifactId>
         <version>${aws-lightweight-client.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>nimbus-jose-jwt</artifactId>
+        <version>${nimbus-jose.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>no.nav.security</groupId>
+        <artifactId>mock-oauth2-server</artifactId>
+        <version>${mock-oauth2-server.version}</version>
       </dependency>
       <dependency>
         <groupId>org.shredzone.acme4j</groupId>

@@ -2,13 +2,27 @@ package io.defradb.http;
 
 import io.defradb.acp.Principal;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The authenticated caller of an HTTP request.
  *
  * @param validFor the time until the caller's token expires; {@code null} = never
+ * @param login the kind of login, as the audit log shows it; empty = none
+ * @param isCurrent returns whether the login still holds with the same rights
  */
-public record Credentials(Principal principal, @Nullable Duration validFor) {
-  public static final Credentials ANONYMOUS = new Credentials(Principal.ANONYMOUS, null);
+public record Credentials(
+    Principal principal, @Nullable Duration validFor, String login, BooleanSupplier isCurrent) {
+  public static final Credentials ANONYMOUS =
+      new Credentials(Principal.ANONYMOUS, null, "", () -> true);
+
+  /** Creates the credentials of a token that an identity has signed. */
+  public Credentials(Principal principal, @Nullable Duration validFor) {
+    this(principal, validFor, "token", () -> true);
+  }
+
+  public Credentials with(Principal other) {
+    return new Credentials(other, validFor, login, isCurrent);
+  }
 }

@@ -19,7 +19,7 @@ public final class ErrorResponses {
   public static Response of(DefraException failure, Operation.ErrorForm form) {
     boolean hasStatus =
         switch (failure.code()) {
-          case BUSY, TOO_LARGE, FOREIGN_PAGE -> true;
+          case BUSY, TOO_LARGE, FOREIGN_PAGE, MISSING_ROLE -> true;
           default -> failure.code().isStoreFailure();
         };
     if (hasStatus) {
@@ -32,6 +32,19 @@ public final class ErrorResponses {
               : plain(400, failure.getMessage());
       case CODED -> coded(status(failure.code()), failure.getMessage(), failure.code());
     };
+  }
+
+  public static Response of(LoginException rejection) {
+    return coded(rejection.status(), rejection.getMessage(), rejection.code());
+  }
+
+  /** Asks for a login. A client needs the node's DID to create a token for this node alone. */
+  public static Response loginRequired(String nodeDid) {
+    var json = new JsonWriter().beginObject();
+    json.name("error")
+        .string("authentication required: send a token, an API key or a client certificate");
+    json.name("code").string(ErrorCode.FORBIDDEN.name()).name("DID").string(nodeDid);
+    return Response.json(401, json.endObject());
   }
 
   public static Response busy() {

@@ -177,7 +177,16 @@ public final class HttpCall {
    * Runs {@code work} in a new transaction, even if the client opened one, whose snapshot is older.
    */
   public <T> T transactSeparately(boolean isReadOnly, Function<Transaction, T> work) {
-    return transactions.transact(isReadOnly, work);
+    return transactions.transact(isReadOnly, transaction -> runCancellable(transaction, work));
+  }
+
+  private <T> T runCancellable(Transaction transaction, Function<Transaction, T> work) {
+    transaction.onRead(query::checkCancelled);
+    try {
+      return work.apply(transaction);
+    } finally {
+      transaction.onRead(null);
+    }
   }
 
   /**

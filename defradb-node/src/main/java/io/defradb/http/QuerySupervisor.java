@@ -13,6 +13,9 @@ public interface QuerySupervisor {
    */
   void run(Transaction transaction, CallerQuota quota, boolean isMutation, Runnable work);
 
+  /** Throws if an administrator has cancelled the request. */
+  default void checkCancelled() {}
+
   /** Returns whether the last work was aborted. Only the thread that ran it may call this. */
   boolean wasAborted();
 }

@@ -5,8 +5,10 @@ import io.defradb.acp.Principal;
 import io.defradb.db.Transaction;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -31,6 +33,16 @@ public final class TransactionSession {
   private boolean isBusy;
   private boolean isInvalidated;
   private long lastUsedNanos;
+  private final long openedNanos;
+  private final boolean isReadOnly;
+
+  /**
+   * The state of a transaction, for administrators.
+   *
+   * @param user the opener; empty = anonymous
+   * @param idle zero while a request runs
+   */
+  public record Summary(long id, String user, boolean isReadOnly, Duration age, Duration idle) {}
 
   private record UsedPermission(Principal caller, Permission permission) {}
 
@@ -49,6 +61,8 @@ public final class TransactionSession {
     this.opener = opener;
     this.nanoClock = nanoClock;
     this.lastUsedNanos = nanoClock.getAsLong();
+    this.openedNanos = lastUsedNanos;
+    this.isReadOnly = transaction != null && transaction.isReadOnly();
   }
 
   public long id() {
@@ -152,6 +166,46 @@ public final class TransactionSession {
       }
     }
     close();
+  }
+
+  synchronized Summary summary() {
+    long now = nanoClock.getAsLong();
+    return new Summary(
+        id,
+        opener.did(),
+        isReadOnly,
+        Duration.ofNanos(now - openedNanos),
+        Duration.ofNanos(isBusy ? 0 : now - lastUsedNanos));
+  }
+
+  /**
+   * Discards the transaction as soon as its running request has ended. Waiting requests fail.
+   *
+   * @return completes with false if that request has committed or discarded it
+   */
+  public CompletableFuture<Boolean> cancel() {
+    var result = new CompletableFuture<Boolean>();
+    Runnable turn =
+        () -> {
+          boolean wasOpen = isOpen();
+          close();
+          result.complete(wasOpen);
+          leave();
+        };
+    synchronized (this) {
+      isInvalidated = true;
+      if (isBusy) {
+        waiting.addFirst(turn);
+        return result;
+      }
+      isBusy = true;
+    }
+    turn.run();
+    return result;
+  }
+
+  private synchronized boolean isOpen() {
+    return transaction != null;
   }
 
   /** Discards what was not committed. It may be called repeatedly. */

@@ -6,6 +6,8 @@ import io.defradb.db.RetryingTransactions;
 import io.defradb.db.Transaction;
 import io.defradb.error.DefraException;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -99,6 +101,14 @@ public final class TransactionSessions implements AutoCloseable {
 
   void forget(TransactionSession session) {
     open.remove(session.id());
+  }
+
+  /** Returns the open transactions, the oldest first. */
+  public List<TransactionSession.Summary> list() {
+    return open.values().stream()
+        .map(TransactionSession::summary)
+        .sorted(Comparator.comparingLong(TransactionSession.Summary::id))
+        .toList();
   }
 
   /** Discards idle transactions. */

@@ -13,7 +13,6 @@ import io.defradb.error.DefraException;
 import io.defradb.event.EventBus;
 import io.defradb.graphql.execution.JsonFilters;
 import io.defradb.heap.HeapBudget;
-import io.defradb.http.Authenticator;
 import io.defradb.http.HttpApi;
 import io.defradb.http.TransactionSessions;
 import io.defradb.http.endpoint.backup.BackupPaths;
@@ -179,19 +178,19 @@ final class DatabaseServices implements AutoCloseable {
   /** See {@link HttpApiFactory#open}. */
   HttpApi httpApi(
       NodeControl control,
-      Authenticator authenticator,
+      CallerChecks callers,
       @Nullable Replication replication,
       boolean hasConsole) {
-    return httpApiFactory.open(control, authenticator, replication, hasConsole);
+    return httpApiFactory.open(control, callers, replication, hasConsole);
   }
 
   /** See {@link HttpApiFactory#closed}. */
   HttpApi unavailableHttpApi(
       NodeControl control,
-      Authenticator authenticator,
+      CallerChecks callers,
       @Nullable Replication replication,
       boolean hasConsole) {
-    return httpApiFactory.closed(control, authenticator, replication, hasConsole);
+    return httpApiFactory.closed(control, callers, replication, hasConsole);
   }
 
   /** Closes everything; it must not be in use any more. It may be called repeatedly. */

@@ -9,12 +9,16 @@ import io.defradb.fleet.Fleet;
 import io.defradb.graphql.GraphqlParser;
 import io.defradb.heap.HeapBudget;
 import io.defradb.heap.HeapLimits;
+import io.defradb.http.Auditor;
 import io.defradb.http.HttpSettings;
 import io.defradb.http.acme.CertificateRenewal;
+import io.defradb.http.audit.AuditLog;
+import io.defradb.http.audit.AuditSettings;
 import io.defradb.http.connection.HttpServer;
 import io.defradb.http.dispatch.HttpStats;
 import io.defradb.http.endpoint.node.NodeControl;
 import io.defradb.http.endpoint.store.StoreControl;
+import io.defradb.http.login.Logins;
 import io.defradb.http.tls.TlsContext;
 import io.defradb.http.tls.TlsSettings;
 import io.defradb.identity.Identity;
@@ -33,6 +37,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -70,6 +75,7 @@ public final class DefraNode implements AutoCloseable {
   private volatile @Nullable NetworkServices network;
   private @Nullable HttpServer server;
   private volatile @Nullable CertificateRenewal renewal;
+  private volatile Auditor auditor = Auditor.NONE;
   private boolean isClosed;
 
   private DefraNode(
@@ -198,7 +204,9 @@ public final class DefraNode implements AutoCloseable {
                 api.port(),
                 api.allowedOrigins(),
                 api.allowedHosts(),
-                tls == null ? null : new TlsSettings(tls.first(), tls.second()))
+                tls == null
+                    ? null
+                    : new TlsSettings(tls.first(), tls.second(), api.logins().clientAuthorities()))
             .withQueryMax(api.queryTimeout());
     if (config.store().durability() == NodeConfig.Durability.SYNC) {
       settings = settings.withWorkers(WORKERS_THAT_SYNC);
@@ -258,17 +266,29 @@ public final class DefraNode implements AutoCloseable {
     return peers == null ? null : peers.replication();
   }
 
-  private NodeAuthenticator authenticator() {
+  private CallerChecks callerChecks() {
     Identity identity = keys.identity();
-    return new NodeAuthenticator(
-        InstantSource.system(),
-        identity == null ? "" : identity.did(),
-        httpAddress(),
-        config.api().tokenAudiences());
+    String did = identity == null ? "" : identity.did();
+    InstantSource clock = InstantSource.system();
+    var tokens = new NodeAuthenticator(clock, did, httpAddress(), config.api().tokenAudiences());
+    NetworkServices services = network;
+    var logins =
+        new Logins(
+            config.api().logins(),
+            tokens,
+            did,
+            databaseServices.database(),
+            () -> services == null ? Map.of() : services.fleet().roles(),
+            clock);
+    return new CallerChecks(logins, auditor, random);
   }
 
   private void listen(HttpServer httpServer, @Nullable String joinToken) {
     server = httpServer;
+    AuditSettings audit = config.api().audit();
+    if (audit != null) {
+      auditor = new AuditLog(audit, InstantSource.system());
+    }
     NetworkServices services = network;
     if (services != null) {
       services.listen(joinToken);
@@ -276,17 +296,14 @@ public final class DefraNode implements AutoCloseable {
     }
     httpServer.serve(
         databaseServices.httpApi(
-            new Control(), authenticator(), replication(), config.api().hasConsole()));
+            new Control(), callerChecks(), replication(), config.api().hasConsole()));
     String url = loggedUrl(httpServer);
     LOG.atInfo()
         .addKeyValue("PlaygroundEnabled", config.api().hasConsole())
         .log("Providing HTTP API at " + url);
     LOG.info("Providing GraphQL endpoint at {}/api/v0/graphql", url);
     ExposureCheck.of(
-            httpServer.address(),
-            httpServer.isSecure(),
-            databaseServices.nodeAccess(),
-            config.acp())
+            httpServer.address(), httpServer.isSecure(), databaseServices.nodeAccess(), config)
         .warnings()
         .forEach(LOG::warn);
     scheduleWarmUp(peers());
@@ -415,12 +432,12 @@ public final class DefraNode implements AutoCloseable {
     boolean hasConsole = config.api().hasConsole();
     server.replaceApi(
         databaseServices.unavailableHttpApi(
-            new Control(), authenticator(), replication(), hasConsole),
+            new Control(), callerChecks(), replication(), hasConsole),
         1);
     try {
       renew();
       server.replaceApi(
-          databaseServices.httpApi(new Control(), authenticator(), replication(), hasConsole), 0);
+          databaseServices.httpApi(new Control(), callerChecks(), replication(), hasConsole), 0);
     } catch (RuntimeException | Error failure) {
       LOG.error("The purge failed, stopping the node");
       new DaemonThreads("end").newThread(this::close).start(); // the caller gets a response

@@ -10,19 +10,28 @@ import java.util.List;
  * access control or TLS. Each warning says how to protect the node.
  */
 record ExposureCheck(
-    InetSocketAddress address, boolean isSecure, boolean isNodeGuarded, boolean isDocumentGuarded) {
+    InetSocketAddress address,
+    boolean isSecure,
+    boolean isNodeGuarded,
+    boolean isDocumentGuarded,
+    boolean isLoginRequired) {
   static ExposureCheck of(
-      InetSocketAddress address, boolean isSecure, NodeAccess.Status node, NodeConfig.Acp access) {
+      InetSocketAddress address, boolean isSecure, NodeAccess.Status node, NodeConfig config) {
     return new ExposureCheck(
         address,
         isSecure,
         node == NodeAccess.Status.ENABLED,
-        access.documentType().equals("local"));
+        config.acp().documentType().equals("local"),
+        config.api().logins().isRequired());
   }
 
-  /** Returns a warning for each exposure; none if only this machine can reach the node. */
+  /** Returns a warning for each exposure. Most apply only if other machines can reach the node. */
   List<String> warnings() {
     var open = new ArrayList<String>();
+    if (isLoginRequired && !isNodeGuarded) {
+      open.add(
+          "Anybody can create an identity, and every identity is an administrator: --require-auth needs --node-acp-enable true --identity FILE");
+    }
     if (address.getAddress().isLoopbackAddress()) {
       return open;
     }
@@ -34,12 +43,20 @@ record ExposureCheck(
               + " can change schemas, peers and indexes and write backups: close it with"
               + " --node-acp-enable true --identity FILE");
     }
-    if (!isDocumentGuarded) {
+    if (!isLoginRequired) {
       open.add(
           "Everyone who can reach "
               + place
-              + " can read and change all documents: protect them with --document-acp-type local"
-              + " and policies");
+              + (isDocumentGuarded
+                  ? " can read, change and delete all documents without a policy"
+                  : " can read, change and delete all documents")
+              + ": reject anonymous callers with --require-auth");
+    }
+    if (!isDocumentGuarded && !isLoginRequired) {
+      open.add(
+          "Everyone who can reach "
+              + place
+              + " has the same rights: give documents owners with --document-acp-type local and policies");
     }
     if (!isSecure) {
       open.add(

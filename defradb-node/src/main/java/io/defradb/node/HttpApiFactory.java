@@ -20,13 +20,14 @@ import io.defradb.graphql.view.MaterializedViews;
 import io.defradb.graphql.view.StoredViewQueries;
 import io.defradb.heap.HeapBudget;
 import io.defradb.heap.HeapLimits;
-import io.defradb.http.Authenticator;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpApi;
+import io.defradb.http.RunningRequests;
 import io.defradb.http.TransactionSessions;
 import io.defradb.http.console.ConsoleEndpoints;
 import io.defradb.http.endpoint.RefusedEndpoint;
 import io.defradb.http.endpoint.acp.AcpEndpoints;
+import io.defradb.http.endpoint.activity.ActivityEndpoints;
 import io.defradb.http.endpoint.backup.BackupEndpoints;
 import io.defradb.http.endpoint.backup.BackupPaths;
 import io.defradb.http.endpoint.backup.CheckpointSource;
@@ -43,6 +44,7 @@ import io.defradb.http.endpoint.hub.HubEndpoints;
 import io.defradb.http.endpoint.index.IndexEndpoints;
 import io.defradb.http.endpoint.ingest.IngestEndpoints;
 import io.defradb.http.endpoint.lens.LensEndpoints;
+import io.defradb.http.endpoint.login.LoginEndpoints;
 import io.defradb.http.endpoint.node.NodeControl;
 import io.defradb.http.endpoint.node.NodeEndpoints;
 import io.defradb.http.endpoint.p2p.P2pEndpoints;
@@ -59,6 +61,7 @@ import io.defradb.v019.Dialect;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -82,10 +85,11 @@ record HttpApiFactory(
    */
   HttpApi open(
       NodeControl control,
-      Authenticator authenticator,
+      CallerChecks callers,
       @Nullable Replication replication,
       boolean hasConsole) {
-    return httpApi(authenticator, endpoints(control, replication, hasConsole));
+    return httpApi(
+        callers, requests -> endpoints(control, callers, requests, replication, hasConsole));
   }
 
   /**
@@ -94,19 +98,28 @@ record HttpApiFactory(
    */
   HttpApi closed(
       NodeControl control,
-      Authenticator authenticator,
+      CallerChecks callers,
       @Nullable Replication replication,
       boolean hasConsole) {
     var restarting = new DefraException(ErrorCode.BUSY, "the node is restarting, try again");
     return httpApi(
-        authenticator,
-        endpoints(control, replication, hasConsole).stream()
-            .<Endpoint>map(endpoint -> new RefusedEndpoint(endpoint.operation(), restarting))
-            .toList());
+        callers,
+        requests ->
+            endpoints(control, callers, requests, replication, hasConsole).stream()
+                .<Endpoint>map(endpoint -> new RefusedEndpoint(endpoint.operation(), restarting))
+                .toList());
   }
 
-  private HttpApi httpApi(Authenticator authenticator, List<Endpoint> endpoints) {
-    return new HttpApi(endpoints, sessions, authenticator, this::requireAdministrator);
+  private HttpApi httpApi(
+      CallerChecks callers, Function<RunningRequests, List<Endpoint>> endpoints) {
+    var requests = new RunningRequests();
+    return new HttpApi(
+        endpoints.apply(requests),
+        sessions,
+        callers.logins(),
+        this::requireAdministrator,
+        requests,
+        callers.auditor());
   }
 
   private void requireAdministrator(Principal principal, NodeAccess.Permission permission) {
@@ -130,7 +143,11 @@ record HttpApiFactory(
   }
 
   private List<Endpoint> endpoints(
-      NodeControl control, @Nullable Replication replication, boolean hasConsole) {
+      NodeControl control,
+      CallerChecks callers,
+      RunningRequests requests,
+      @Nullable Replication replication,
+      boolean hasConsole) {
     var graphqlParser = new GraphqlParser();
     var views = new StoredViewQueries(graphqlParser);
     var runner = runner(views);
@@ -156,6 +173,8 @@ record HttpApiFactory(
     endpoints.addAll(ViewEndpoints.all(editor, views, runner));
     endpoints.addAll(LensEndpoints.all(editor, lenses));
     endpoints.addAll(AcpEndpoints.all());
+    endpoints.addAll(LoginEndpoints.all(callers.logins(), clock, callers.random()));
+    endpoints.addAll(new ActivityEndpoints(sessions, requests).all());
     endpoints.addAll(replication == null ? P2pEndpoints.disabled() : P2pEndpoints.all(replication));
     endpoints.addAll(FleetEndpoints.all(control.fleet(), clock));
     if (hasConsole) {

@@ -3,6 +3,8 @@ package io.defradb.node;
 import io.defradb.acp.NodeAccess;
 import io.defradb.crypto.KeyType;
 import io.defradb.http.acme.AcmeSettings;
+import io.defradb.http.audit.AuditSettings;
+import io.defradb.http.login.LoginSettings;
 import io.defradb.identity.Identity;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,6 +45,7 @@ public record NodeConfig(
    * @param backupFolder the only folder for files that exports write and imports read; {@code null}
    *     = any but the node's own
    * @param tokenAudiences the only audiences ({@code host:port}) that tokens may have; empty = any
+   * @param audit {@code null} = no audit log
    */
   public record Api(
       String host,
@@ -53,13 +56,56 @@ public record NodeConfig(
       List<String> allowedHosts,
       Duration queryTimeout,
       @Nullable Path backupFolder,
-      List<String> tokenAudiences) {
+      List<String> tokenAudiences,
+      LoginSettings logins,
+      @Nullable AuditSettings audit) {
     public static final Duration QUERY_TIMEOUT = Duration.ofMinutes(1);
 
     public Api {
       allowedOrigins = List.copyOf(allowedOrigins);
       allowedHosts = List.copyOf(allowedHosts);
       tokenAudiences = tokenAudiences.stream().map(it -> it.toLowerCase(Locale.ROOT)).toList();
+    }
+
+    /** Creates a configuration that serves anonymous callers, without an audit log. */
+    public Api(
+        String host,
+        int port,
+        List<String> allowedOrigins,
+        @Nullable Tls tls,
+        boolean hasConsole,
+        List<String> allowedHosts,
+        Duration queryTimeout,
+        @Nullable Path backupFolder,
+        List<String> tokenAudiences) {
+      this(
+          host,
+          port,
+          allowedOrigins,
+          tls,
+          hasConsole,
+          allowedHosts,
+          queryTimeout,
+          backupFolder,
+          tokenAudiences,
+          LoginSettings.OPTIONAL,
+          null);
+    }
+
+    /** Returns a copy with other settings for logins and the audit log. */
+    public Api with(LoginSettings newLogins, @Nullable AuditSettings newAudit) {
+      return new Api(
+          host,
+          port,
+          allowedOrigins,
+          tls,
+          hasConsole,
+          allowedHosts,
+          queryTimeout,
+          backupFolder,
+          tokenAudiences,
+          newLogins,
+          newAudit);
     }
 
     /** Creates a configuration that accepts tokens under any host name. */

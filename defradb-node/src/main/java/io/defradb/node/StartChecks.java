@@ -1,7 +1,9 @@
 package io.defradb.node;
 
+import io.defradb.acp.NodeAccess;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.http.login.LoginSettings;
 import io.defradb.identity.FileKeyring;
 import io.defradb.storage.rocksdb.StoreFolder;
 
@@ -42,6 +44,15 @@ public final class StartChecks {
       FileKeyring.requireSecret(keyring.secret());
     }
     NodeConfig.Acp acp = config.acp();
+    LoginSettings logins = config.api().logins();
+    if (logins.isRequired() && acp.scope() == NodeAccess.Scope.ACCESS) {
+      throw new DefraException(
+          ErrorCode.INVALID_CONFIG,
+          "require-auth needs node-acp-scope node or metrics: with access, callers can bypass their roles");
+    }
+    if (logins.clientAuthorities() != null && config.api().tls() == null) {
+      throw new DefraException(ErrorCode.INVALID_CONFIG, "tls-client-ca needs tls");
+    }
     switch (acp.documentType()) {
       case "", "none", "local" -> {}
       default ->

@@ -181,7 +181,7 @@ class CommandTreeTest {
     String script = run(List.of("completion", "bash")).out();
     assertThat(completed(script, "defradb", "client", "co")).isEqualTo("collection");
     assertThat(completed(script, "defradb", "client", "--tx", "3", "tx", "c"))
-        .isEqualTo("commit create");
+        .isEqualTo("cancel commit create");
     assertThat(completed(script, "defradb", "start", "--no-c")).isEqualTo("--no-console");
   }
 

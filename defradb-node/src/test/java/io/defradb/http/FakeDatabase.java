@@ -28,10 +28,12 @@ final class FakeDatabase {
             FakeDatabase.class.getClassLoader(),
             new Class<?>[] {Database.class},
             (proxy, method, arguments) ->
-                method.getName().equals("begin") ? transaction(ids.incrementAndGet()) : null);
+                method.getName().equals("begin")
+                    ? transaction(ids.incrementAndGet(), (Boolean) arguments[0])
+                    : null);
   }
 
-  private Transaction transaction(long id) {
+  private Transaction transaction(long id, boolean isReadOnly) {
     var check = new AtomicReference<Runnable>();
     return (Transaction)
         Proxy.newProxyInstance(
@@ -40,6 +42,7 @@ final class FakeDatabase {
             (proxy, method, arguments) ->
                 switch (method.getName()) {
                   case "id" -> id;
+                  case "isReadOnly" -> isReadOnly;
                   case "commitCount" -> 0L;
                   case "commit" -> {
                     if (id <= conflicts) {

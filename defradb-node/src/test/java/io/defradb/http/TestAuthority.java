@@ -35,10 +35,10 @@ import org.bouncycastle.asn1.x509.Time;
 import org.bouncycastle.asn1.x509.V3TBSCertificateGenerator;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 
-/** Issues certificates: a root, an intermediate authority or a server. */
-record TestAuthority(String name, KeyPair keys, X509Certificate certificate) {
+/** Issues certificates: a root, an intermediate authority, a server or a client. */
+public record TestAuthority(String name, KeyPair keys, X509Certificate certificate) {
 
-  static KeyPair ec(String curve) throws Exception {
+  public static KeyPair ec(String curve) throws Exception {
     KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
     generator.initialize(new ECGenParameterSpec(curve));
     return generator.generateKeyPair();
@@ -50,7 +50,7 @@ record TestAuthority(String name, KeyPair keys, X509Certificate certificate) {
     return generator.generateKeyPair();
   }
 
-  static TestAuthority root() throws Exception {
+  public static TestAuthority root() throws Exception {
     KeyPair keys = ec("secp256r1");
     return new TestAuthority("root", keys, sign("root", keys, "root", keys, true));
   }
@@ -61,8 +61,14 @@ record TestAuthority(String name, KeyPair keys, X509Certificate certificate) {
   }
 
   /** Returns a server certificate for {@code localhost}. */
-  TestAuthority server(KeyPair server) throws Exception {
+  public TestAuthority server(KeyPair server) throws Exception {
     return new TestAuthority("server", server, sign("server", server, name, keys, false));
+  }
+
+  /** Returns a client certificate with a common name. */
+  public TestAuthority client(String client) throws Exception {
+    KeyPair pair = ec("secp256r1");
+    return new TestAuthority(client, pair, sign(client, pair, name, keys, false));
   }
 
   private static X509Certificate sign(
@@ -105,12 +111,12 @@ record TestAuthority(String name, KeyPair keys, X509Certificate certificate) {
                 new ByteArrayInputStream(new DERSequence(whole).getEncoded("DER")));
   }
 
-  String certificatePem() throws Exception {
+  public String certificatePem() throws Exception {
     return pem("CERTIFICATE", certificate.getEncoded());
   }
 
   /** Returns the private key in PKCS #8. */
-  String pkcs8() {
+  public String pkcs8() {
     return pem("PRIVATE KEY", keys.getPrivate().getEncoded());
   }
 

@@ -3,6 +3,7 @@ package io.defradb.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetSocketAddress;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -19,10 +20,26 @@ class ExposureCheckTest {
   void givenWhereANodeListens_thenItSaysWhatIsOpenAndHowToCloseIt(
       String host, boolean isSecure, boolean isNodeGuarded, boolean isGuarded, String flags) {
     var exposureCheck =
-        new ExposureCheck(new InetSocketAddress(host, 9181), isSecure, isNodeGuarded, isGuarded);
+        new ExposureCheck(
+            new InetSocketAddress(host, 9181), isSecure, isNodeGuarded, isGuarded, false);
     String warnings = String.join(" ", exposureCheck.warnings());
     for (String flag : new String[] {"--node-acp-enable", "--document-acp-type", "--tls"}) {
       assertThat(warnings.contains(flag)).as(flag).isEqualTo(flags.contains(flag));
     }
+  }
+
+  @Test
+  void givenAnOpenAddress_thenOnlyARequiredLoginWithNodeAccessControlEndsTheWarnings() {
+    var address = new InetSocketAddress("0.0.0.0", 9181);
+
+    assertThat(new ExposureCheck(address, true, true, true, false).warnings())
+        .singleElement()
+        .asString()
+        .contains("--require-auth");
+    assertThat(new ExposureCheck(address, true, false, true, true).warnings())
+        .first()
+        .asString()
+        .contains("Anybody can create an identity");
+    assertThat(new ExposureCheck(address, true, true, false, true).warnings()).isEmpty();
   }
 }

@@ -38,7 +38,7 @@ class FieldNonInterferenceTest {
   /** Matches CIDs, times, and the identifiers of a node. */
   private static final Pattern VARYING =
       Pattern.compile(
-          "bafy\\w+|\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z|did:key:\\w+|(?<=\"(feedId|PublicKey)\":\")[^\"]+|(?<=^\\{\"id\":)\\d+");
+          "bafy\\w+|\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z|did:key:\\w+|(?<=\"(feedId|PublicKey)\":\")[^\"]+|(?<=\\{\"id\":)\\d+(?=}$|,\"user\")|(?<=Millis\":)\\d+");
 
   /** The lists that are ordered by CIDs. */
   private static final Set<String> UNORDERED =

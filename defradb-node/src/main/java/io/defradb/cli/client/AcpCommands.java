@@ -58,7 +58,10 @@ final class AcpCommands {
             () ->
                 List.of(
                     nodeRelationship("add", "POST", "Grant a relation to an actor"),
-                    nodeRelationship("delete", "DELETE", "Revoke a relation from an actor"))),
+                    nodeRelationship("delete", "DELETE", "Revoke a relation from an actor"),
+                    LoginCommands.list(
+                        "List the owner, administrators and connectors",
+                        "/acp/node/relationship"))),
         Command.named(
             "status",
             "Show whether node access control is enabled",

@@ -31,6 +31,7 @@ public final class ClientGroup {
   private static List<Entry> entries() {
     return List.of(
         new Group("acp", "Access control of documents and of the node", AcpCommands::entries),
+        new Group("api-key", "Create, list and revoke API keys", LoginCommands::apiKeys),
         new Group(
             "backup", "Write all documents to a file, or read them back", BackupCommands::entries),
         new Group("block", "Blocks of the node", BlockCommands::entries),
@@ -48,10 +49,12 @@ public final class ClientGroup {
         new Group("p2p", "The peer-to-peer network of the node", P2pCommands::entries),
         purge(),
         QueryCommand.command(),
+        new Group("request", "List and cancel running requests", ActivityCommands::requests),
         new Group(
             "retention",
             "Evict documents and cut history to bound the disk space",
             RetentionCommands::entries),
+        new Group("role", "Rights to read and write collections", LoginCommands::roles),
         new Group("schema", "Add types, change them, show them", SchemaCommands::entries),
         Command.named(
             "storage", "Show the disk space of each collection", RetentionCommands::storage),

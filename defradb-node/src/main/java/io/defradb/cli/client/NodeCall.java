@@ -7,7 +7,6 @@ import io.defradb.cli.config.CommandTokens;
 import io.defradb.cli.config.Setting;
 import io.defradb.cli.config.Settings;
 import io.defradb.client.NodeAnswer;
-import io.defradb.client.NodeTokens;
 import io.defradb.client.oneshot.NodeUrl;
 import io.defradb.client.oneshot.OneShotClient;
 import io.defradb.identity.Identity;
@@ -67,10 +66,13 @@ final class NodeCall {
   private static NodeCall of(Call call, InstantSource clock, @Nullable Identity caller) {
     Settings settings = Settings.of(call);
     NodeUrl node = OneShotClient.parse(settings.text(Setting.ADDRESS));
-    Optional<NodeTokens> tokens =
-        Optional.ofNullable(caller)
-            .or(settings::identity)
-            .map(it -> CommandTokens.of(settings, it, clock));
+    Optional<String> given = caller == null ? settings.token() : Optional.empty();
+    Optional<Supplier<String>> tokens =
+        given.isPresent()
+            ? Optional.of(given::get)
+            : Optional.ofNullable(caller)
+                .or(settings::identity)
+                .map(it -> CommandTokens.of(settings, it, clock));
     Map<String, String> headers = new LinkedHashMap<>();
     String transaction = call.word("tx").orElse("0");
     if (transaction(transaction) != 0) {
@@ -80,7 +82,8 @@ final class NodeCall {
     Supplier<OneShotClient> client =
         () -> {
           tokens.ifPresent(it -> headers.put("Authorization", "Bearer " + it.get()));
-          return new OneShotClient(node, headers, CONNECT_MAX, FOR_EVER, trusted);
+          return new OneShotClient(
+              node, headers, CONNECT_MAX, FOR_EVER, trusted, settings.clientCertificate());
         };
     return new NodeCall(call, client, headers.containsKey(TRANSACTION));
   }

@@ -18,6 +18,7 @@ final class TransactionCommands {
 
   static List<Entry> entries() {
     return List.of(
+        ActivityCommands.cancelTransaction(),
         Command.named(
                 "commit",
                 "Commit a transaction",
@@ -31,7 +32,8 @@ final class TransactionCommands {
                 "discard",
                 "Discard a transaction",
                 call -> NodeCall.of(call).send("DELETE", path(call), Map.of(), null))
-            .taking(Arguments.exactly(1, "<id>")));
+            .taking(Arguments.exactly(1, "<id>")),
+        ActivityCommands.listTransactions());
   }
 
   private static void create(Call call) throws IOException {

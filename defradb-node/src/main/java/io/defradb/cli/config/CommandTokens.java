@@ -21,7 +21,13 @@ public final class CommandTokens {
 
   /** Returns the tokens for the node that the settings name. */
   public static NodeTokens of(Settings settings, Identity identity, InstantSource clock) {
-    return of(node(settings), settings.trustedCertificates(), identity, account(settings), clock);
+    return of(
+        node(settings),
+        settings.trustedCertificates(),
+        identity,
+        account(settings),
+        lifetime(settings),
+        clock);
   }
 
   /**
@@ -36,11 +42,21 @@ public final class CommandTokens {
       Identity identity,
       @Nullable String account,
       InstantSource clock) {
+    return of(node, trusted, identity, account, BearerTokens.LIFETIME, clock);
+  }
+
+  private static NodeTokens of(
+      NodeUrl node,
+      @Nullable Path trusted,
+      Identity identity,
+      @Nullable String account,
+      Duration lifetime,
+      InstantSource clock) {
     var anonymous = new OneShotClient(node, Map.of(), CONNECT_MAX, LOOKUP_MAX, trusted);
     return new NodeTokens(
         identity,
         node.authority(),
-        BearerTokens.LIFETIME,
+        lifetime,
         account,
         clock,
         () -> anonymous.send("GET", NodeTokens.IDENTITY_PATH, Map.of(), null));
@@ -57,9 +73,14 @@ public final class CommandTokens {
         identity,
         node.authority(),
         clock.instant(),
-        BearerTokens.LIFETIME,
+        lifetime(settings),
         account(settings),
         isAddress ? node.authority() : null);
+  }
+
+  private static Duration lifetime(Settings settings) {
+    Duration max = settings.tokenLifetimeMax();
+    return max.isZero() || max.compareTo(BearerTokens.LIFETIME) > 0 ? BearerTokens.LIFETIME : max;
   }
 
   private static NodeUrl node(Settings settings) {

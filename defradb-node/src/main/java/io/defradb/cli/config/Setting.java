@@ -72,12 +72,36 @@ public enum Setting {
       "allowed-origins",
       List.of(),
       "Origins whose web pages may send requests; * allows all"),
+  AUDIT_LOG("api.audit.file", "audit-log", "", "File of the audit log, relative to the root"),
+  AUDIT_LEVEL(
+      "api.audit.level",
+      "audit-level",
+      "admin",
+      "What the audit log records: admin, write (also writes), read (everything)"),
   BACKUP_FOLDER(
       "api.backup-dir",
       "backup-dir",
       "",
       "The only folder for backups requested over HTTP, relative to the root"),
   NO_CONSOLE("api.consoledisabled", "no-console", false, "No console for browsers at /"),
+  OIDC_AUDIENCE(
+      "api.oidc.audience", "oidc-audience", "", "Audience that OIDC access tokens must have"),
+  OIDC_CA_FILE(
+      "api.oidc.ca-file",
+      "oidc-ca-file",
+      "",
+      "PEM file that verifies the server of the OpenID provider"),
+  OIDC_ISSUER(
+      "api.oidc.issuer",
+      "oidc-issuer",
+      "",
+      "URL of the OpenID provider whose access tokens are accepted"),
+  OIDC_ROLES_CLAIM(
+      "api.oidc.roles-claim",
+      "oidc-roles-claim",
+      "roles",
+      "Claim with the caller's roles, such as realm_access.roles"),
+  OIDC_USER_CLAIM("api.oidc.user-claim", "oidc-user-claim", "sub", "Claim with the caller's name"),
   PRIVATE_KEY_PATH("api.privkeypath", "privkeypath", "", "Private key for TLS, a PEM file"),
   PUBLIC_KEY_PATH("api.pubkeypath", "pubkeypath", "", "Certificate chain for TLS, a PEM file"),
   QUERY_TIMEOUT(
@@ -85,12 +109,27 @@ public enum Setting {
       "query-timeout",
       "60s",
       "Time limit of a query or mutation, such as 500ms or 5m; 0 = none"),
+  REQUIRE_AUTH(
+      "api.require-auth",
+      "require-auth",
+      false,
+      "Reject anonymous callers, and restrict the others to their roles"),
   TLS("api.tls", "tls", false, "Serve HTTPS with certs/server.crt and certs/server.key"),
+  TLS_CLIENT_CA(
+      "api.tls-client-ca",
+      "tls-client-ca",
+      "",
+      "PEM file with the authorities whose client certificates are logins"),
   TOKEN_AUDIENCES(
       "api.token-audiences",
       "token-audiences",
       List.of(),
       "The only addresses (host:port) for which tokens are accepted"),
+  TOKEN_LIFETIME(
+      "api.token-lifetime",
+      "token-lifetime",
+      "0",
+      "Longest accepted lifetime of a token, such as 1h; 0 = any"),
   DATA_PATH("datastore.badger.path", null, "data", "Folder of the store"),
   VALUE_LOG_FILE_SIZE(
       "datastore.badger.valuelogfilesize",

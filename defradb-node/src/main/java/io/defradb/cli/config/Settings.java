@@ -4,15 +4,18 @@ import io.defradb.cli.command.Call;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.command.Console;
 import io.defradb.cli.command.FlagValues;
+import io.defradb.error.DefraException;
 import io.defradb.error.FileReason;
 import io.defradb.file.PrivateFiles;
 import io.defradb.identity.Identity;
+import io.defradb.text.Quantities;
 import io.defradb.text.TextEncoding;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -42,6 +45,12 @@ public final class Settings {
   /** The variable with the passphrase of the keys in a backup. */
   public static final String BACKUP_PASSPHRASE = "DEFRA_BACKUP_PASSPHRASE";
 
+  /** The variable with the caller's API key or OIDC access token. */
+  static final String TOKEN = "DEFRA_TOKEN";
+
+  /** The variable with the PEM file of the caller's certificate and key. */
+  static final String CLIENT_CERTIFICATE = "DEFRA_CLIENT_CERT";
+
   /** The Go node and curl use this variable, too. */
   private static final String TRUSTED = "SSL_CERT_FILE";
 
@@ -53,6 +62,16 @@ public final class Settings {
           Setting.ACME_HTTP_ADDRESS,
           Setting.ALLOWED_HOSTS,
           Setting.TOKEN_AUDIENCES,
+          Setting.AUDIT_LEVEL,
+          Setting.AUDIT_LOG,
+          Setting.OIDC_AUDIENCE,
+          Setting.OIDC_CA_FILE,
+          Setting.OIDC_ISSUER,
+          Setting.OIDC_ROLES_CLAIM,
+          Setting.OIDC_USER_CLAIM,
+          Setting.REQUIRE_AUTH,
+          Setting.TLS_CLIENT_CA,
+          Setting.TOKEN_LIFETIME,
           Setting.BACKUP_FOLDER,
           Setting.DOCUMENT_TOPICS,
           Setting.DURABILITY,
@@ -132,6 +151,33 @@ public final class Settings {
     return call.text("identity")
         .or(() -> Optional.ofNullable(environment.get(IDENTITY)))
         .map(given -> IdentityKeyReader.identity(call.console(), given));
+  }
+
+  /** Returns the caller's API key or access token, unless {@code --identity} names the caller. */
+  public Optional<String> token() {
+    Optional<String> token =
+        Optional.ofNullable(environment.get(TOKEN))
+            .map(String::strip)
+            .filter(it -> call.text("identity").isEmpty());
+    if (token.isPresent() && !token.get().matches("[!-~]+")) {
+      throw new CommandException(TOKEN + " is neither an API key nor an access token");
+    }
+    return token;
+  }
+
+  /** Returns the PEM file with the caller's certificate and key; {@code null} = none. */
+  public @Nullable Path clientCertificate() {
+    String given = environment.get(CLIENT_CERTIFICATE);
+    return given == null ? null : call.console().folder().resolve(given);
+  }
+
+  /** Returns the longest lifetime of a token; zero = any. */
+  public Duration tokenLifetimeMax() {
+    try {
+      return Quantities.parseAge(text(Setting.TOKEN_LIFETIME));
+    } catch (DefraException invalid) {
+      throw new CommandException("token-lifetime: " + invalid.getMessage(), invalid);
+    }
   }
 
   /** Returns the token of a fleet from {@code --join}, the environment or the secret file. */

@@ -50,6 +50,8 @@ final class UnknownSettings {
                     name ->
                         name.startsWith(PREFIX)
                             && !name.equals(Settings.IDENTITY)
+                            && !name.equals(Settings.TOKEN)
+                            && !name.equals(Settings.CLIENT_CERTIFICATE)
                             && !name.equals(Settings.JOIN))
                 .filter(name -> !name.equals(Settings.FAIL))
                 .filter(name -> !name.equals(Settings.BACKUP_PASSPHRASE))

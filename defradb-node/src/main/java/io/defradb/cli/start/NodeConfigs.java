@@ -93,7 +93,9 @@ final class NodeConfigs {
         names(settings, Setting.ALLOWED_HOSTS),
         queryTimeout(settings),
         settings.path(Setting.BACKUP_FOLDER),
-        names(settings, Setting.TOKEN_AUDIENCES));
+        names(settings, Setting.TOKEN_AUDIENCES),
+        LoginSettingsReader.logins(settings),
+        LoginSettingsReader.audit(settings));
   }
 
   private static List<String> names(Settings settings, Setting setting) {

@@ -4,6 +4,7 @@ import io.defradb.heap.HeapShare;
 import io.defradb.http.ErrorResponses;
 import io.defradb.http.Response;
 import io.defradb.http.dispatch.ApiDeployment;
+import io.defradb.http.dispatch.Client;
 import io.defradb.http.dispatch.RequestExecution;
 import io.defradb.http.dispatch.RunningQuery;
 import io.defradb.http.dispatch.ServerContext;
@@ -12,6 +13,7 @@ import io.defradb.http.request.BodyBuffer;
 import io.defradb.http.request.ReceivedRequest;
 import io.defradb.http.request.Refusal;
 import io.defradb.http.scheduling.Workers;
+import io.defradb.http.tls.TlsContext;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -27,6 +29,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
@@ -46,6 +49,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<HttpObject> {
   private static final int LINGERS_MAX = 15;
 
   private final ServerContext server;
+  private @Nullable Client client;
   private final ResponseWriter writer;
   private final ConnectionTimeoutHandler clock;
   private final ArrayDeque<ReceivedRequest> waiting = new ArrayDeque<>();
@@ -234,13 +238,28 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<HttpObject> {
       Workers.offer(server.workers(), () -> log(request, 200, 0));
       return;
     }
-    var run = new RequestExecution(server, request, isLocal(ctx), new Receiver(ctx, request));
+    var run = new RequestExecution(server, request, client(ctx), new Receiver(ctx, request));
     query = run.query();
     presence = new ClientPresenceCheck(ctx, writer, run.query());
     if (isInputClosed) {
       checkPresence(request);
     }
     run.start(wasBrief);
+  }
+
+  private Client client(ChannelHandlerContext ctx) {
+    if (client == null) {
+      client =
+          new Client(
+              ctx.channel().remoteAddress() instanceof InetSocketAddress remote
+                  ? remote.getAddress()
+                  : InetAddress.getLoopbackAddress(),
+              isLocal(ctx),
+              server.settings().tls() == null
+                  ? null
+                  : TlsContext.clientCertificate(ctx.pipeline()));
+    }
+    return client;
   }
 
   /** Returns whether the client connects over loopback, or from the address that it connects to. */

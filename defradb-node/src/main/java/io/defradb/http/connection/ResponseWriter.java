@@ -247,6 +247,11 @@ final class ResponseWriter {
     int status = answer.status();
     if (status == 503) {
       headers.set(RETRY_AFTER, "1");
+    } else if (status == 429) {
+      headers.set(RETRY_AFTER, "60");
+    } else if (status == 401) { // the scheme Basic makes a browser ask for the console's login
+      boolean isBasic = !request.isApi() || request.hasBasicLogin();
+      headers.set("WWW-Authenticate", (isBasic ? "Basic" : "Bearer") + " realm=\"DefraDB\"");
     }
     if (status >= 400 && contentType.startsWith(Operation.TEXT)) {
       headers.set("X-Content-Type-Options", "nosniff");

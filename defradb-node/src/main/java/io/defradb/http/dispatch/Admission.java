@@ -3,24 +3,32 @@ package io.defradb.http.dispatch;
 import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.acp.Principal;
 import io.defradb.error.DefraException;
+import io.defradb.http.Auditor;
 import io.defradb.http.Credentials;
 import io.defradb.http.ErrorResponses;
 import io.defradb.http.HttpApi;
+import io.defradb.http.LoginCheck;
+import io.defradb.http.LoginException;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 import io.defradb.http.browser.BrowserRequestPolicy;
 import io.defradb.http.request.ReceivedRequest;
 import io.defradb.identity.UnfitTokenException;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether an HTTP request may reach its endpoint, by checking browser origin, bearer token
- * and permission, and holds the authenticated caller or the rejection.
+ * Decides whether an HTTP request may reach its endpoint, by checking browser origin, login and
+ * permission, and holds the authenticated caller or the rejection. Every request passes here, so a
+ * new route needs no check of its own.
  *
  * @param refusal the response to a rejected request; {@code null} = admitted
  * @param mayChange false for a web page that may only read
  */
 record Admission(@Nullable Response refusal, Credentials caller, boolean mayChange) {
+  /** The only path that needs no login on a node that requires one. */
+  private static final String HEALTH_CHECK = "/health-check";
+
   /**
    * Checks a request. Without an {@code operation}, below the API, it only authenticates.
    *
@@ -28,31 +36,35 @@ record Admission(@Nullable Response refusal, Credentials caller, boolean mayChan
    */
   static Admission of(
       ReceivedRequest request,
+      Client client,
       BrowserRequestPolicy pages,
       HttpApi httpApi,
       @Nullable Operation operation,
-      boolean isProbe) {
+      boolean isProbe,
+      Auditor.Entry audit) {
     BrowserRequestPolicy.Verdict page = pages.of(request);
-    boolean isOpenProbe = isProbe && operation != null && operation.permission() == null;
+    Permission permission = operation == null ? null : operation.permission();
+    boolean isOpenProbe = isProbe && operation != null && permission == null;
     if (page == BrowserRequestPolicy.Verdict.FOREIGN_HOST && !isOpenProbe) {
       return refused(
           "host name not allowed for browsers: " + request.host() + ": see --allowed-hosts");
     }
-    Permission permission = operation == null ? null : operation.permission();
-    if (!request.isApi() && permission == null) {
+    LoginCheck logins = httpApi.logins();
+    boolean isPage = !request.isApi() && permission == null;
+    if (isPage && (!logins.isRequired() || request.path().equals(HEALTH_CHECK))) {
       return new Admission(null, Credentials.ANONYMOUS, false);
     }
-    if (page == BrowserRequestPolicy.Verdict.FOREIGN_SITE) {
+    if (!isPage && page == BrowserRequestPolicy.Verdict.FOREIGN_SITE) {
       return refused("origin not allowed: see --allowed-origins");
     }
     Credentials caller;
     try {
-      caller =
-          httpApi.authenticator().authenticate(request.header("Authorization"), request.host());
-    } catch (UnfitTokenException unfit) {
-      return refused(Response.text(403, "forbidden: " + unfit.explanation() + "\n"));
-    } catch (DefraException refused) {
-      return refused(Response.text(403, "forbidden\n"));
+      caller = audit.identify(logins.login(attempt(request, client)));
+    } catch (DefraException rejected) {
+      return refused(rejection(rejected, request, audit));
+    }
+    if (logins.isRequired() && caller.principal().isAnonymous()) {
+      return refused(ErrorResponses.loginRequired(logins.nodeDid()));
     }
     if (permission != null) {
       try {
@@ -61,7 +73,45 @@ record Admission(@Nullable Response refusal, Credentials caller, boolean mayChan
         return refused(ErrorResponses.of(refused, Operation.ErrorForm.CODED));
       }
     }
-    return new Admission(null, caller, page == BrowserRequestPolicy.Verdict.ALLOWED);
+    return new Admission(null, caller, !isPage && page == BrowserRequestPolicy.Verdict.ALLOWED);
+  }
+
+  /**
+   * A browser adds certificates and Basic logins by itself, so they do not count for pages of other
+   * origins, even of allowed ones.
+   */
+  private static LoginCheck.Attempt attempt(ReceivedRequest request, Client client) {
+    String origin = request.header("Origin");
+    boolean isForeign =
+        origin != null && !origin.toLowerCase(Locale.ROOT).endsWith("://" + request.host());
+    return new LoginCheck.Attempt(
+        isForeign && request.hasBasicLogin() ? null : request.header("Authorization"),
+        request.host(),
+        client.address(),
+        isForeign ? null : client.certificate());
+  }
+
+  private static Response rejection(
+      DefraException failure, ReceivedRequest request, Auditor.Entry audit) {
+    int status = request.hasBasicLogin() ? 401 : 403; // a browser asks again only after 401
+    if (failure instanceof LoginException rejected) {
+      if (rejected.user().isEmpty()) {
+        audit.noteFailedLogin(rejected.text());
+      } else {
+        audit.identify(new Credentials(new Principal(rejected.user()), null, "", () -> false));
+      }
+      return ErrorResponses.of(rejected);
+    }
+    if (failure instanceof UnfitTokenException unfit) {
+      audit.noteFailedLogin(unfit.explanation());
+      return Response.text(status, "forbidden: " + unfit.explanation() + "\n");
+    }
+    if (failure.code().category().isRetryable()) {
+      audit.noteFailedLogin(failure.text());
+      return ErrorResponses.of(failure, Operation.ErrorForm.CODED);
+    }
+    audit.noteFailedLogin("wrong credentials");
+    return Response.text(status, "forbidden\n");
   }
 
   Principal principal() {

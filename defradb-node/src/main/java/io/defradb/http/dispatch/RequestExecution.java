@@ -5,11 +5,14 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.error.FileReason;
 import io.defradb.heap.HeapShare;
+import io.defradb.http.Auditor;
+import io.defradb.http.Credentials;
 import io.defradb.http.Endpoint;
 import io.defradb.http.ErrorResponses;
 import io.defradb.http.HttpApi;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Operation;
+import io.defradb.http.RequestSummary;
 import io.defradb.http.Response;
 import io.defradb.http.StreamSource;
 import io.defradb.http.TransactionSession;
@@ -43,24 +46,22 @@ public final class RequestExecution {
 
   private final ServerContext server;
   private final ReceivedRequest request;
-  private final boolean isLocal;
+  private final Client client;
   private final Receiver receiver;
   private final ApiDeployment apiDeployment;
   private final RunningQuery query;
+  private final RequestListing listing;
+  private volatile Auditor.Entry audit = Auditor.Entry.NONE;
 
-  /**
-   * Creates the execution of a request.
-   *
-   * @param isLocal whether the connection comes from the node's machine
-   */
   public RequestExecution(
-      ServerContext server, ReceivedRequest request, boolean isLocal, Receiver receiver) {
+      ServerContext server, ReceivedRequest request, Client client, Receiver receiver) {
     this.server = server;
     this.request = request;
-    this.isLocal = isLocal;
+    this.client = client;
     this.receiver = receiver;
     this.apiDeployment = server.served().get();
     this.query = new RunningQuery(server, apiDeployment);
+    this.listing = new RequestListing(apiDeployment.httpApi().requests(), query);
   }
 
   /** Returns the work that is cancelled when the client disconnects. */
@@ -105,6 +106,7 @@ public final class RequestExecution {
     return match.endpoint() != null
         && match.endpoint().isRestartable()
         && session(match) == null
+        && !apiDeployment.httpApi().logins().mayBlock()
         && !server.workers().isShutdown();
   }
 
@@ -129,6 +131,7 @@ public final class RequestExecution {
   }
 
   private void refuse() {
+    listing.end();
     server.stats().countOverload();
     apiDeployment.requestEnded();
     receiver.answer(ErrorResponses.busy());
@@ -139,6 +142,7 @@ public final class RequestExecution {
    * must not block other clients.
    */
   private void answer(Response response) {
+    audit.end(response);
     request.memory().keepAnswer(response.bytesOnWire());
     if (!query.wasLong()) {
       server.longQueries().noteShortRequest();
@@ -193,6 +197,7 @@ public final class RequestExecution {
         session.leave();
       }
       request.memory().endWork();
+      audit.end(stream);
       receiver.stream(stream, apiDeployment, () -> leave(keepsSession ? session : null));
     } else if (response instanceof Response.Async async) {
       async.answer().whenComplete((done, failure) -> respondLater(match, session, done, failure));
@@ -231,6 +236,7 @@ public final class RequestExecution {
   }
 
   private void leave(@Nullable TransactionSession session) {
+    listing.end();
     if (session != null) {
       session.leave();
     }
@@ -243,7 +249,9 @@ public final class RequestExecution {
     try {
       return answer.get();
     } catch (DefraException failure) {
-      if (failure.code().category() == ErrorCode.Category.INTERNAL) {
+      if (failure.code().category() == ErrorCode.Category.FORBIDDEN) {
+        audit.noteDenial();
+      } else if (failure.code().category() == ErrorCode.Category.INTERNAL) {
         server.log().failed(requestId(), request.method(), request.path(), failure);
       }
       return ErrorResponses.of(failure, form);
@@ -265,13 +273,24 @@ public final class RequestExecution {
       return new Response.Empty(405);
     }
     long admittedNanos = System.nanoTime();
+    HttpApi httpApi = apiDeployment.httpApi();
+    var summary =
+        new RequestSummary(
+            request.method(),
+            match.operation(),
+            match.parameters(),
+            client.address(),
+            session == null ? 0 : session.id());
+    audit = httpApi.auditor().begin(summary);
     Admission admission =
         Admission.of(
             request,
+            client,
             server.browserPolicy(),
-            apiDeployment.httpApi(),
+            httpApi,
             match.operation(),
-            isProbe(match));
+            isProbe(match),
+            audit);
     if (admission.refusal() != null) {
       return admission.refusal();
     }
@@ -282,7 +301,6 @@ public final class RequestExecution {
     if (endpoint == null) {
       return match.allowed().isEmpty() ? Response.unknownPath() : new Response.Empty(405);
     }
-    HttpApi httpApi = apiDeployment.httpApi();
     Permission permission = match.operation() == null ? null : match.operation().permission();
     if (session != null && permission != null) {
       session.checkAtCommit(
@@ -290,9 +308,12 @@ public final class RequestExecution {
           permission,
           () -> httpApi.administration().require(admission.principal(), permission));
     }
+    HttpCall.Request received = request.asCallRequest(client.isLocal());
+    audit.admit(received);
+    listing.begin(summary, admission.principal().did(), request.startNanos());
     var call =
         new HttpCall(
-            request.asCallRequest(isLocal),
+            received,
             match.parameters(),
             admission.caller(),
             admission.mayChange(),
@@ -304,7 +325,7 @@ public final class RequestExecution {
     }
     Response response = endpoint.handle(call);
     return response instanceof Response.Streamed stream
-        ? limited(stream, call, admittedNanos)
+        ? limited(stream, call, admission.caller(), admittedNanos)
         : response;
   }
 
@@ -321,7 +342,8 @@ public final class RequestExecution {
    * Applies the caller's limits to a stream. This includes the quota, because only an endpoint can
    * tell whether a request such as a GraphQL operation needs a stream.
    */
-  private Response limited(Response.Streamed stream, HttpCall call, long admittedNanos) {
+  private Response limited(
+      Response.Streamed stream, HttpCall call, Credentials caller, long admittedNanos) {
     StreamSource source = stream.source();
     try {
       requireStreamQuota(call);
@@ -329,13 +351,14 @@ public final class RequestExecution {
       source.close();
       throw busy;
     }
-    Duration validFor = call.tokenValidFor();
-    return validFor == null || source.outlivesToken()
-        ? stream
-        : new Response.Streamed(
-            stream.contentType(),
-            new ExpiringStream(source, admittedNanos, validFor),
-            stream.isInTransaction());
+    Duration validFor = caller.validFor();
+    StreamSource watched =
+        source.outlivesToken()
+            ? listing.watch(source, () -> true)
+            : listing.watch(
+                validFor == null ? source : new ExpiringStream(source, admittedNanos, validFor),
+                caller.isCurrent());
+    return new Response.Streamed(stream.contentType(), watched, stream.isInTransaction());
   }
 
   private static boolean isProbe(Router.Match match) {

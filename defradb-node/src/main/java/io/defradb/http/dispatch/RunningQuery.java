@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * disconnects or the timeout expires, and makes a long one share the CPU in time slices. Its
  * transaction calls {@link #run()} before every read. There the work is aborted if its client has
  * disconnected, its time is up or the node stops, and long work waits for its turn. The commit of a
- * mutation comes afterwards and is never aborted. Only {@link #cancel} and {@link #isRunning} may
- * be called by other threads.
+ * mutation comes afterwards and is never aborted. Only {@link #cancel}, {@link
+ * #cancelForAdministrator} and {@link #isRunning} may be called by other threads.
  */
 public final class RunningQuery implements QuerySupervisor, Runnable {
   /**
@@ -45,6 +45,7 @@ public final class RunningQuery implements QuerySupervisor, Runnable {
 
   private enum End {
     CLIENT_GONE,
+    CANCELLED,
     TIME_UP,
     NODE_STOPS,
     NEEDS_WORKER
@@ -53,6 +54,8 @@ public final class RunningQuery implements QuerySupervisor, Runnable {
   private final ServerContext server;
   private final ApiDeployment apiDeployment;
   private volatile boolean isClientDisconnected;
+  private volatile boolean isCancelled;
+  private volatile boolean hasObeyedCancel;
   private @Nullable End end;
   private volatile boolean isRunning;
   private boolean hasTurn;
@@ -74,6 +77,23 @@ public final class RunningQuery implements QuerySupervisor, Runnable {
   /** Cancels the query because its client has disconnected. */
   public void cancel() {
     isClientDisconnected = true;
+  }
+
+  void cancelForAdministrator() {
+    isCancelled = true;
+  }
+
+  /** Returns whether the cancellation by an administrator has aborted work. */
+  boolean hasObeyedCancel() {
+    return hasObeyedCancel;
+  }
+
+  @Override
+  public void checkCancelled() {
+    if (isCancelled) {
+      hasObeyedCancel = true;
+      throw failure(End.CANCELLED);
+    }
   }
 
   public boolean isRunning() {
@@ -198,6 +218,9 @@ public final class RunningQuery implements QuerySupervisor, Runnable {
     long nanosMax = server.settings().queryMax().toNanos();
     if (isClientDisconnected) {
       end = End.CLIENT_GONE;
+    } else if (isCancelled) {
+      hasObeyedCancel = true;
+      end = End.CANCELLED;
     } else if (apiDeployment.isStopped()) {
       end = End.NODE_STOPS;
     } else if (nanosMax > 0 && System.nanoTime() - beginNanos > nanosMax) {
@@ -215,6 +238,9 @@ public final class RunningQuery implements QuerySupervisor, Runnable {
   private DefraException failure(End reason) {
     return switch (reason) {
       case CLIENT_GONE -> new DefraException(ErrorCode.UNAVAILABLE, "the client has disconnected");
+      case CANCELLED ->
+          new DefraException(
+              ErrorCode.INVALID_REQUEST, "an administrator has cancelled the request");
       case TIME_UP ->
           new DefraException(
               ErrorCode.TOO_LARGE,

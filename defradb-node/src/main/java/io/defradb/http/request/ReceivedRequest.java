@@ -91,6 +91,12 @@ public record ReceivedRequest(
     return head.headers().get(name);
   }
 
+  /** Returns whether the request has the kind of credentials that a browser asks its user for. */
+  public boolean hasBasicLogin() {
+    String authorization = header("Authorization");
+    return authorization != null && authorization.regionMatches(true, 0, "Basic ", 0, 6);
+  }
+
   public String host() {
     String host = head.headers().get(HttpHeaderNames.HOST);
     return host == null ? "" : host.toLowerCase(Locale.ROOT);

@@ -2,14 +2,20 @@ package io.defradb.http.tls;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.error.FileReason;
 import io.defradb.logging.Loggers;
+import io.defradb.text.TextEncoding;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.CertificateFactory;
@@ -19,6 +25,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -45,6 +53,7 @@ public final class TlsContext {
           "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256");
 
   private final TlsSettings settings;
+  private final List<X509Certificate> clientAuthorities;
   private volatile SslContext current;
   private volatile List<String> names;
   private TlsFiles served;
@@ -58,6 +67,8 @@ public final class TlsContext {
    */
   public TlsContext(TlsSettings settings) {
     this.settings = settings;
+    Path authorities = settings.clientAuthorities();
+    this.clientAuthorities = authorities == null ? List.of() : authorities(authorities);
     this.served = TlsFiles.read(settings);
     this.current = context(served);
     this.names = names(served);
@@ -123,14 +134,44 @@ public final class TlsContext {
     }
   }
 
-  private static SslContext context(TlsFiles files) {
+  /** Returns the certificate that the client of a connection has proved; {@code null} = none. */
+  public static @Nullable X509Certificate clientCertificate(ChannelPipeline pipeline) {
+    SslHandler tls = pipeline.get(SslHandler.class);
+    try {
+      return tls == null
+          ? null
+          : (X509Certificate) tls.engine().getSession().getPeerCertificates()[0];
+    } catch (SSLPeerUnverifiedException none) {
+      return null;
+    }
+  }
+
+  private static List<X509Certificate> authorities(Path file) {
+    try {
+      return certificates(TextEncoding.read(file));
+    } catch (GeneralSecurityException | IOException | IllegalArgumentException unusable) {
+      throw new DefraException(
+          ErrorCode.INVALID_CONFIG,
+          "cannot use the authorities of client certificates",
+          "File",
+          file,
+          "Reason",
+          unusable instanceof IOException unread ? FileReason.of(unread) : reason(unusable));
+    }
+  }
+
+  private SslContext context(TlsFiles files) {
     try {
       PrivateKey key = key(files);
       List<X509Certificate> chain = chain(files);
       if (!TlsKey.isPair(key, chain.get(0).getPublicKey())) {
         throw new GeneralSecurityException("the key is not that of the first certificate");
       }
-      return SslContextBuilder.forServer(key, chain)
+      var builder = SslContextBuilder.forServer(key, chain);
+      if (!clientAuthorities.isEmpty()) {
+        builder.trustManager(clientAuthorities).clientAuth(ClientAuth.OPTIONAL);
+      }
+      return builder
           .protocols("TLSv1.3", "TLSv1.2")
           .ciphers(CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
           .build();
@@ -175,9 +216,13 @@ public final class TlsContext {
   }
 
   private static List<X509Certificate> chain(TlsFiles files) throws GeneralSecurityException {
+    return certificates(files.certificate());
+  }
+
+  private static List<X509Certificate> certificates(String pem) throws GeneralSecurityException {
     var chain = new ArrayList<X509Certificate>();
     CertificateFactory factory = CertificateFactory.getInstance("X.509");
-    for (PemSection section : PemSection.all(files.certificate())) {
+    for (PemSection section : PemSection.all(pem)) {
       if (section.isCertificate()) {
         var der = new ByteArrayInputStream(section.der());
         chain.add((X509Certificate) factory.generateCertificate(der));

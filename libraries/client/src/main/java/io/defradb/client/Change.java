@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * @param fieldBlocks the blocks that it links, if requested
  * @param isErased whether this delete erases the document and its history. It has no images, and
  *     its CID names no block
+ * @param user the caller that made the change on this node; {@code null} = anonymous, or another
+ *     node
  */
 public record Change<I>(
     Kind kind,
@@ -57,7 +59,64 @@ public record Change<I>(
     @Nullable Bytes block,
     @Nullable Bytes signature,
     List<FieldBlock> fieldBlocks,
-    boolean isErased) {
+    boolean isErased,
+    @Nullable String user) {
+
+  /** Creates an entry without a user. */
+  public Change(
+      Kind kind,
+      long seq,
+      Place place,
+      Op op,
+      String cid,
+      String docId,
+      String collection,
+      String schemaVersionId,
+      List<String> fields,
+      long height,
+      List<String> heads,
+      @Nullable Instant time,
+      @Nullable String origin,
+      @Nullable String peer,
+      @Nullable String sink,
+      @Nullable String signer,
+      boolean isDeleted,
+      @Nullable String winner,
+      List<FieldConflict> conflicts,
+      @Nullable I before,
+      @Nullable I after,
+      @Nullable Bytes block,
+      @Nullable Bytes signature,
+      List<FieldBlock> fieldBlocks,
+      boolean isErased) {
+    this(
+        kind,
+        seq,
+        place,
+        op,
+        cid,
+        docId,
+        collection,
+        schemaVersionId,
+        fields,
+        height,
+        heads,
+        time,
+        origin,
+        peer,
+        sink,
+        signer,
+        isDeleted,
+        winner,
+        conflicts,
+        before,
+        after,
+        block,
+        signature,
+        fieldBlocks,
+        isErased,
+        null);
+  }
 
   /** Creates an entry that is not an erasure. */
   public Change(

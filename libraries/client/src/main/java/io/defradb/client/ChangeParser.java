@@ -40,6 +40,7 @@ public final class ChangeParser<I> {
   private @Nullable String peer;
   private @Nullable String sink;
   private @Nullable String signer;
+  private @Nullable String user;
   private boolean isDeleted;
   private boolean isErased;
   private @Nullable String winner;
@@ -127,7 +128,8 @@ public final class ChangeParser<I> {
         block,
         signature,
         fieldBlocks,
-        isErased);
+        isErased,
+        user);
   }
 
   private void member(String name, JsonParser json) throws IOException {
@@ -146,6 +148,7 @@ public final class ChangeParser<I> {
       case "time" -> time = json.getText();
       case "origin" -> origin(json);
       case "signer" -> signer = json.getText();
+      case "user" -> user = json.getText();
       case "deleted" -> isDeleted = json.getBooleanValue();
       case "erased" -> isErased = json.getBooleanValue();
       case "winner" -> winner = json.getText();
@@ -175,6 +178,7 @@ public final class ChangeParser<I> {
     peer = null;
     sink = null;
     signer = null;
+    user = null;
     isDeleted = false;
     isErased = false;
     winner = null;

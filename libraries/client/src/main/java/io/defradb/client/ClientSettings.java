@@ -11,10 +11,12 @@ import org.jspecify.annotations.Nullable;
  * trusted TLS certificates.
  *
  * @param url scheme, host and port, and a path if the node is behind one
- * @param bearerToken called for every request; an empty text makes it anonymous
+ * @param bearerToken called for every request. It returns an API key, or a token of {@link
+ *     NodeTokens} or {@link OidcClient}; an empty text makes it anonymous
  * @param requestTimeout time limit from sending a request to the end of its response; for streams,
  *     until the headers and between any two parts
- * @param tls trusted certificates; {@code null} = those of the platform
+ * @param tls see {@link TrustedCertificates} and {@link ClientCertificate}; {@code null} = those of
+ *     the platform
  */
 public record ClientSettings(
     URI url,

@@ -117,7 +117,7 @@ public final class NodeTokens implements Supplier<String> {
           "Status",
           answer.status());
     }
-    if (!answer.isSuccess()) {
+    if (!answer.isSuccess() && answer.status() != 401) { // a request for a login has the DID, too
       return null;
     }
     Matcher did = DID.matcher(answer.text());

@@ -10,10 +10,12 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.util.Collection;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates TLS contexts that trust only the certificates of a PEM file: the node's own, or that of
@@ -27,10 +29,18 @@ public final class TrustedCertificates {
    * node. Throws {@code IllegalArgumentException} with a clause for users.
    */
   public static SSLContext read(Path pem) {
-    var trust = new ReloadingTrustManager(() -> trust(pem));
+    return context(null, pem);
+  }
+
+  /**
+   * Returns a context with optional keys, which trusts a file or else the platform's certificates.
+   */
+  static SSLContext context(KeyManager @Nullable [] keys, @Nullable Path pem) {
+    TrustManager[] trust =
+        pem == null ? null : new TrustManager[] {new ReloadingTrustManager(() -> trust(pem))};
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, new TrustManager[] {trust}, null);
+      context.init(keys, trust, null);
       return context;
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this platform has no TLS", e);

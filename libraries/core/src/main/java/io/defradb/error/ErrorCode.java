@@ -45,6 +45,8 @@ public enum ErrorCode {
   POSITION_MISMATCH(Category.REFUSED),
   FEED_GONE(Category.GONE),
   FORBIDDEN(Category.FORBIDDEN),
+  /** The roles of the caller do not include a collection. */
+  MISSING_ROLE(Category.FORBIDDEN),
   FOREIGN_PAGE(Category.FORBIDDEN),
   TOO_LARGE(Category.TOO_LARGE),
 

@@ -3,7 +3,12 @@ package io.defradb.acp;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * Checks and manages the permissions of callers to administer a node, within one database
@@ -56,6 +61,7 @@ public final class NodeAccess {
       return switch (permission) {
         case NAC_RE_ENABLE, NAC_DISABLE, NAC_PURGE, NAC_STATUS -> false;
         case NAC_RELATION_ADD, NAC_RELATION_DELETE -> false;
+        case LOGIN_MANAGE, ACTIVITY_MANAGE -> true;
         case METRICS_READ -> this == METRICS;
         default -> this != ACCESS;
       };
@@ -88,7 +94,9 @@ public final class NodeAccess {
     FEED_CONSUME,
     FEED_INGEST,
     METRICS_READ,
-    DOCUMENT_ERASE;
+    DOCUMENT_ERASE,
+    LOGIN_MANAGE,
+    ACTIVITY_MANAGE;
 
     /** Returns the name used in the policy and in error messages. */
     public String word() {
@@ -161,6 +169,25 @@ public final class NodeAccess {
     return relationships.remove(NODE, relation, principal.did(), actor);
   }
 
+  /**
+   * Returns the actors of each relation to the node, including {@code owner}.
+   *
+   * @param keys lists the keys of the {@link AccessStore} that begin with a prefix
+   */
+  public SortedMap<String, List<String>> actors(Function<byte[], List<byte[]>> keys) {
+    SortedMap<String, List<String>> actors = new TreeMap<>();
+    String owner = relationships.owner(NODE);
+    if (owner != null) {
+      actors.put("owner", List.of(owner));
+    }
+    byte[] prefix = KEYS.relationships(POLICY.number(), NODE.resource(), NODE.object());
+    for (byte[] key : keys.apply(prefix)) {
+      List<String> texts = AccessKeys.texts(key, prefix.length);
+      actors.computeIfAbsent(texts.get(0), relation -> new ArrayList<>()).add(texts.get(1));
+    }
+    return actors;
+  }
+
   private void requireRelationships(Principal principal) {
     if (status() != Status.ENABLED) {
       throw DocumentAccess.notAvailable();
@@ -196,7 +223,8 @@ public final class NodeAccess {
     }
   }
 
-  private boolean isAllowed(Principal principal, Permission permission) {
+  /** Returns whether {@link #require(Principal, Permission)} passes. */
+  public boolean isAllowed(Principal principal, Permission permission) {
     boolean isOpen = status() != Status.ENABLED && permission != Permission.NAC_RE_ENABLE;
     if (isOpen || principal.isTrusted()) {
       return true;

@@ -1,5 +1,6 @@
 package io.defradb.db;
 
+import io.defradb.acp.CollectionRights;
 import io.defradb.acp.DocumentAccess.Permission;
 import io.defradb.acp.Principal;
 import io.defradb.crdt.Delta;
@@ -19,11 +20,13 @@ import org.jspecify.annotations.Nullable;
 public final class CommitAccess {
   private final Transaction transaction;
   private final Principal principal;
+  private final CollectionRights rights;
   private @Nullable Map<CollectionVersion.Policy, CollectionVersion> protectedCollections;
 
   public CommitAccess(Transaction transaction, Principal principal) {
     this.transaction = transaction;
-    this.principal = principal;
+    this.principal = principal.with(CollectionRights.ALL);
+    this.rights = principal.rights();
   }
 
   /**
@@ -31,6 +34,15 @@ public final class CommitAccess {
    * peer may have assigned its commits to another collection.
    */
   public boolean isVisible(DocId docId) {
+    if (!readsEveryCollection()
+        && transaction
+            .commits()
+            .collectionOf(docId)
+            .flatMap(transaction.catalog()::activeById)
+            .filter(this::isVisible)
+            .isEmpty()) {
+      return false;
+    }
     for (CollectionVersion collection : protectedCollections()) {
       if (!transaction.access().isAllowed(principal, Permission.READ, collection, docId)) {
         return false;
@@ -44,11 +56,28 @@ public final class CommitAccess {
    * documents unknown to this node are visible to the node itself only.
    */
   public boolean isVisible(Delta delta) {
+    if (!readsEveryCollection()
+        && transaction
+            .catalog()
+            .byVersionId(delta.schemaVersionId())
+            .filter(this::isVisible)
+            .isEmpty()) {
+      return false;
+    }
     DocId docId = docId(delta);
     return docId == null
         || principal.isTrusted()
         || protectedCollections().isEmpty()
         || isVisible(docId) && transaction.commits().collectionOf(docId).isPresent();
+  }
+
+  /** Returns whether the roles of the principal include a collection. */
+  public boolean isVisible(CollectionVersion collection) {
+    return rights.mayRead(collection.name());
+  }
+
+  private boolean readsEveryCollection() {
+    return rights.mayRead(CollectionRights.EVERY);
   }
 
   /** Returns whether a stored block is visible; a block that is not a commit always is. */

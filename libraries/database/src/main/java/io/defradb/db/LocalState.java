@@ -55,7 +55,9 @@ public interface LocalState {
     /** The keys of the values of secret fields, and the list of the missing keys. */
     FIELD_KEY(25),
     /** What restores from backups have done to the log. */
-    RESTORE(29);
+    RESTORE(29),
+    /** The API keys and roles of the HTTP API. */
+    LOGIN(30);
 
     private final int number;
 

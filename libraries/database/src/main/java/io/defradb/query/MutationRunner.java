@@ -42,6 +42,10 @@ public final class MutationRunner {
   void run(RootPlan.Change change, JsonWriter out) {
     Mutation mutation = change.mutation();
     DocIdList changed = apply(change);
+    if (!principal.rights().mayRead(change.collection().name())) {
+      out.beginArray().endArray(); // the caller may only create documents
+      return;
+    }
     boolean isDelete = mutation instanceof Mutation.Delete;
     boolean isSorted = isDelete || mutation instanceof Mutation.Create;
     var rows =
@@ -52,6 +56,7 @@ public final class MutationRunner {
 
   /** Changes the documents, and returns those that it has created, updated or deleted. */
   public DocIdList apply(RootPlan.Change change) {
+    principal.rights().requireWrite(change.collection().name());
     Mutation mutation = change.mutation();
     if (mutation instanceof Mutation.Create create) {
       return create(change, create);

@@ -55,6 +55,7 @@ final class CommitRows {
         .field("block", Schema.BYTES_SCHEMA)
         .field("signature", Schema.OPTIONAL_BYTES_SCHEMA)
         .field("fields", SchemaBuilder.array(FIELD).build())
+        .field("user", Schema.OPTIONAL_STRING_SCHEMA)
         .build();
   }
 
@@ -88,6 +89,7 @@ final class CommitRows {
         .put("origin", commit.origin())
         .put("peer", commit.peer())
         .put("signer", commit.signer())
+        .put("user", commit.user())
         .put("winner", commit.winner())
         .put("block", array(commit.block() == null ? Bytes.EMPTY : commit.block()))
         .put("signature", array(commit.signature()))

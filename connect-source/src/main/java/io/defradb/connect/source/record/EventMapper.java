@@ -249,7 +249,8 @@ public final class EventMapper {
         .put("origin", entry.origin())
         .put("peer", entry.peer())
         .put("signer", entry.signer())
-        .put("schemaVersion", entry.schemaVersionId());
+        .put("schemaVersion", entry.schemaVersionId())
+        .put("user", entry.user());
   }
 
   private SourceRecord record(

@@ -104,6 +104,7 @@ public record EventSchemas(
         .field("peer", Schema.OPTIONAL_STRING_SCHEMA)
         .field("signer", Schema.OPTIONAL_STRING_SCHEMA)
         .field("schemaVersion", Schema.STRING_SCHEMA)
+        .field("user", Schema.OPTIONAL_STRING_SCHEMA)
         .build();
   }
 

@@ -44,7 +44,7 @@ final class ReadChangesEndpoint implements Endpoint {
       "collection":{"type":"string"},"collectionID":{"type":"string"},
       "schemaVersionID":{"type":"string"},"fields":{"type":"array","items":{"type":"string"}},
       "height":{"type":"integer"},"heads":{"type":"array","items":{"type":"string"}},
-      "time":{"type":"string"},"origin":{"type":"object"},"signer":{"type":"string"},
+      "time":{"type":"string"},"origin":{"type":"object"},"signer":{"type":"string"},"user":{"type":"string"},
       "deleted":{"type":"boolean"},"waitingForKey":{"type":"boolean"},"winner":{"type":"string"},
       "conflicts":{"type":"array","items":{"type":"object"}},
       "before":{"type":"object","nullable":true},"after":{"type":"object","nullable":true},
@@ -110,7 +110,7 @@ final class ReadChangesEndpoint implements Endpoint {
             STRING)
         .query(
             "detail",
-            "full, or brief = without collectionID, fields, height, heads, origin and signer",
+            "full, or brief = without collectionID, fields, height, heads, origin, signer and user",
             STRING)
         .query(
             "include", "any of before, after, delta, block, fields, signature, conflicts", STRING)

@@ -56,6 +56,7 @@ public record GraphqlService(GraphqlExecutor executor, Database database, EventB
     if (subscribed == null) {
       return new Outcome.Answered(json);
     }
+    call.principal().rights().requireRead(subscribed.collection());
     return new Outcome.Subscribed(
         new SubscriptionStream(
             database,

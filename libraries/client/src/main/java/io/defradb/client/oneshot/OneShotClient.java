@@ -55,9 +55,25 @@ public final class OneShotClient {
       Duration connectMax,
       Duration silenceMax,
       @Nullable Path trusted) {
+    this(node, headers, connectMax, silenceMax, trusted, null);
+  }
+
+  /**
+   * Creates a client that can log in by a certificate.
+   *
+   * @param certificate a PEM file, see {@link io.defradb.client.ClientCertificate}; {@code null} =
+   *     none
+   */
+  public OneShotClient(
+      NodeUrl node,
+      Map<String, String> headers,
+      Duration connectMax,
+      Duration silenceMax,
+      @Nullable Path trusted,
+      @Nullable Path certificate) {
     this.node = node;
     this.headers = Map.copyOf(headers);
-    this.transport = new OneShotTransport(connectMax, silenceMax, trusted);
+    this.transport = new OneShotTransport(connectMax, silenceMax, trusted, certificate);
   }
 
   /** Parses a URL or {@code host:port}. Throws {@code INVALID_CONFIG}. */

@@ -1,5 +1,6 @@
 package io.defradb.client.oneshot;
 
+import io.defradb.client.ClientCertificate;
 import io.defradb.client.TrustedCertificates;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -34,11 +35,17 @@ final class OneShotTransport {
   private final int connectMillisMax;
   private final int silenceMillisMax;
   private final @Nullable Path trusted;
+  private final @Nullable Path certificate;
 
-  OneShotTransport(Duration connectMax, Duration silenceMax, @Nullable Path trusted) {
+  OneShotTransport(
+      Duration connectMax,
+      Duration silenceMax,
+      @Nullable Path trusted,
+      @Nullable Path certificate) {
     this.connectMillisMax = (int) connectMax.toMillis();
     this.silenceMillisMax = (int) silenceMax.toMillis();
     this.trusted = trusted;
+    this.certificate = certificate;
   }
 
   OneShotClient.Opened send(OneShotRequest request) throws IOException {
@@ -128,6 +135,13 @@ final class OneShotTransport {
   }
 
   private SSLSocketFactory sockets() throws IOException {
+    if (certificate != null) {
+      try {
+        return ClientCertificate.read(certificate, trusted).getSocketFactory();
+      } catch (IllegalArgumentException e) {
+        throw new IOException("client certificate: " + e.getMessage(), e);
+      }
+    }
     if (trusted == null) {
       return (SSLSocketFactory) SSLSocketFactory.getDefault();
     }

@@ -5,6 +5,7 @@ import io.defradb.error.DefraException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
@@ -49,10 +50,15 @@ public final class NodeConfigKeys {
     }
   }
 
-  /** Adds an error if the identity key is valid, but not of the configured type. */
+  /**
+   * Adds an error if the identity key is valid, but not of the configured type, or if logins
+   * contradict each other.
+   */
   public static void checkTogether(Config config) {
     Map<String, ConfigValue> values = new HashMap<>();
     config.configValues().forEach(value -> values.put(value.name(), value));
+    NodeLogin.conflicts(setting -> !rightText(values.get(setting.key())).isEmpty())
+        .forEach((setting, clause) -> ConfigErrors.add(config, setting.key(), clause));
     String key = rightText(values.get(NodeSetting.IDENTITY_KEY.key()));
     String type = rightText(values.get(NodeSetting.IDENTITY_KEY_TYPE.key()));
     if (!key.isEmpty() && !type.isEmpty() && !NodeSetting.isKey(KeyType.byWord(type), key)) {
@@ -71,12 +77,19 @@ public final class NodeConfigKeys {
   }
 
   /**
-   * Returns the connection. Throws {@link ConfigException} if identity key and type do not match.
+   * Returns the connection. Throws {@link ConfigException} if its settings contradict each other.
    */
   public static NodeConnectionConfig access(AbstractConfig config) {
+    Map<String, ?> given = config.values();
+    Function<NodeSetting, String> values =
+        setting -> text(Objects.requireNonNull(given.get(setting.key())));
+    NodeLogin.conflicts(setting -> !values.apply(setting).isEmpty())
+        .forEach(
+            (setting, clause) -> {
+              throw new ConfigException(setting.key() + " " + clause);
+            });
     try {
-      return NodeConnectionConfig.of(
-          setting -> text(Objects.requireNonNull(config.values().get(setting.key()))));
+      return NodeConnectionConfig.of(values);
     } catch (DefraException e) {
       throw new ConfigException(
           NodeSetting.IDENTITY_KEY.key() + " is not of the configured type: " + e.getMessage());

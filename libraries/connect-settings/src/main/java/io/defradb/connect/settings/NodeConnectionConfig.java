@@ -1,5 +1,6 @@
 package io.defradb.connect.settings;
 
+import io.defradb.client.ClientCertificate;
 import io.defradb.client.ClientSettings;
 import io.defradb.client.DefraClient;
 import io.defradb.client.NodeTokens;
@@ -30,13 +31,24 @@ public record NodeConnectionConfig(
     Duration requestTimeout,
     Optional<Identity> identity,
     Duration tokenLifetime,
-    Optional<Path> trusted) {
+    Optional<Path> trusted,
+    NodeLogin login) {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   static final int HUBS_MAX = 8;
 
   /** Copies the list. */
   public NodeConnectionConfig {
     urls = List.copyOf(urls);
+  }
+
+  /** Creates a connection that is anonymous or has an identity. */
+  public NodeConnectionConfig(
+      List<URI> urls,
+      Duration requestTimeout,
+      Optional<Identity> identity,
+      Duration tokenLifetime,
+      Optional<Path> trusted) {
+    this(urls, requestTimeout, identity, tokenLifetime, trusted, NodeLogin.NONE);
   }
 
   /** Creates the connection to a single node. */
@@ -66,7 +78,7 @@ public record NodeConnectionConfig(
 
   /** Returns the connection to one hub, with another timeout. */
   public NodeConnectionConfig to(URI hub, Duration timeout) {
-    return new NodeConnectionConfig(hub, timeout, identity, tokenLifetime, trusted);
+    return new NodeConnectionConfig(List.of(hub), timeout, identity, tokenLifetime, trusted, login);
   }
 
   /**
@@ -84,7 +96,8 @@ public record NodeConnectionConfig(
         Duration.ofMillis(Long.parseLong(values.apply(NodeSetting.REQUEST_TIMEOUT))),
         key.isEmpty() ? Optional.empty() : Optional.of(Identity.parse(type, key)),
         Duration.ofMillis(Long.parseLong(values.apply(NodeSetting.TOKEN_LIFETIME))),
-        trusted.isEmpty() ? Optional.empty() : Optional.of(Path.of(trusted)));
+        trusted.isEmpty() ? Optional.empty() : Optional.of(Path.of(trusted)),
+        NodeLogin.of(values));
   }
 
   /**
@@ -93,6 +106,12 @@ public record NodeConnectionConfig(
    * @param clock clock for the start of a token's validity
    */
   public DefraClient client(InstantSource clock) {
+    if (login.oidc().isPresent()) {
+      return clientWith(login.oidc().get().tokens(null, clock));
+    }
+    if (login.apiKey().isPresent()) {
+      return clientWith(login.apiKey()::get);
+    }
     DefraClient anonymous = clientWith(() -> "");
     return identity.isEmpty()
         ? anonymous
@@ -106,6 +125,10 @@ public record NodeConnectionConfig(
             tokens,
             CONNECT_TIMEOUT,
             requestTimeout,
-            trusted.map(TrustedCertificates::read).orElse(null)));
+            login
+                .certificate()
+                .map(pem -> ClientCertificate.read(pem, trusted.orElse(null)))
+                .or(() -> trusted.map(TrustedCertificates::read))
+                .orElse(null)));
   }
 }

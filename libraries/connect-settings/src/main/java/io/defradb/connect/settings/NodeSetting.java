@@ -1,5 +1,7 @@
 package io.defradb.connect.settings;
 
+import io.defradb.client.ClientCertificate;
+import io.defradb.client.SecureUrls;
 import io.defradb.client.TrustedCertificates;
 import io.defradb.crypto.KeyType;
 import io.defradb.error.DefraException;
@@ -119,6 +121,78 @@ public enum NodeSetting {
         throw new IllegalArgumentException("it is out of range");
       }
     }
+  },
+  API_KEY(
+      "defradb.api.key",
+      Type.PASSWORD,
+      "",
+      "API key",
+      "API key",
+      "API key of the node, instead of an identity.") {
+    @Override
+    void check(String value) {
+      if (!value.matches("(defra_\\w+)?")) {
+        throw new IllegalArgumentException("it is no API key");
+      }
+    }
+  },
+  CLIENT_CERTIFICATE(
+      "defradb.tls.client.file",
+      Type.STRING,
+      "",
+      "PEM file",
+      "Client certificate",
+      "Certificate and PKCS #8 key with which the connector logs in to an https node.") {
+    @Override
+    void check(String value) {
+      if (!value.isEmpty()) {
+        ClientCertificate.read(Path.of(value), null);
+      }
+    }
+  },
+  OIDC_TOKEN_URL(
+      "defradb.oidc.token.url",
+      Type.STRING,
+      "",
+      "https address",
+      "OIDC token endpoint",
+      "Token endpoint of an OpenID provider, at which the connector logs in by client credentials.") {
+    @Override
+    void check(String value) {
+      if (!value.isEmpty() && !SecureUrls.isSecure(value)) {
+        throw new IllegalArgumentException("http is allowed on loopback only");
+      }
+    }
+  },
+  OIDC_CLIENT_ID(
+      "defradb.oidc.client.id",
+      Type.STRING,
+      "",
+      "string",
+      "OIDC client ID",
+      "ID of the connector at the OpenID provider.") {
+    @Override
+    void check(String value) {}
+  },
+  OIDC_CLIENT_SECRET(
+      "defradb.oidc.client.secret",
+      Type.PASSWORD,
+      "",
+      "string",
+      "OIDC client secret",
+      "Secret of the connector at the OpenID provider.") {
+    @Override
+    void check(String value) {}
+  },
+  OIDC_SCOPE(
+      "defradb.oidc.scope",
+      Type.STRING,
+      "",
+      "string",
+      "OIDC scope",
+      "Scope of the requested access tokens; empty: the provider's default.") {
+    @Override
+    void check(String value) {}
   };
 
   static boolean isKey(KeyType type, String hex) {

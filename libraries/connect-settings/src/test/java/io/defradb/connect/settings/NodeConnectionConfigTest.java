@@ -14,6 +14,7 @@ import java.net.URI;
 import java.time.Instant;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -119,5 +120,26 @@ class NodeConnectionConfigTest {
   })
   void givenAUrl_thenTokensAreForItsHostHeader(URI url, String host) {
     assertThat(NodeTokens.audience(url)).isEqualTo(host);
+  }
+
+  @Test
+  void givenAnApiKey_thenItIsSentAndNeverPrinted() throws Exception {
+    values.put(NodeSetting.API_KEY, "defra_0123_secret");
+
+    assertThat(authorizationAt(NOW)).isEqualTo("Bearer defra_0123_secret");
+    assertThat(NodeConnectionConfig.of(values::get).toString()).doesNotContain("secret");
+  }
+
+  @Test
+  void givenTwoLoginsOrAnIncompleteOne_thenTheSettingIsNamed() {
+    assertThat(NodeLogin.conflicts(Set.of(NodeSetting.IDENTITY_KEY, NodeSetting.API_KEY)::contains))
+        .containsOnlyKeys(NodeSetting.API_KEY);
+    assertThat(
+            NodeLogin.conflicts(
+                Set.of(NodeSetting.OIDC_TOKEN_URL, NodeSetting.OIDC_CLIENT_ID)::contains))
+        .containsOnlyKeys(NodeSetting.OIDC_CLIENT_SECRET);
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> NodeSetting.OIDC_TOKEN_URL.require("http://login.example/token"))
+        .withMessageContaining("loopback");
   }
 }

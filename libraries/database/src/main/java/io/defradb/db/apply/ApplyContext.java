@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param versionNumbers returns the local number of a version ID, 0 for an unknown one
  * @param commits receives the log entries, in order
+ * @param user the principal that makes the changes; {@code null} = anonymous, or another node
  */
 public record ApplyContext(
     Overlay overlay,
@@ -31,7 +32,23 @@ public record ApplyContext(
     Origin origin,
     CommitList commits,
     Markers markers,
-    SizeLimits sizeLimits) {
+    SizeLimits sizeLimits,
+    @Nullable String user) {
+
+  /** Returns the context for the changes of a user. */
+  public ApplyContext withUser(String did) {
+    return new ApplyContext(
+        overlay,
+        catalog,
+        versionNumbers,
+        indexes,
+        clock,
+        origin,
+        commits,
+        markers,
+        sizeLimits,
+        did);
+  }
 
   int shortId(CollectionVersion collection) {
     return catalog.shortId(collection.collectionId());
@@ -71,6 +88,7 @@ public record ApplyContext(
         signer,
         isDeleted,
         false,
-        conflicts);
+        conflicts,
+        user);
   }
 }

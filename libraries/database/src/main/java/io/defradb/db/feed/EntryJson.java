@@ -145,6 +145,9 @@ final class EntryJson {
     if (entry.signer() != null) {
       json.name("signer").string(entry.signer());
     }
+    if (entry.user() != null) {
+      json.name("user").string(entry.user());
+    }
   }
 
   static void origin(JsonWriter json, Origin origin) {

@@ -70,6 +70,7 @@ public final class Feed {
    */
   public FeedReader open(
       @Nullable String feedId, Start start, FeedQuery query, Principal principal) {
+    query.collections().forEach(principal.rights()::requireRead);
     try (Transaction transaction = database.begin(true)) {
       LogReader log = transaction.log();
       requireFeed(feedId, log);
@@ -137,6 +138,7 @@ public final class Feed {
    * @throws DefraException COLLECTION_NOT_FOUND, or the query's filter is invalid
    */
   public SnapshotReader snapshot(SnapshotQuery query, Principal principal) {
+    query.collections().forEach(principal.rights()::requireRead);
     Transaction transaction = database.begin(true);
     try {
       return new SnapshotReader(transaction, principal, query, state.feedId());

@@ -237,6 +237,9 @@ public final class FeedReader {
    * its collection was dropped, whoever may read a later document with the same DocID.
    */
   private boolean mayRead(LogEntry entry, CollectionVersion version, Transaction transaction) {
+    if (!principal.rights().mayRead(version.name())) {
+      return false;
+    }
     DocId docId = entry.docId();
     if (docId == null) {
       return true;

@@ -194,6 +194,9 @@ public final class Ingest {
   }
 
   private static boolean isOperationsFault(DefraException e) {
+    if (e.code() == ErrorCode.MISSING_ROLE) {
+      return false; // the sender must stop, and not skip every record of the collection
+    }
     return switch (e.code().category()) {
       case NOT_FOUND, INVALID, REFUSED, GONE, FORBIDDEN, TOO_LARGE -> true;
       case RETRY, INTERNAL -> false;

@@ -24,6 +24,7 @@ public final class LogCodec {
   private static final int IS_DELETED = 1 << 4;
   private static final int IS_WAITING = 1 << 5;
   private static final int HAS_CONFLICTS = 1 << 6;
+  private static final int HAS_USER = 1 << 7;
   private static final int LOCAL = 0;
   private static final int REMOTE = 1;
   private static final int INGEST = 2;
@@ -44,6 +45,7 @@ public final class LogCodec {
             | (entry.docId() == null ? 0 : HAS_DOC_ID)
             | (entry.signer() == null ? 0 : HAS_SIGNER)
             | (entry.conflicts().isEmpty() ? 0 : HAS_CONFLICTS)
+            | (entry.user() == null ? 0 : HAS_USER)
             | (entry.isDeleted() ? IS_DELETED : 0)
             | (entry.isWaitingForKey() ? IS_WAITING : 0));
     out.varint(entry.txnIndex()).varint(entry.txnSize());
@@ -66,6 +68,9 @@ public final class LogCodec {
     entry.fields().forEach(out::text);
     if (!entry.conflicts().isEmpty()) {
       writeConflicts(out, entry.conflicts());
+    }
+    if (entry.user() != null) {
+      out.text(entry.user());
     }
     return out.toBytes();
   }
@@ -119,7 +124,8 @@ public final class LogCodec {
         signer,
         (flags & IS_DELETED) != 0,
         (flags & IS_WAITING) != 0,
-        conflicts);
+        conflicts,
+        (flags & HAS_USER) == 0 ? null : in.text());
   }
 
   public static byte[] encode(LogImage image) {

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param isDeleted whether the document had been deleted before this commit arrived
  * @param isWaitingForKey whether its values cannot be decrypted on this node yet
  * @param conflicts with concurrent commits, by field
+ * @param user the principal that made the commit on this node; {@code null} = anonymous, or another
+ *     node
  */
 public record LogEntry(
     long seq,
@@ -44,7 +46,48 @@ public record LogEntry(
     @Nullable String signer,
     boolean isDeleted,
     boolean isWaitingForKey,
-    List<Conflict> conflicts) {
+    List<Conflict> conflicts,
+    @Nullable String user) {
+
+  /** Creates an entry without a user. */
+  public LogEntry(
+      long seq,
+      int txnIndex,
+      int txnSize,
+      Kind kind,
+      Op op,
+      @Nullable Cid cid,
+      @Nullable DocId docId,
+      String schemaVersionId,
+      List<String> fields,
+      long height,
+      List<Cid> heads,
+      Instant time,
+      Origin origin,
+      @Nullable String signer,
+      boolean isDeleted,
+      boolean isWaitingForKey,
+      List<Conflict> conflicts) {
+    this(
+        seq,
+        txnIndex,
+        txnSize,
+        kind,
+        op,
+        cid,
+        docId,
+        schemaVersionId,
+        fields,
+        height,
+        heads,
+        time,
+        origin,
+        signer,
+        isDeleted,
+        isWaitingForKey,
+        conflicts,
+        null);
+  }
 
   /**
    * Creates an entry for a new read permission on a document with these {@code heads}. The sequence
@@ -181,6 +224,7 @@ public record LogEntry(
         signer,
         isDeleted,
         isWaitingForKey,
-        conflicts.stream().filter(conflict -> !omitted.contains(conflict.field())).toList());
+        conflicts.stream().filter(conflict -> !omitted.contains(conflict.field())).toList(),
+        user);
   }
 }

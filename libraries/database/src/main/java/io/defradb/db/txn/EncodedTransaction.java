@@ -180,6 +180,7 @@ final class EncodedTransaction {
         entry.signer(),
         entry.isDeleted(),
         entry.isWaitingForKey(),
-        entry.conflicts());
+        entry.conflicts(),
+        entry.user());
   }
 }

@@ -1,5 +1,6 @@
 package io.defradb.db.txn;
 
+import io.defradb.acp.CollectionRights;
 import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.Principal;
 import io.defradb.document.DocId;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Wraps document access control to log each new permission grant in the node's change log, so that
  * the change feed delivers the document to the newly authorized reader. The reader receives it in
  * its current state. Every change of a relationship is reported, so that it reaches open
- * transactions.
+ * transactions. The roles of a principal are checked before the policy.
  *
  * @param granted called with the collection and the document
  * @param revoked called with the collection and the document
@@ -26,7 +27,10 @@ record LoggedAccess(
   @Override
   public boolean isAllowed(
       Principal principal, Permission permission, CollectionVersion collection, DocId docId) {
-    return access.isAllowed(principal, permission, collection, docId);
+    CollectionRights rights = principal.rights();
+    return rights.mayRead(collection.name())
+        && (permission == Permission.READ || rights.mayWrite(collection.name()))
+        && access.isAllowed(principal, permission, collection, docId);
   }
 
   @Override
@@ -62,6 +66,7 @@ record LoggedAccess(
   @Override
   public boolean addRelationship(
       Principal requester, CollectionVersion collection, Relationship relationship) {
+    requester.rights().requireWrite(collection.name());
     boolean hasExisted = access.addRelationship(requester, collection, relationship);
     if (!hasExisted) {
       changed.run();
@@ -73,6 +78,7 @@ record LoggedAccess(
   @Override
   public boolean removeRelationship(
       Principal requester, CollectionVersion collection, Relationship relationship) {
+    requester.rights().requireWrite(collection.name());
     changed.run();
     boolean hasExisted = access.removeRelationship(requester, collection, relationship);
     revoked.accept(collection, new DocId(relationship.docId()));

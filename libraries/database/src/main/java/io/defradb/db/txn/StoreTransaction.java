@@ -1,5 +1,6 @@
 package io.defradb.db.txn;
 
+import io.defradb.acp.CollectionRights;
 import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.NodeAccess;
 import io.defradb.acp.Principal;
@@ -105,7 +106,8 @@ final class StoreTransaction implements Transaction {
             origin,
             commits,
             new Markers(overlay, catalog::shortId),
-            database.sizeLimits());
+            database.sizeLimits(),
+            null);
     overlay.onFull(() -> database.memory().spillIfNeeded(this));
   }
 
@@ -234,15 +236,17 @@ final class StoreTransaction implements Transaction {
 
   @Override
   public DocumentReader documents(Principal principal) {
-    return new StoreReader(
-        overlay,
-        catalog,
-        database.settings().indexes(),
-        access,
-        principal,
-        reader,
-        migrations(),
-        this);
+    var documents =
+        new StoreReader(
+            overlay,
+            catalog,
+            database.settings().indexes(),
+            access,
+            principal,
+            reader,
+            migrations(),
+            this);
+    return principal.hasRoles() ? new RoleCheckedReader(documents, principal.rights()) : documents;
   }
 
   @Override
@@ -261,13 +265,17 @@ final class StoreTransaction implements Transaction {
 
   @Override
   public DocumentWriter writer(Principal principal) {
-    return new StoreWriter(
-        target,
-        new KeyFinder(documents(principal), local()),
-        database.settings(),
-        access,
-        principal,
-        migrations());
+    // The checks of keys and relations must also see collections that the roles do not include.
+    Principal unrestricted = principal.with(CollectionRights.ALL);
+    var writer =
+        new StoreWriter(
+            principal.isAnonymous() ? target : target.withUser(principal.did()),
+            new KeyFinder(documents(unrestricted), local()),
+            database.settings(),
+            access,
+            unrestricted,
+            migrations());
+    return principal.hasRoles() ? new RoleCheckedWriter(writer, principal.rights()) : writer;
   }
 
   @Override

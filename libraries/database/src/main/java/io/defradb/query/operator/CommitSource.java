@@ -108,7 +108,7 @@ final class CommitSource {
   private Iterator<CommitRow> ofCollections(@Nullable Long depth) {
     var collections = new ArrayList<CollectionVersion>();
     for (CollectionVersion version : catalog.active()) {
-      if (version.isBranchable()) {
+      if (version.isBranchable() && access.isVisible(version)) {
         collections.add(version);
       }
     }

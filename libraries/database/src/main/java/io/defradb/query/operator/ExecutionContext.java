@@ -1,5 +1,6 @@
 package io.defradb.query.operator;
 
+import io.defradb.acp.CollectionRights;
 import io.defradb.acp.Principal;
 import io.defradb.dag.SignatureBlock;
 import io.defradb.db.CommitAccess;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ExecutionContext {
   private final Transaction transaction;
+  private final CollectionRights rights;
   private final DocumentReader documents;
   private final MemoryBudget budget;
   private final QueryLimits limits;
@@ -64,6 +66,7 @@ public final class ExecutionContext {
       boolean isDeletedShown,
       MemoryBudget budget) {
     this.transaction = transaction;
+    this.rights = principal.rights();
     this.documents = transaction.documents(principal);
     this.budget = budget;
     this.limits = limits;
@@ -132,6 +135,7 @@ public final class ExecutionContext {
   }
 
   MaterializedViewRows materializedRows(CollectionVersion view) {
+    rights.requireRead(view.name());
     return new MaterializedViewRows(transaction, view);
   }
 

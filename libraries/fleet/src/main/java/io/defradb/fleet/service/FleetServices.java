@@ -5,6 +5,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.Fleet;
 import io.defradb.fleet.description.Description;
+import io.defradb.fleet.description.Role;
 import io.defradb.fleet.flow.Flows;
 import io.defradb.fleet.hub.Registry;
 import io.defradb.fleet.peer.Membership;
@@ -20,6 +21,7 @@ import io.defradb.logging.Loggers;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.service.LinkServices;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -149,6 +151,15 @@ public final class FleetServices implements AutoCloseable {
         .flatMap(FleetState::member)
         .filter(self -> self.did().equals(node.did()))
         .isPresent();
+  }
+
+  /** Returns the roles of the fleet by name; none outside a fleet. */
+  public Map<String, Role> roles() {
+    return records
+        .state()
+        .flatMap(FleetState::description)
+        .map(it -> it.layout().roles())
+        .orElse(Map.of());
   }
 
   /** Returns the links to the hubs. */

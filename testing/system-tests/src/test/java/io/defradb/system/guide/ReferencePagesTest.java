@@ -25,6 +25,7 @@ class ReferencePagesTest {
           "concepts.md",
           "erasure.md",
           "guide.md",
+          "logins.md",
           "production.md",
           "security.md",
           "query-language.md",

@@ -218,6 +218,7 @@ class ArchitectureTest {
     onlyIn("com.dylibso..", "io.defradb.lens..");
     onlyIn("com.sun.jna..", "io.defradb.node..", "io.defradb.keyring");
     onlyIn("org.freedesktop..", "io.defradb.keyring");
+    onlyIn("com.nimbusds..", "io.defradb.http.login");
     onlyIn("org.shredzone..", "io.defradb.http.acme");
     onlyIn("com.github.davidmoten..", "io.defradb.backup.s3");
     onlyIn("graphql..", "io.defradb.graphql..");

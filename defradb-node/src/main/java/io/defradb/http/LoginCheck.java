@@ -1,0 +1,46 @@
+package io.defradb.http;
+
+import io.defradb.error.DefraException;
+import java.net.InetAddress;
+import java.security.cert.X509Certificate;
+import org.jspecify.annotations.Nullable;
+
+/** Finds out who sends an HTTP request, by any kind of login. Safe for use by many threads. */
+public interface LoginCheck {
+  /**
+   * The evidence of a request.
+   *
+   * @param authorization the value of the header; {@code null} or empty = none
+   * @param host the Host header in lower case
+   * @param certificate the client's certificate, which TLS has verified; {@code null} = none
+   */
+  record Attempt(
+      @Nullable String authorization,
+      String host,
+      InetAddress address,
+      @Nullable X509Certificate certificate) {}
+
+  /**
+   * Returns the caller.
+   *
+   * @throws LoginException if the login is rejected for another reason than wrong credentials
+   * @throws DefraException FORBIDDEN for wrong credentials; a retryable error if they cannot be
+   *     checked now
+   */
+  Credentials login(Attempt attempt);
+
+  /** Returns whether anonymous callers are rejected. */
+  default boolean isRequired() {
+    return false;
+  }
+
+  /** Returns whether a login may wait for another server, which an event loop must not do. */
+  default boolean mayBlock() {
+    return false;
+  }
+
+  /** Returns the DID that tokens for this node name; empty = none. */
+  default String nodeDid() {
+    return "";
+  }
+}

@@ -1,0 +1,97 @@
+package io.defradb.http.audit;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.defradb.error.DefraException;
+import io.defradb.http.HttpCall;
+import io.defradb.json.JsonTrees;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Selects the arguments of an administrative request that the audit log shows. Only listed names
+ * pass, so the secrets and values of a new route stay out.
+ */
+final class AuditDetails {
+  private static final Set<String> NAMES =
+      Set.of(
+          "collection",
+          "collectionname",
+          "collections",
+          "docid",
+          "docids",
+          "dry_run",
+          "expiresin",
+          "filepath",
+          "force",
+          "name",
+          "names",
+          "peer",
+          "types",
+          "principal",
+          "read",
+          "relation",
+          "role",
+          "roles",
+          "sink",
+          "topic",
+          "trusted",
+          "history",
+          "partition",
+          "targetactor",
+          "write");
+
+  private static final Pattern TYPE = Pattern.compile("\\btype\\s+(\\w+)\\s*[{@]");
+  private static final int BODY_BYTES_MAX = 1 << 20;
+  private static final int VALUE_CHARACTERS_MAX = 1024;
+
+  private AuditDetails() {}
+
+  /** Returns query parameters, top-level fields of the body, its peer and its types, by name. */
+  static Map<String, String> of(HttpCall.Request request) {
+    Map<String, String> details = new TreeMap<>();
+    request.query().forEach((name, values) -> add(details, name, values.get(0)));
+    byte[] body = request.body();
+    try {
+      if (body.length > 0 && body.length <= BODY_BYTES_MAX) {
+        JsonNode json = JsonTrees.parseFirst(body);
+        json.properties().forEach(field -> add(details, field.getKey(), text(field.getValue())));
+        add(details, "peer", json.path("Info").path("ID").asText());
+      }
+      return details;
+    } catch (IOException | DefraException notJson) {
+      add(details, "types", types(new String(body, StandardCharsets.UTF_8)));
+      return details;
+    }
+  }
+
+  /** Returns the names of the types that SDL defines or extends, with commas. */
+  private static String types(String sdl) {
+    return TYPE.matcher(sdl).results().map(type -> type.group(1)).collect(Collectors.joining(","));
+  }
+
+  /** Returns a scalar, or the scalars of a list with commas. Objects yield nothing. */
+  private static String text(JsonNode value) {
+    var items = new StringJoiner(",");
+    if (value.isArray()) {
+      value.forEach(item -> items.add(item.asText()));
+    }
+    return value.isArray() ? items.toString() : value.asText("");
+  }
+
+  private static void add(Map<String, String> details, String name, String value) {
+    if (NAMES.contains(name.toLowerCase(Locale.ROOT)) && !value.isEmpty()) {
+      details.put(
+          name,
+          value.length() <= VALUE_CHARACTERS_MAX
+              ? value
+              : value.substring(0, VALUE_CHARACTERS_MAX) + "...");
+    }
+  }
+}

@@ -1,0 +1,134 @@
+package io.defradb.http.audit;
+
+import io.defradb.document.JsonWriter;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.error.FileReason;
+import io.defradb.file.PrivateFiles;
+import io.defradb.http.Auditor;
+import io.defradb.http.RequestSummary;
+import io.defradb.http.login.MinuteCounts;
+import io.defradb.logging.Loggers;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
+import java.time.InstantSource;
+import java.util.Locale;
+import java.util.Set;
+import org.slf4j.Logger;
+
+/**
+ * Appends the records of requests to a file, one JSON object per line. The file is opened for each
+ * line, so it can be rotated by renaming. Safe for use by many threads.
+ */
+public final class AuditLog implements Auditor {
+  private static final Logger LOG = Loggers.get("http");
+  private static final Set<StandardOpenOption> APPEND =
+      Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+
+  /** Callers without rights must not be able to fill the disk. */
+  private static final int REJECTIONS_PER_MINUTE_MAX = 60;
+
+  private final AuditSettings settings;
+  private final InstantSource clock;
+  private final MinuteCounts rejections;
+  private volatile long lost;
+  private boolean hasPartialLine;
+
+  /** Records the start of the node. Throws INVALID_CONFIG if the file cannot be written. */
+  public AuditLog(AuditSettings settings, InstantSource clock) {
+    this.settings = settings;
+    this.clock = clock;
+    this.rejections = new MinuteCounts(clock);
+    try {
+      append(line("start").name("level").string(settings.level().name().toLowerCase(Locale.ROOT)));
+    } catch (IOException failure) {
+      throw new DefraException(
+          ErrorCode.INVALID_CONFIG,
+          "cannot write the audit log",
+          "File",
+          settings.file(),
+          "Reason",
+          FileReason.of(failure));
+    }
+  }
+
+  @Override
+  public Auditor.Entry begin(RequestSummary request) {
+    return new AuditEntry(this, request);
+  }
+
+  boolean includes(AuditSettings.Level level) {
+    return level.compareTo(settings.level()) <= 0;
+  }
+
+  /** Counts a rejected request, and returns whether it is recorded. */
+  boolean takesRejection(InetAddress address, String user) {
+    int count = rejections.add(MinuteCounts.keyOf(address) + " " + user);
+    if (count == REJECTIONS_PER_MINUTE_MAX + 1) {
+      JsonWriter line = line("rejections-omitted").name("address").string(address.getHostAddress());
+      write(user.isEmpty() ? line : line.name("user").string(user));
+    }
+    return count <= REJECTIONS_PER_MINUTE_MAX;
+  }
+
+  /** Begins a line, which {@link #write} ends. */
+  JsonWriter line(String event) {
+    return new JsonWriter()
+        .beginObject()
+        .name("time")
+        .string(clock.instant().toString())
+        .name("event")
+        .string(event);
+  }
+
+  /** Appends a line. If that fails, the line goes to the node's log. */
+  synchronized void write(JsonWriter line) {
+    try {
+      append(line);
+    } catch (IOException failure) {
+      lost++;
+      LOG.atError()
+          .addKeyValue("Error", FileReason.of(failure))
+          .addKeyValue("Record", new String(line.toBytes(), StandardCharsets.UTF_8))
+          .log("Writing the audit log failed");
+    }
+  }
+
+  /** Throws BUSY from a failed write until the file can be written again. */
+  void requireWritable() {
+    if (lost > 0) {
+      resume();
+    }
+  }
+
+  private synchronized void resume() {
+    try {
+      if (lost > 0) {
+        append(line("resumed").name("lost").number(lost));
+        lost = 0;
+      }
+    } catch (IOException failure) {
+      throw new DefraException(
+          ErrorCode.BUSY, "the audit log cannot be written", "Reason", FileReason.of(failure));
+    }
+  }
+
+  private synchronized void append(JsonWriter line) throws IOException {
+    byte[] json = line.endObject().toBytes();
+    ByteBuffer bytes = ByteBuffer.allocate(json.length + 2);
+    if (hasPartialLine) {
+      bytes.put((byte) '\n');
+    }
+    bytes.put(json).put((byte) '\n').flip();
+    try (var file = Files.newByteChannel(settings.file(), APPEND, PrivateFiles.file())) {
+      while (bytes.hasRemaining()) {
+        file.write(bytes);
+        hasPartialLine = bytes.hasRemaining();
+      }
+    }
+  }
+}

@@ -1,0 +1,155 @@
+package io.defradb.http.endpoint.login;
+
+import static io.defradb.http.endpoint.login.LoginRoute.TEXT;
+import static io.defradb.http.endpoint.login.LoginRoute.TEXTS;
+import static io.defradb.http.endpoint.login.LoginRoute.array;
+import static io.defradb.http.endpoint.login.LoginRoute.object;
+import static io.defradb.http.endpoint.login.LoginRoute.operation;
+import static io.defradb.http.endpoint.login.LoginRoute.writeNames;
+
+import io.defradb.document.JsonWriter;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.fleet.description.Role;
+import io.defradb.http.Endpoint;
+import io.defradb.http.HttpCall;
+import io.defradb.http.Method;
+import io.defradb.http.Operation;
+import io.defradb.http.login.LoginStore;
+import io.defradb.http.login.Logins;
+import io.defradb.json.JsonMembers;
+import io.defradb.json.JsonShape;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** The operations below {@code /api/v0/roles}. */
+record RoleRoutes(Logins logins) {
+  private static final JsonShape RIGHTS = JsonShape.of("role").texts("read").texts("write");
+  private static final JsonShape GRANT = JsonShape.of("grant").text("principal");
+  private static final Pattern COLLECTION = Pattern.compile("\\*|[A-Za-z_]\\w{0,255}");
+  private static final Pattern PRINCIPAL = Pattern.compile("\\*|did:[a-z0-9]{1,32}:\\P{Cc}{1,512}");
+  private static final String FLAG = "{\"type\":\"boolean\"}";
+
+  List<Endpoint> all() {
+    String role =
+        object(
+            "name",
+            TEXT,
+            "read",
+            TEXTS,
+            "write",
+            TEXTS,
+            "fleet",
+            FLAG,
+            "principals",
+            TEXTS,
+            "warning",
+            TEXT);
+    String grant = object("principal", TEXT);
+    String changed = object("changed", FLAG, "warning", TEXT);
+    return List.of(
+        new LoginRoute(
+            operation(
+                    Method.GET,
+                    "/roles",
+                    "role_list",
+                    "List the roles of the node and of its fleet")
+                .answers(array(role)),
+            logins,
+            (call, store, transaction) -> list(store)),
+        new LoginRoute(
+            named(Method.PUT, "", "role_set", "Create or replace a role")
+                .jsonBody(object("read", TEXTS, "write", TEXTS))
+                .answers(role),
+            logins,
+            (call, store, transaction) -> set(call, store)),
+        new LoginRoute(
+            named(Method.DELETE, "", "role_delete", "Delete a role and its grants")
+                .answers(changed),
+            logins,
+            (call, store, transaction) -> {
+              store.deleteRole(name(call));
+              return changed(true);
+            }),
+        new LoginRoute(
+            named(Method.POST, "/principals", "role_grant", "Grant a role to a principal")
+                .jsonBody(grant)
+                .answers(changed),
+            logins,
+            (call, store, transaction) -> changed(store.grant(name(call), principal(call)))),
+        new LoginRoute(
+            named(Method.DELETE, "/principals", "role_revoke", "Revoke a role from a principal")
+                .jsonBody(grant)
+                .answers(changed),
+            logins,
+            (call, store, transaction) -> changed(store.withdraw(name(call), principal(call)))));
+  }
+
+  private static Operation named(Method method, String below, String id, String summary) {
+    return operation(method, "/roles/{name}" + below, id, summary)
+        .pathParameter("name", "Name of the role", TEXT);
+  }
+
+  private static String name(HttpCall call) {
+    return call.pathParameter("name");
+  }
+
+  private static String principal(HttpCall call) {
+    return checked(
+        PRINCIPAL,
+        call.bodyJson(GRANT).text("principal"),
+        "a principal is a DID, such as did:oidc:ann, or *");
+  }
+
+  private static Set<String> collections(List<String> names) {
+    names.forEach(name -> checked(COLLECTION, name, "a role lists names of collections, or *"));
+    return Set.copyOf(names);
+  }
+
+  private static String checked(Pattern pattern, String given, String rule) {
+    if (!pattern.matcher(given).matches()) {
+      throw new DefraException(ErrorCode.INVALID_ARGUMENT, rule, "Given", given);
+    }
+    return given;
+  }
+
+  private JsonWriter set(HttpCall call, LoginStore store) {
+    JsonMembers body = call.bodyJson(RIGHTS);
+    String name = LoginRoute.checkedName(name(call));
+    store.setRole(
+        name, new Role(collections(body.texts("read")), collections(body.texts("write"))));
+    return LoginRoute.end(write(new JsonWriter(), name, store, store.grants()), logins);
+  }
+
+  private JsonWriter changed(boolean isChanged) {
+    return LoginRoute.end(new JsonWriter().beginObject().name("changed").bool(isChanged), logins);
+  }
+
+  private static JsonWriter list(LoginStore store) {
+    var json = new JsonWriter().beginArray();
+    Map<String, Set<String>> grants = store.grants();
+    store.roleNames().forEach(name -> write(json, name, store, grants).endObject());
+    return json.endArray();
+  }
+
+  /** Writes a role as an object that is still open. */
+  private static JsonWriter write(
+      JsonWriter json, String name, LoginStore store, Map<String, Set<String>> grants) {
+    Role role = Objects.requireNonNull(store.role(name));
+    json.beginObject().name("name").string(name);
+    writeNames(json, "read", role.read());
+    writeNames(json, "write", role.write());
+    json.name("fleet").bool(store.fleetRoles().containsKey(name));
+    writeNames(
+        json,
+        "principals",
+        grants.entrySet().stream()
+            .filter(it -> it.getValue().contains(name))
+            .map(Map.Entry::getKey)
+            .toList());
+    return json;
+  }
+}

@@ -1,0 +1,36 @@
+package io.defradb.client;
+
+import java.net.URI;
+import java.time.InstantSource;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A program that is registered at an OpenID provider, and logs in by the client credentials grant.
+ *
+ * @param tokenUrl the provider's token endpoint: https, or http on loopback
+ * @param scope empty = the provider's default
+ */
+public record OidcClient(URI tokenUrl, String id, String secret, String scope) {
+  /** Throws {@code IllegalArgumentException} if the secret would travel unencrypted. */
+  public OidcClient {
+    if (!SecureUrls.isSecure(tokenUrl.toString())) {
+      throw new IllegalArgumentException("the token endpoint needs https");
+    }
+  }
+
+  /**
+   * Returns the access tokens for {@link ClientSettings#bearerToken}.
+   *
+   * @param tls for the connection to the provider; {@code null} = the platform's certificates
+   */
+  public Supplier<String> tokens(@Nullable SSLContext tls, InstantSource clock) {
+    return new AccessTokens(this, tls, clock);
+  }
+
+  @Override
+  public String toString() {
+    return "OidcClient[tokenUrl=" + tokenUrl + ", id=" + id + "]";
+  }
+}

@@ -1,0 +1,60 @@
+package io.defradb.acp;
+
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import java.util.Set;
+
+/**
+ * The collections that a caller may read and write, by name. The policy of a collection applies in
+ * addition. The right to write without the right to read allows only the creation of documents.
+ */
+public interface CollectionRights {
+  /** The name that stands for every collection. */
+  String EVERY = "*";
+
+  CollectionRights ALL = new Listed(Set.of(EVERY), Set.of(EVERY));
+
+  boolean mayRead(String collection);
+
+  boolean mayWrite(String collection);
+
+  /** Throws MISSING_ROLE unless the caller may read the collection. */
+  default void requireRead(String collection) {
+    if (!mayRead(collection)) {
+      throw missing("read", collection);
+    }
+  }
+
+  /** Throws MISSING_ROLE unless the caller may write the collection. */
+  default void requireWrite(String collection) {
+    if (!mayWrite(collection)) {
+      throw missing("write", collection);
+    }
+  }
+
+  private static DefraException missing(String verb, String collection) {
+    return new DefraException(
+        ErrorCode.MISSING_ROLE,
+        "no role of the caller may " + verb + " the collection",
+        "Collection",
+        collection);
+  }
+
+  /** Rights to the collections with these names. */
+  record Listed(Set<String> read, Set<String> write) implements CollectionRights {
+    public Listed {
+      read = Set.copyOf(read);
+      write = Set.copyOf(write);
+    }
+
+    @Override
+    public boolean mayRead(String collection) {
+      return read.contains(EVERY) || read.contains(collection);
+    }
+
+    @Override
+    public boolean mayWrite(String collection) {
+      return write.contains(EVERY) || write.contains(collection);
+    }
+  }
+}
