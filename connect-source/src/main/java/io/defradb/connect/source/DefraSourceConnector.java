@@ -7,6 +7,8 @@ import io.defradb.connect.hubs.HubGroup;
 import io.defradb.connect.hubs.ReplicationCheck;
 import io.defradb.connect.settings.ConfigErrors;
 import io.defradb.connect.settings.Version;
+import io.defradb.connect.source.record.CollectionDescription;
+import io.defradb.connect.source.record.FieldRules;
 import io.defradb.connect.source.settings.Guardrail;
 import io.defradb.connect.source.settings.HubGroups;
 import io.defradb.connect.source.settings.SourceConfigDef;
@@ -174,10 +176,10 @@ public final class DefraSourceConnector extends SourceConnector {
           ConfigErrors.add(config, key, "lists the same node as " + other);
         }
       }
-      Set<String> fields = new HashSet<>();
+      List<JsonNode> schemas = new ArrayList<>();
       for (String collection : settings.collections()) {
         try {
-          addFields(client.collection(collection).path("schema"), fields);
+          schemas.add(client.collection(collection).path("schema"));
         } catch (DefraException e) {
           if (e.code() != ErrorCode.COLLECTION_NOT_FOUND) {
             throw e;
@@ -190,13 +192,16 @@ public final class DefraSourceConnector extends SourceConnector {
       }
       if (!settings.choice().isFixed()) {
         for (JsonNode found : client.call("GET", "/collections", null)) {
-          addFields(found.path("schema"), fields);
+          schemas.add(found.path("schema"));
           present.add(found.path("schema").path("Name").asText());
         }
       }
       settings.guardrail().check(config, settings.choice().of(present).size());
-      SourceValidation.checkFields(config, settings.filter(), fields);
-      checkFilter(config, client, settings.filter().matching());
+      checkFields(config, settings, schemas);
+      SourceValidation.checkKeyColumns(
+          config, settings.eventFormat().keys(), settings.choice().of(present));
+      checkFilter(config, client, SourceConfigDef.FILTER, settings.filter().matching());
+      checkFilter(config, client, SourceConfigDef.SNAPSHOT_FILTER, settings.start().filters());
       String fault = ReplicationCheck.fault(hubs, settings.choice().of(present));
       if (fault != null) {
         ConfigErrors.add(config, key, "cannot be used: " + fault);
@@ -215,7 +220,7 @@ public final class DefraSourceConnector extends SourceConnector {
    * Checks a filter by a request to the node, which alone knows the filters that its collections
    * support.
    */
-  private static void checkFilter(Config config, DefraClient client, String filter)
+  private static void checkFilter(Config config, DefraClient client, String key, String filter)
       throws InterruptedException {
     if (filter.isEmpty()) {
       return;
@@ -226,9 +231,23 @@ public final class DefraSourceConnector extends SourceConnector {
       if (e.code().category() != ErrorCode.Category.INVALID) {
         throw e;
       }
-      ConfigErrors.add(
-          config, SourceConfigDef.FILTER, "is rejected by the node: " + e.getMessage());
+      ConfigErrors.add(config, key, "is rejected by the node: " + e.getMessage());
     }
+  }
+
+  /** Checks the settings that name fields against the schemas of the node's collections. */
+  private static void checkFields(Config config, SourceSettings settings, List<JsonNode> schemas) {
+    Set<String> fields = new HashSet<>();
+    for (JsonNode schema : schemas) {
+      addFields(schema, fields);
+      if (settings.choice().has(schema.path("Name").asText())) {
+        FieldRules.check(
+            settings,
+            CollectionDescription.parse(schema, 1),
+            (key, clause) -> ConfigErrors.add(config, key, clause));
+      }
+    }
+    SourceValidation.checkFields(config, settings, fields);
   }
 
   /**

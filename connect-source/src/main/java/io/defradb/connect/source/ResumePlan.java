@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.connect.source.offset.SnapshotParts;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
+import io.defradb.connect.source.settings.SnapshotStart;
 import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.connect.source.settings.SourceSettings.OutputFormat;
 import io.defradb.connect.source.settings.SourceSettings.SnapshotMode;
@@ -28,10 +29,24 @@ final class ResumePlan {
    * @param oldestImage entries before this number have lost their images and contain only commits
    * @param isPartial whether the feed may not report all documents, because the node has evicted
    *     entries, or continues the feed of a backup
+   * @param timeSeq the position at {@code snapshot.since.timestamp}, if a partition needs it
    */
-  record Feed(String id, long newest, long oldestImage, boolean isPartial) {
+  record Feed(String id, long newest, long oldestImage, boolean isPartial, long timeSeq) {
+    Feed(String id, long newest, long oldestImage, boolean isPartial) {
+      this(id, newest, oldestImage, isPartial, 0);
+    }
+
     Feed(String id, long newest, long oldestImage) {
       this(id, newest, oldestImage, false);
+    }
+
+    Feed withTimeSeq(long seq) {
+      return new Feed(id, newest, oldestImage, isPartial, seq);
+    }
+
+    /** Returns where partitions without an offset begin in the mode {@code since}. */
+    long since(SnapshotStart start) {
+      return start.sinceTime() == null ? start.since() : timeSeq;
     }
 
     static Feed parse(JsonNode info) {
@@ -231,7 +246,7 @@ final class ResumePlan {
    * read.
    */
   private long since() {
-    long since = settings.start().since();
+    long since = feed.since(settings.start());
     if (since > feed.newest()) {
       throw new ConnectException(
           "The feed of the node at "

@@ -57,8 +57,15 @@ final class SignalProcessor implements AutoCloseable {
       case EXECUTE_SNAPSHOT -> {
         if (areCommits) {
           LOG.warn("Ignoring signal {}: the only snapshot of commits is their history", signal);
+        } else if (!meant.stream()
+            .map(SourcePartition::collection)
+            .toList()
+            .containsAll(signal.conditions().keySet())) {
+          LOG.warn(
+              "Ignoring signal {}: a condition names a collection that it does not read",
+              signal.id());
         } else {
-          snapshots.begin(signal.id(), meant, progress);
+          snapshots.begin(signal.id(), meant, signal.conditions(), progress);
         }
       }
       case STOP_SNAPSHOT -> snapshots.stop(meant, progress);

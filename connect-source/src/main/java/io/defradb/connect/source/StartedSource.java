@@ -29,15 +29,16 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTaskContext;
@@ -240,8 +241,8 @@ final class StartedSource implements AutoCloseable {
     return ready.isEmpty() ? null : ready.entrySet().iterator().next();
   }
 
-  private void noteIncremental(SourcePartition sourcePartition, @Nullable String lastDocId) {
-    streams.forEach(stream -> stream.noteIncremental(sourcePartition, lastDocId));
+  private void noteIncremental(SourcePartition sourcePartition, @Nullable String position) {
+    streams.forEach(stream -> stream.noteIncremental(sourcePartition, position));
   }
 
   private static String explained(DefraException e) {
@@ -372,8 +373,9 @@ final class StartedSource implements AutoCloseable {
     Map<SourcePartition, SourceOffset> latest = failover == null ? all : failover.latest(all);
     Map<SourcePartition, SourceOffset> translated =
         failover == null ? all : chooseHub(failover, latest);
+    long timeSeq = timeSeq(all);
     JsonNode info = client.changesInfo();
-    feed = ResumePlan.Feed.parse(info);
+    feed = ResumePlan.Feed.parse(info).withTimeSeq(timeSeq);
     if (failover == null) {
       translated =
           RestoredFeed.parse(info)
@@ -476,11 +478,30 @@ final class StartedSource implements AutoCloseable {
   private void addSnapshot(SourcePartition sourcePartition, SourceOffset.Snapshotting from) {
     EventMapper own = mappers.get();
     own.setFeedPartial(feed.isPartial());
+    String matching =
+        settings.start().narrow(settings.filter().matching(), sourcePartition.collection());
     snapshots.add(
-        new PartitionSnapshot(client, own, rows, settings.filter(), sourcePartition, from));
+        new PartitionSnapshot(
+            client, own, rows, settings.filter().withMatching(matching), sourcePartition, from));
     if (!from.parts().isEmpty()) {
       LOG.info("Resuming the snapshot of {}", sourcePartition);
     }
+  }
+
+  /** Searches the configured time only while a partition has no offset, as old entries expire. */
+  private long timeSeq(Map<SourcePartition, SourceOffset> stored) throws InterruptedException {
+    Instant time = settings.start().sinceTime();
+    if (time == null) {
+      return 0;
+    }
+    List<String> unread =
+        settings.collections().stream()
+            .filter(
+                name ->
+                    stored.keySet().stream().filter(it -> it.collection().equals(name)).count()
+                        < settings.shards())
+            .toList();
+    return unread.isEmpty() ? 0 : new StartTime(client, unread, time).position();
   }
 
   /** Plans again, as if nothing had been read. */
@@ -541,7 +562,7 @@ final class StartedSource implements AutoCloseable {
     if (!isTombstone) { // otherwise its document was already counted
       metrics
           .snapshot()
-          .read(sourcePartition.collection(), ((Struct) record.key()).getString("docID"));
+          .read(sourcePartition.collection(), Objects.requireNonNull(EventMapper.docId(record)));
     }
   }
 

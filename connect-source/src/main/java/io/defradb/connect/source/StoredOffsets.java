@@ -142,11 +142,7 @@ final class StoredOffsets {
     long oldest = isAnyUsable ? 0 : feed.oldestImage();
     var resharding =
         new Resharding(
-            translated,
-            stored,
-            feed.id(),
-            oldest,
-            sourcePartition -> begin(sourcePartition, feed.id()));
+            translated, stored, feed.id(), oldest, sourcePartition -> begin(sourcePartition, feed));
     Map<SourcePartition, SourceOffset> offsets = new HashMap<>();
     for (SourcePartition sourcePartition : sourcePartitions) {
       SourceOffset offset = resharding.offset(sourcePartition);
@@ -157,9 +153,11 @@ final class StoredOffsets {
     return offsets;
   }
 
-  private @Nullable SourceOffset begin(SourcePartition sourcePartition, String feedId) {
+  private @Nullable SourceOffset begin(SourcePartition sourcePartition, ResumePlan.Feed feed) {
+    String feedId = feed.id();
     if (settings.snapshotMode() == SnapshotMode.SINCE) {
-      return new SourceOffset.Streaming(feedId, settings.start().since(), 0, SnapshotParts.NONE);
+      return new SourceOffset.Streaming(
+          feedId, feed.since(settings.start()), 0, SnapshotParts.NONE);
     }
     if (settings.start().isWithoutData(sourcePartition.collection())) {
       return null;

@@ -301,7 +301,8 @@ class DefraSourceConnectorTest {
             "signal.poll.interval.ms",
             "incremental.snapshot.chunk.size",
             "notification.sink.topic.name",
-            "snapshot.since.seq");
+            "snapshot.since.seq",
+            "snapshot.since.timestamp");
     Map<String, String> all = new HashMap<>();
     all.put("topic.prefix", "p");
     all.put("defradb.identity.key", "0".repeat(63) + "1");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.connect.source.settings.SourceSettings;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -21,6 +22,10 @@ class OmissionsTest {
     "collection.filter,{\"A\":{\"n\":{\"_gt\":1}}},true",
     "collection.filter,{\"B\":{\"n\":{\"_gt\":1}}},false",
     "event.oversize.handling.mode,claim,true",
+    "column.mask.with.3.chars,A.n,true",
+    "column.mask.with.3.chars,B.n,false",
+    "message.key.columns,A:n,true",
+    "snapshot.filter,{\"A\":{}},true",
     "output.format,commit,true",
     "output.format,document,false",
     "errors.tolerance,ALL,true",
@@ -40,5 +45,14 @@ class OmissionsTest {
                 key,
                 value));
     assertThat(settings.omissions().of("A").isEmpty()).isEqualTo(!isLossy);
+  }
+
+  @Test
+  void givenASaltInTheNameOfASetting_thenTheReportToTheNodeHidesIt() {
+    var settings =
+        SourceSettings.of(
+            Map.of("topic.prefix", "p", "column.mask.hash.SHA-256.with.salt.pepper", "n"));
+    assertThat(settings.omissions().of("A"))
+        .isEqualTo("column.mask.hash.SHA-256.with.salt.[hidden]");
   }
 }

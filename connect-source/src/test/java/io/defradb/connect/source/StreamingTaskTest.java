@@ -309,6 +309,30 @@ class StreamingTaskTest {
     assertThat(records.get(0).sourceOffset().get(SourceOffset.SEQ)).isEqualTo(10L);
   }
 
+  @Test
+  void givenAMaskedField_whenItsValuesConflict_thenTheValueIsMaskedAndNullStays() {
+    String conflict =
+        "{\"field\":\"n\",\"kept\":{\"cid\":\"k\",\"value\":1},\"lost\":{\"cid\":\"l\",\"value\":null}}";
+    log =
+        once(
+            entry("document", "A", 10, 10, 0, 1)
+                .replace(
+                    "\"op\":\"create\"",
+                    "\"op\":\"update\",\"deleted\":true,\"conflicts\":[" + conflict + "]"));
+    goOnAt(at(9), A, B);
+
+    var event =
+        (Struct)
+            read(
+                    Map.of("include.conflicts", "true", "column.mask.with.2.chars", "A.n"),
+                    all -> true)
+                .get(0)
+                .value();
+
+    assertThat(event.getStruct("kept").get("value")).isEqualTo("\"**\"");
+    assertThat(event.getStruct("lost").get("value")).isIn(null, "null");
+  }
+
   /** Its snapshot may take hours. */
   @Test
   void givenANewCollection_whenItsSnapshotIsRead_thenTheEventsOfTheOthersAreSentMeanwhile() {

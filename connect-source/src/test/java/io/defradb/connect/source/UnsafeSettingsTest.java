@@ -91,12 +91,6 @@ class UnsafeSettingsTest {
     }
   }
 
-  @Test
-  void givenKeyColumns_whenValidated_thenTheErrorNamesTheTransformsThatMakeAKey() {
-    assertThat(errors("message.key.columns=A:n").get("message.key.columns"))
-        .contains("ExtractNewDocumentState", "ValueToKey");
-  }
-
   private static Map<String, String> parsed(String settings) {
     Map<String, String> given =
         new HashMap<>(

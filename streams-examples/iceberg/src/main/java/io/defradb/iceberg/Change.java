@@ -32,6 +32,9 @@ record Change(
 
   /** Parses a record. Returns null for an ordinary tombstone, which follows its delete event. */
   static @Nullable Change of(ConsumerRecord<byte[], byte[]> record, ObjectMapper json) {
+    if (record.headers().lastHeader("defradb.docID") != null) { // only beside another key
+      throw unreadable(record, null);
+    }
     boolean isErasure = record.headers().lastHeader("defradb.erased") != null;
     if (record.value() == null) { // compaction may have removed the delete event of an erasure
       String docId = isErasure ? keyDocId(record, json) : "";
@@ -100,7 +103,7 @@ record Change(
     return new TableException(
         String.format(
             "%s-%d at offset %d is not a change event with its schema: the source connector needs"
-                + " output.format=envelope and value.converter.schemas.enable=true",
+                + " output.format=envelope and value.converter.schemas.enable=true, and no message.key.columns",
             record.topic(), record.partition(), record.offset()),
         cause);
   }

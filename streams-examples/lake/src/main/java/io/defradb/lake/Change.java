@@ -29,6 +29,9 @@ record Change(ObjectNode row, Columns columns, boolean isErasure) {
    * for a connector's record about something else, such as a notification.
    */
   static @Nullable Change of(ConsumerRecord<byte[], byte[]> record, ObjectMapper json) {
+    if (record.headers().lastHeader("defradb.docID") != null) { // only beside another key
+      throw unreadable(record, null);
+    }
     boolean isErasure = record.headers().lastHeader("defradb.erased") != null;
     if (record.value() == null) { // compaction may have removed the delete event of an erasure
       String docId = isErasure ? keyDocId(record, json) : "";
@@ -105,7 +108,7 @@ record Change(ObjectNode row, Columns columns, boolean isErasure) {
     return new LakeException(
         String.format(
             "%s-%d at offset %d is not a change event with its schema: the source connector needs"
-                + " output.format=envelope and value.converter.schemas.enable=true",
+                + " output.format=envelope and value.converter.schemas.enable=true, and no message.key.columns",
             record.topic(), record.partition(), record.offset()),
         cause);
   }

@@ -25,6 +25,9 @@ final class OmittedFieldsProcessor
 
   @Override
   public void process(FixedKeyRecord<JsonNode, JsonNode> record) {
+    if (record.headers().lastHeader("defradb.docID") != null) { // only beside another key
+      throw new IllegalArgumentException("the source connector must not have message.key.columns");
+    }
     if (Erasures.isMarked(record.headers())) {
       context().forward(record.withValue(erasure(record)));
       return;

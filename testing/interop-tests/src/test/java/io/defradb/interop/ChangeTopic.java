@@ -97,17 +97,25 @@ final class ChangeTopic implements AutoCloseable {
   /** Returns the next {@code count} records in the form that a sink's task receives. */
   List<SinkRecord> take(int count) throws InterruptedException {
     List<SinkRecord> taken = new ArrayList<>();
-    long end = System.nanoTime() + PATIENCE.toNanos();
-    while (taken.size() < count && System.nanoTime() < end) {
-      List<SourceRecord> records = task.poll();
-      if (records != null) {
-        records.forEach(record -> taken.add(delivered(record)));
-      }
+    while (taken.size() < count) {
+      taken.addAll(poll());
     }
     if (taken.size() != count) {
       throw new AssertionError(taken.size() + " records, not " + count + ": " + taken);
     }
     return taken;
+  }
+
+  /** Returns the records of the next poll that has any. */
+  List<SinkRecord> poll() throws InterruptedException {
+    long end = System.nanoTime() + PATIENCE.toNanos();
+    while (System.nanoTime() < end) {
+      List<SourceRecord> records = task.poll();
+      if (records != null && !records.isEmpty()) {
+        return records.stream().map(this::delivered).toList();
+      }
+    }
+    throw new AssertionError("no records");
   }
 
   private SinkRecord delivered(SourceRecord record) {

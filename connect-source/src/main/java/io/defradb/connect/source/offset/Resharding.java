@@ -277,7 +277,10 @@ public final class Resharding {
   }
 
   private static @Nullable String least(@Nullable String a, @Nullable String b) {
-    return a == null || b != null && b.compareTo(a) < 0 ? b : a;
+    if (a == null || b == null) {
+      return a == null ? b : a;
+    }
+    return IncrementalPosition.parse(a).merge(IncrementalPosition.parse(b)).toText();
   }
 
   private static SourceOffset.@Nullable Seen latest(

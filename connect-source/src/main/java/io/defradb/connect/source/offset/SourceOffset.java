@@ -83,8 +83,8 @@ public sealed interface SourceOffset {
    * @param seq everything up to this number has been read
    * @param index number of events of the next transaction that have been sent already
    * @param parts parts of the snapshot; entries that they already contain are skipped
-   * @param again last document sent by a running incremental snapshot; empty = none yet; {@code
-   *     null} = no such snapshot
+   * @param again the text of a running snapshot's {@link IncrementalPosition}; {@code null} = no
+   *     such snapshot
    * @param seen last entry of this partition; {@code null} = unknown
    */
   record Streaming(
@@ -135,9 +135,9 @@ public sealed interface SourceOffset {
       return new Streaming(feedId, seq, index, parts, again, seen, supersedes, isTranslated, after);
     }
 
-    public Streaming withIncremental(@Nullable String lastDocId) {
+    public Streaming withIncremental(@Nullable String position) {
       return new Streaming(
-          feedId, seq, index, parts, lastDocId, seen, supersedes, isTranslated, completeAfter);
+          feedId, seq, index, parts, position, seen, supersedes, isTranslated, completeAfter);
     }
 
     @Override

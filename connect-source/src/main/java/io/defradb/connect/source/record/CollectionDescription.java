@@ -2,11 +2,14 @@ package io.defradb.connect.source.record;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.connect.source.settings.ChangeFilter;
+import io.defradb.connect.source.settings.FieldMask;
+import io.defradb.connect.source.settings.FieldMasks;
 import io.defradb.document.FieldKind;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The name, version and field types of a DefraDB collection, from which the Kafka source builds the
@@ -33,12 +36,23 @@ public record CollectionDescription(
 
   /** Returns whether the filter selects a field. A relation's name stands for its ID field, too. */
   boolean isSent(String field, ChangeFilter filter) {
+    return filter.hasField(name, names(field));
+  }
+
+  /** Returns the names by which settings may name a field. */
+  List<String> names(String field) {
     boolean isLink = fields.get(field) == FieldKind.ID && field.endsWith(LINK_SUFFIX);
-    return filter.hasField(
-        name,
-        isLink
-            ? List.of(field, field.substring(0, field.length() - LINK_SUFFIX.length()))
-            : List.of(field));
+    return isLink
+        ? List.of(field, field.substring(0, field.length() - LINK_SUFFIX.length()))
+        : List.of(field);
+  }
+
+  /** Returns the mask of a field; {@code null} = none. */
+  @Nullable FieldMask mask(String field, FieldMasks masks) {
+    return masks.of(name, names(field)).stream()
+        .findFirst()
+        .map(FieldMasks.Rule::mask)
+        .orElse(null);
   }
 
   /**

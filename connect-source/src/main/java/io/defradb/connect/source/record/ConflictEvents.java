@@ -56,8 +56,10 @@ public final class ConflictEvents {
           .build();
 
   private final SourceSettings settings;
+  private final VersionSchemas versions;
 
-  public ConflictEvents(SourceSettings settings) {
+  public ConflictEvents(SourceSettings settings, VersionSchemas versions) {
+    this.versions = versions;
     this.settings = settings;
   }
 
@@ -84,8 +86,8 @@ public final class ConflictEvents {
             .put("feedId", feedId)
             .put("seq", entry.seq())
             .put("ts_ms", time == null ? null : time.toEpochMilli())
-            .put("kept", side(conflict.kept()))
-            .put("lost", side(conflict.lost()));
+            .put("kept", side(entry, conflict.field(), conflict.kept()))
+            .put("lost", side(entry, conflict.field(), conflict.lost()));
     return new SourceRecord(
         sourcePartition.toPartition(),
         offset,
@@ -113,8 +115,9 @@ public final class ConflictEvents {
         new ConnectHeaders().addBoolean(EventMapper.ERASED, true));
   }
 
-  private static Struct side(Side side) {
-    Struct struct = new Struct(SIDE).put("cid", side.cid()).put("value", side.valueJson());
+  private Struct side(Change<?> entry, String field, Side side) {
+    String value = versions.masked(entry.schemaVersionId(), field, side.valueJson());
+    Struct struct = new Struct(SIDE).put("cid", side.cid()).put("value", value);
     Instant time = side.time();
     if (side.seq() > 0) {
       struct.put("seq", side.seq()).put("height", side.height());

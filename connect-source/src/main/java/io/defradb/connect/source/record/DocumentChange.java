@@ -50,4 +50,9 @@ public record DocumentChange(
   public DocumentChange withOrder(int newOrder, int newTotalOrder) {
     return new DocumentChange(op, first, last, newOrder, conflicts, newTotalOrder);
   }
+
+  /** Returns one half of an update that changes the record's key. */
+  DocumentChange as(String newOp) {
+    return new DocumentChange(newOp, first, last, order, conflicts, totalOrder);
+  }
 }

@@ -12,14 +12,19 @@ import java.util.Map;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.header.ConnectHeaders;
+import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Converts document changes and snapshot documents to Kafka Connect {@code SourceRecord}s in the
  * configured output format. For one thread.
  */
 public final class EventMapper {
+  private static final Logger LOG = LoggerFactory.getLogger(EventMapper.class);
+
   /** The header with the entry's number. */
   public static final String SEQ = "defradb.seq";
 
@@ -37,6 +42,9 @@ public final class EventMapper {
 
   /** The prefix of Debezium's headers that identify a record's sender. */
   private static final String CONTEXT = "__debezium.context.";
+
+  /** The header with the DocID, in records whose key consists of fields. */
+  private static final String DOC_ID = "defradb.docID";
 
   /** The value of {@code source.snapshot} for a change from the feed. */
   private static final String STREAMED = "false";
@@ -69,6 +77,22 @@ public final class EventMapper {
     isFeedPartial = isPartial;
   }
 
+  /** Returns the DocID of a record about a document; {@code null} for other records. */
+  public static @Nullable String docId(SourceRecord record) {
+    Header header = record.headers().lastWithName(DOC_ID);
+    if (header != null) {
+      return (String) header.value();
+    }
+    return record.key() instanceof Struct key && key.schema().field("docID") != null
+        ? key.getString("docID")
+        : null;
+  }
+
+  /** Begins to collect the changes of a collection in one transaction. */
+  public KeyChanges keyChanges() {
+    return new KeyChanges(schemas);
+  }
+
   /**
    * Adds the records of one change: one, or two if a tombstone follows a delete.
    *
@@ -89,7 +113,7 @@ public final class EventMapper {
     Change<Struct> entry = change.last();
     EventSchemas types = schemas.of(entry.schemaVersionId());
     Struct row = CommitRows.row(types.commit(), feedId, entry, time(entry).toEpochMilli());
-    records.add(record(sourcePartition, types, entry, after, types.commit(), row));
+    records.add(record(sourcePartition, types, entry, null, after, types.commit(), row));
   }
 
   /**
@@ -125,35 +149,49 @@ public final class EventMapper {
       return;
     }
     boolean isDelete = change.op().equals("d");
+    Struct former = RowReader.as(types, change.first().before());
+    Struct keyed = isDelete ? former : entry.after();
+    Struct current = isDelete ? null : entry.after();
     if (settings.format() == OutputFormat.DOCUMENT) {
-      ClaimCheck.Fitted fitted = claimCheck.fit(entry, null, entry.after());
+      ClaimCheck.Fitted fitted = claimCheck.fit(entry, null, current);
       Schema schema = isDelete ? null : types.row();
       records.add(
           claimed(
-              record(sourcePartition, types, entry, after, schema, fitted.after()),
+              record(sourcePartition, types, entry, keyed, after, schema, fitted.after()),
               fitted.leftOut()));
       return;
     }
     ClaimCheck.Fitted fitted =
-        claimCheck.fit(entry, RowReader.as(types, change.first().before()), entry.after());
+        claimCheck.fit(entry, change.op().equals("c") ? null : former, current);
     Struct source = source(types, feedId, entry, snapshot, time(entry));
     Struct value = envelope(types, change.op(), source, fitted.before(), fitted.after());
     if (snapshot.equals(STREAMED)) {
       value.put("transaction", transaction(types, feedId, change));
     }
     boolean isFollowed = isDelete && settings.areTombstonesSent();
-    records.add(
-        claimed(
-            record(
-                sourcePartition,
-                types,
-                entry,
-                isFollowed ? reached : after,
-                types.envelope(),
-                value),
-            fitted.leftOut()));
+    SourceRecord event =
+        record(
+            sourcePartition,
+            types,
+            entry,
+            keyed,
+            isFollowed ? reached : after,
+            types.envelope(),
+            value);
+    if (!types.keyFields().isEmpty()
+        && former != null
+        && entry.after() != null
+        && !change.op().equals("u")) {
+      // The update has changed the key. Debezium's headers link its two events.
+      event
+          .headers()
+          .addStruct(
+              isDelete ? "__debezium.newkey" : "__debezium.oldkey",
+              types.key(entry.docId(), isDelete ? entry.after() : former));
+    }
+    records.add(claimed(event, fitted.leftOut()));
     if (isFollowed) {
-      records.add(record(sourcePartition, types, entry, after, null, null));
+      records.add(record(sourcePartition, types, entry, keyed, after, null, null));
     }
   }
 
@@ -171,8 +209,16 @@ public final class EventMapper {
       List<SourceRecord> records) {
     Change<Struct> entry = change.last();
     EventSchemas types = schemas.of(entry.schemaVersionId());
+    if (!types.keyFields().isEmpty()) {
+      LOG.warn(
+          "The key of the erased document {} is unknown, so no tombstone reaches its records in {}"
+              + " unless it was deleted and read before",
+          entry.docId(),
+          types.topic());
+    }
     if (settings.hasConflictEvents()) {
-      records.add(new ConflictEvents(settings).tombstone(sourcePartition, entry, reached.toMap()));
+      records.add(
+          new ConflictEvents(settings, schemas).tombstone(sourcePartition, entry, reached.toMap()));
     }
     Struct value =
         switch (settings.format()) {
@@ -185,9 +231,9 @@ public final class EventMapper {
                       snapshot.equals(STREAMED) ? transaction(types, feedId, change) : null);
         };
     if (value != null) {
-      records.add(record(sourcePartition, types, entry, reached, value.schema(), value));
+      records.add(record(sourcePartition, types, entry, null, reached, value.schema(), value));
     }
-    records.add(record(sourcePartition, types, entry, after, null, null));
+    records.add(record(sourcePartition, types, entry, null, after, null, null));
   }
 
   private static Struct transaction(EventSchemas types, String feedId, DocumentChange change) {
@@ -253,10 +299,12 @@ public final class EventMapper {
         .put("user", entry.user());
   }
 
+  /** {@code keyed} is the row with the fields of the key, if the key is not the DocID. */
   private SourceRecord record(
       SourcePartition sourcePartition,
       EventSchemas types,
       Change<?> entry,
+      @Nullable Struct keyed,
       SourceOffset offset,
       @Nullable Schema schema,
       @Nullable Object value) {
@@ -264,6 +312,9 @@ public final class EventMapper {
     headers.addLong(SEQ, entry.seq());
     headers.addString("defradb.cid", entry.cid());
     headers.addString("defradb.schemaVersionID", entry.schemaVersionId());
+    if (!types.keyFields().isEmpty()) {
+      headers.addString(DOC_ID, entry.docId());
+    }
     if (entry.isErased()) {
       headers.addBoolean(ERASED, true);
     }
@@ -279,7 +330,14 @@ public final class EventMapper {
       headers.addString(CONTEXT + "taskId", task);
     }
     return new EventRecord(
-        partition(sourcePartition), offset.toMap(), types, entry, schema, value, headers);
+        partition(sourcePartition),
+        offset.toMap(),
+        types,
+        entry,
+        types.key(entry.docId(), keyed),
+        schema,
+        value,
+        headers);
   }
 
   /** Returns the source partition, cached because consecutive records usually share it. */

@@ -27,6 +27,7 @@ final class EventRecord extends SourceRecord {
       Map<String, Object> offset,
       EventSchemas types,
       Change<?> entry,
+      Struct key,
       @Nullable Schema schema,
       @Nullable Object value,
       Iterable<Header> headers) {
@@ -36,7 +37,7 @@ final class EventRecord extends SourceRecord {
         types.topic(),
         null,
         types.key(),
-        new Struct(types.key()).put("docID", entry.docId()),
+        key,
         schema,
         value,
         System.currentTimeMillis(), // as the producer would set it, for transforms

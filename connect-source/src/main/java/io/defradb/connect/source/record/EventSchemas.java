@@ -1,13 +1,18 @@
 package io.defradb.connect.source.record;
 
 import io.defradb.connect.source.settings.EventFormat;
+import io.defradb.connect.source.settings.FieldMask;
+import io.defradb.connect.source.settings.FieldMasks;
 import io.defradb.document.FieldKind;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
+import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.data.Timestamp;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The Kafka Connect schemas (key, row, envelope and others) of the change events for one version of
@@ -15,11 +20,13 @@ import org.apache.kafka.connect.data.Timestamp;
  * .Envelope}). The schema version is the ordinal of the collection version, whose CID is a
  * parameter.
  *
+ * @param keyFields fields of the row that are the key; empty = the DocID
  * @param columns fields of the row, by name
  */
 public record EventSchemas(
     String topic,
     Schema key,
+    List<String> keyFields,
     Schema row,
     Schema source,
     Schema transaction,
@@ -29,21 +36,29 @@ public record EventSchemas(
   private static final String ZONED_TIMESTAMP = "io.debezium.time.ZonedTimestamp";
   private static final String JSON = "io.debezium.data.Json";
 
-  /** A field of the row, and the type by which its value is read. */
-  public record Column(Field field, FieldKind kind) {}
+  /** A field of the row, the type by which its value is read, and its mask. */
+  public record Column(Field field, FieldKind kind, @Nullable FieldMask mask) {}
 
   public static EventSchemas of(
       String topic, EventFormat eventFormat, CollectionDescription collection) {
     String name = eventFormat.schemaName(topic);
-    Schema key =
-        SchemaBuilder.struct()
-            .name(name + ".Key")
-            .version(1)
-            .field("docID", Schema.STRING_SCHEMA)
-            .build();
     SchemaBuilder row = versioned(name + ".Value", collection).optional();
-    collection.fields().forEach((field, kind) -> row.field(field, field(kind, eventFormat)));
+    FieldMasks masks = eventFormat.masks();
+    collection
+        .fields()
+        .forEach(
+            (field, kind) ->
+                row.field(
+                    field,
+                    field(
+                        collection.mask(field, masks) == null ? kind : masked(kind), eventFormat)));
     Schema rowSchema = row.build();
+    List<String> keyFields = eventFormat.keys().of(collection.name());
+    SchemaBuilder key = SchemaBuilder.struct().name(name + ".Key").version(1);
+    keyFields.forEach(field -> key.field(field, rowSchema.field(field).schema()));
+    if (keyFields.isEmpty()) {
+      key.field("docID", Schema.STRING_SCHEMA);
+    }
     Schema source = sourceSchema();
     Schema transaction =
         SchemaBuilder.struct()
@@ -68,9 +83,38 @@ public record EventSchemas(
     Map<String, Column> columns = new HashMap<>();
     collection
         .fields()
-        .forEach((field, kind) -> columns.put(field, new Column(rowSchema.field(field), kind)));
+        .forEach(
+            (field, kind) ->
+                columns.put(
+                    field,
+                    new Column(rowSchema.field(field), kind, collection.mask(field, masks))));
     return new EventSchemas(
-        topic, key, rowSchema, source, transaction, envelope, CommitRows.schema(name), columns);
+        topic,
+        key.build(),
+        keyFields,
+        rowSchema,
+        source,
+        transaction,
+        envelope,
+        CommitRows.schema(name),
+        columns);
+  }
+
+  /** Returns the key of a document. Its fields are null without a row. */
+  Struct key(String docId, @Nullable Struct values) {
+    Struct struct = new Struct(key);
+    if (keyFields.isEmpty()) {
+      return struct.put("docID", docId);
+    }
+    keyFields.forEach(field -> struct.put(field, values == null ? null : values.get(field)));
+    return struct;
+  }
+
+  private static FieldKind masked(FieldKind kind) {
+    if (kind.element() == null) {
+      return FieldKind.STRING;
+    }
+    return kind.hasNillableElements() ? FieldKind.NILLABLE_STRING_ARRAY : FieldKind.STRING_ARRAY;
   }
 
   private static SchemaBuilder versioned(String name, CollectionDescription collection) {

@@ -1,7 +1,6 @@
 package io.defradb.connect.source.record;
 
 import io.defradb.connect.source.settings.ProducerLimit;
-import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.slf4j.Logger;
@@ -43,10 +42,8 @@ public final class RecordSizeCheck {
   }
 
   private String message(SourceRecord record, long bytes, String verb) {
-    String document =
-        record.key() instanceof Struct key && key.schema().field("docID") != null
-            ? " of document " + key.get("docID")
-            : "";
+    String docId = EventMapper.docId(record);
+    String document = docId == null ? "" : " of document " + docId;
     return ("A record%s for the topic %s %s too large for Kafka: it has about %d bytes, and %s is"
             + " %d. Raise that setting and the topic's max.message.bytes, or set"
             + " event.oversize.handling.mode=claim to send events without their largest values.")

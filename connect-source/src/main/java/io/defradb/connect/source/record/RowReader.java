@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.defradb.client.ImageReader;
 import io.defradb.connect.source.record.EventSchemas.Column;
+import io.defradb.connect.source.settings.FieldMask;
 import io.defradb.document.DateTimes;
 import io.defradb.document.FieldKind;
 import java.io.IOException;
@@ -48,10 +49,31 @@ public final class RowReader implements ImageReader<Struct> {
       if (column == null || token == JsonToken.VALUE_NULL) {
         json.skipChildren();
       } else {
-        row.put(column.field(), value(column.kind(), json, types, name));
+        FieldMask mask = column.mask();
+        row.put(
+            column.field(),
+            mask == null
+                ? value(column.kind(), json, types, name)
+                : masked(column.kind(), mask, json));
       }
     }
     return row;
+  }
+
+  /** Reads a value as its masked text, or a list of them. A null in a list stays if it may. */
+  static Object masked(FieldKind kind, FieldMask mask, JsonParser json) throws IOException {
+    if (kind.element() == null) {
+      return mask.apply(kind == FieldKind.JSON ? jsonText(json) : json.getText());
+    }
+    List<@Nullable String> items = new ArrayList<>();
+    while (json.nextToken() != JsonToken.END_ARRAY) {
+      if (json.currentToken() != JsonToken.VALUE_NULL) {
+        items.add(mask.apply(json.getText()));
+      } else {
+        items.add(kind.hasNillableElements() ? null : "");
+      }
+    }
+    return items;
   }
 
   private @Nullable Object value(FieldKind kind, JsonParser json, EventSchemas types, String field)

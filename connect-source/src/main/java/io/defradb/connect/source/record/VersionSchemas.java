@@ -1,16 +1,27 @@
 package io.defradb.connect.source.record;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.connect.source.settings.EventFormat;
+import io.defradb.connect.source.settings.FieldMask;
+import io.defradb.connect.source.settings.FieldMasks;
 import io.defradb.connect.source.settings.SourceSettings;
+import io.defradb.document.FieldKind;
+import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cache of the Kafka Connect schemas that change events use for each version of a DefraDB
  * collection. Safe for use by many threads; the first caller for a version waits for the node.
  */
 public final class VersionSchemas {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
   private final SourceSettings settings;
   private final Function<String, CollectionDescription> descriptions;
   private final Map<String, EventSchemas> known = new ConcurrentHashMap<>();
@@ -35,6 +46,24 @@ public final class VersionSchemas {
     return descriptions.apply(schemaVersionId).isSent(field, settings.filter());
   }
 
+  /** Masks the JSON of a field's value in the same way as the field in a row. */
+  @Nullable String masked(String schemaVersionId, String field, @Nullable String json) {
+    CollectionDescription collection = descriptions.apply(schemaVersionId);
+    FieldMask mask = collection.mask(field, settings.eventFormat().masks());
+    if (mask == null || json == null || json.equals("null")) {
+      return json;
+    }
+    try (JsonParser parser = JSON.createParser(json)) {
+      FieldKind kind = collection.fields().getOrDefault(field, FieldKind.JSON);
+      boolean isList = parser.nextToken() == JsonToken.START_ARRAY && kind.element() != null;
+      boolean isText = parser.currentToken().isScalarValue() && kind.element() == null;
+      return JSON.writeValueAsString(
+          RowReader.masked(isList || isText ? kind : FieldKind.JSON, mask, parser));
+    } catch (IOException e) {
+      throw new ConnectException("the node has sent invalid JSON for a conflict of " + field);
+    }
+  }
+
   /** Returns the format of values. */
   EventFormat eventFormat() {
     return settings.eventFormat();
@@ -43,6 +72,12 @@ public final class VersionSchemas {
   private synchronized EventSchemas make(String schemaVersionId) {
     EventSchemas found = known.get(schemaVersionId);
     if (found == null) {
+      FieldRules.check(
+          settings,
+          descriptions.apply(schemaVersionId),
+          (key, clause) -> {
+            throw new ConnectException(FieldMasks.withoutSalt(key) + " " + clause);
+          });
       CollectionDescription collection =
           descriptions.apply(schemaVersionId).only(settings.filter());
       found =

@@ -1,5 +1,6 @@
 package io.defradb.connect.source.settings;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -55,9 +56,22 @@ public record ChangeFilter(
         && !isListed(fieldsExcluded, collection, names);
   }
 
-  private static boolean isListed(Set<String> list, String collection, List<String> names) {
+  static boolean isListed(Collection<String> list, String collection, List<String> names) {
     return names.stream()
         .anyMatch(name -> list.contains(name) || list.contains(collection + "." + name));
+  }
+
+  /** Returns this filter with other conditions on values. */
+  public ChangeFilter withMatching(String filters) {
+    return new ChangeFilter(
+        fieldsIncluded,
+        fieldsExcluded,
+        docIds,
+        docIdsExcluded,
+        origins,
+        skippedOps,
+        filters,
+        isUnchangedSkipped);
   }
 
   public boolean hasDocument(String docId) {

@@ -9,9 +9,11 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
+import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
 import org.apache.kafka.common.config.ConfigDef.Range;
 import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigDef.Width;
+import org.apache.kafka.common.config.ConfigException;
 
 /** Defines the Kafka source connector's settings for the format of its change events. */
 final class EventConfigKeys {
@@ -129,10 +131,35 @@ final class EventConfigKeys {
         8,
         Width.SHORT,
         "Oversize threshold");
+    def.define(
+        KeyColumns.KEY,
+        Type.STRING,
+        "",
+        LambdaValidator.with(
+            (key, value) -> KeyColumns.parse(String.valueOf(value)),
+            () -> "Collection:field,field;..."),
+        Importance.MEDIUM,
+        "Fields that are the key of a collection's records instead of the DocID, such as"
+            + " Customer:id;Line:order,number. A collection can be a regular expression.",
+        EVENTS,
+        9,
+        Width.LONG,
+        "Key fields");
+    def.define(
+        FieldMasks.SALT,
+        Type.PASSWORD,
+        null,
+        Importance.LOW,
+        "Salt for the fields that column.mask.hash.v2.ALGORITHM lists.",
+        EVENTS,
+        10,
+        Width.MEDIUM,
+        "Salt of hashes");
   }
 
   /** Reports contradictory settings. */
   static void check(Config config, Map<String, String> given) {
+    var unused = FieldMasks.parse(given, (key, clause) -> ConfigErrors.add(config, key, clause));
     boolean areCommits = "commit".equalsIgnoreCase(given.get(OUTPUT_FORMAT));
     if (areCommits && hasThreshold(given.getOrDefault(OVERSIZE, ""))) {
       ConfigErrors.add(config, OVERSIZE, "must be send or auto: a commit cannot be sent in part");
@@ -158,6 +185,12 @@ final class EventConfigKeys {
         config.getBoolean(HEADERS),
         new EventFormat.Oversize(
             EventFormat.Oversize.Mode.valueOf(config.getString(OVERSIZE).toUpperCase(Locale.ROOT)),
-            config.getLong(OVERSIZE_BYTES)));
+            config.getLong(OVERSIZE_BYTES)),
+        KeyColumns.parse(config.getString(KeyColumns.KEY)),
+        FieldMasks.parse(
+            config.originals(),
+            (key, clause) -> {
+              throw new ConfigException(FieldMasks.withoutSalt(key) + " " + clause);
+            }));
   }
 }

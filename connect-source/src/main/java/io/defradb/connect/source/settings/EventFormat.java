@@ -14,13 +14,17 @@ import java.util.regex.Pattern;
  * @param areNamesOfAvro whether schema names only contain characters that Avro allows
  * @param oversize handling of oversized events
  * @param areHeadersExtended whether each record identifies its sender
+ * @param keys fields that are the key of records
+ * @param masks fields whose values are replaced
  */
 public record EventFormat(
     Binary binary,
     boolean areTimesOfConnect,
     boolean areNamesOfAvro,
     boolean areHeadersExtended,
-    Oversize oversize) {
+    Oversize oversize,
+    KeyColumns keys,
+    FieldMasks masks) {
   private static final Pattern INVALID_IN_AVRO = Pattern.compile("[^A-Za-z0-9_.]");
   private static final Pattern LEADING_DIGIT = Pattern.compile("(^|\\.)(?=[0-9])");
 

@@ -24,10 +24,14 @@ public final class Omissions {
           "org.apache.kafka.connect.transforms.TimestampRouter");
 
   private final ChangeFilter filter;
+  private final EventFormat format;
+  private final String snapshotFilters;
   private final String general;
 
   Omissions(Map<String, String> given, AbstractConfig config) {
     this.filter = ChangeFilter.of(config);
+    this.format = EventConfigKeys.eventFormat(config);
+    this.snapshotFilters = SnapshotConfigKeys.start(config).filters();
     String own = ofConnector(config, filter);
     this.general = own.isEmpty() ? ofWorker(given) : own;
   }
@@ -37,6 +41,16 @@ public final class Omissions {
     if (filter.fieldsExcluded().stream()
         .anyMatch(field -> !field.contains(".") || field.startsWith(collection + "."))) {
       return FilterConfigKeys.FIELDS_EXCLUDED;
+    }
+    List<FieldMasks.Rule> masks = format.masks().of(collection);
+    if (!masks.isEmpty()) {
+      return masks.get(0).toString();
+    }
+    if (!format.keys().of(collection).isEmpty()) { // documents can share a key
+      return KeyColumns.KEY;
+    }
+    if (CollectionFilters.of(snapshotFilters, collection).isPresent()) {
+      return SnapshotConfigKeys.FILTER;
     }
     boolean isUnfiltered =
         filter.matching().isEmpty()

@@ -4,6 +4,9 @@ import io.defradb.connect.settings.AllowedValues;
 import io.defradb.connect.settings.ConfigErrors;
 import io.defradb.connect.source.settings.SourceSettings.SnapshotMode;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -15,6 +18,8 @@ import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
 import org.apache.kafka.common.config.ConfigDef.Range;
 import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigDef.Width;
+import org.apache.kafka.common.config.ConfigException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Defines the Kafka source connector's {@code snapshot.*} settings, which determine whether and how
@@ -23,6 +28,8 @@ import org.apache.kafka.common.config.ConfigDef.Width;
 final class SnapshotConfigKeys {
   static final String MODE = "snapshot.mode";
   static final String SINCE = "snapshot.since.seq";
+  static final String SINCE_TIME = "snapshot.since.timestamp";
+  static final String FILTER = "snapshot.filter";
   private static final String INCLUDED = "snapshot.include.collection.list";
   private static final String DELAY = "snapshot.delay.ms";
   private static final String THREADS = "snapshot.max.threads";
@@ -41,7 +48,7 @@ final class SnapshotConfigKeys {
         "initial: existing documents first, once; always: at every start; initial_only: then no"
             + " changes; no_data: only new commits; when_needed: like initial, and"
             + " again when the next entries of the node's feed have expired; since: only what was"
-            + " committed after snapshot.since.seq. A repeated snapshot also reports what"
+            + " committed after snapshot.since.seq or from snapshot.since.timestamp on. A repeated snapshot also reports what"
             + " was deleted since.",
         SNAPSHOTS,
         1,
@@ -98,12 +105,48 @@ final class SnapshotConfigKeys {
         5,
         Width.SHORT,
         "Threads");
+    def.define(
+        SINCE_TIME,
+        Type.STRING,
+        "",
+        LambdaValidator.with(
+            (key, value) -> time(String.valueOf(value)), () -> "a time with its offset"),
+        Importance.LOW,
+        "With snapshot.mode=since, source partitions without an offset begin with the changes that"
+            + " the node has applied at this time or later, such as 2026-01-31T12:00:00Z.",
+        SNAPSHOTS,
+        6,
+        Width.MEDIUM,
+        "Begin at");
+    def.define(
+        FILTER,
+        Type.STRING,
+        "",
+        LambdaValidator.with(CollectionFilters::check, () -> "a JSON object"),
+        Importance.LOW,
+        "Existing documents that the first snapshot reads, in the format of collection.filter."
+            + " Later changes of all documents are sent.",
+        SNAPSHOTS,
+        7,
+        Width.LONG,
+        "Documents in the snapshot");
+  }
+
+  private static @Nullable Instant time(String text) {
+    try {
+      return text.isBlank() ? null : OffsetDateTime.parse(text.strip()).toInstant();
+    } catch (DateTimeParseException e) {
+      throw new ConfigException(
+          SINCE_TIME, text, "must be a time with its offset, such as 2026-01-31T12:00:00Z");
+    }
   }
 
   static SnapshotStart start(AbstractConfig config) {
     return new SnapshotStart(
         SnapshotMode.valueOf(config.getString(MODE).toUpperCase(Locale.ROOT)),
         config.getLong(SINCE),
+        time(config.getString(SINCE_TIME)),
+        config.getString(FILTER),
         new CollectionSelector(config.getList(INCLUDED), List.of()),
         Duration.ofMillis(config.getLong(DELAY)),
         config.getInt(THREADS));
@@ -114,13 +157,28 @@ final class SnapshotConfigKeys {
     String mode = given.getOrDefault(MODE, "initial").strip();
     boolean isSince = mode.equalsIgnoreCase("since");
     boolean isGiven = !given.getOrDefault(SINCE, String.valueOf(UNSET)).strip().startsWith("-");
-    if (isSince && !isGiven) {
-      ConfigErrors.add(config, SINCE, "must be given when " + MODE + " is since");
+    boolean hasTime = !given.getOrDefault(SINCE_TIME, "").isBlank();
+    if (isSince && !isGiven && !hasTime) {
+      ConfigErrors.add(
+          config, SINCE, "must be given when " + MODE + " is since, or else " + SINCE_TIME);
+    }
+    if (hasTime && (!isSince || isGiven)) {
+      ConfigErrors.add(config, SINCE_TIME, "needs " + MODE + "=since, and no " + SINCE);
     }
     if (!isSince && isGiven) {
       ConfigErrors.add(config, SINCE, "has an effect only when " + MODE + " is since");
     }
     boolean areCommits = "commit".equalsIgnoreCase(given.get(EventConfigKeys.OUTPUT_FORMAT));
+    if (!given.getOrDefault(FILTER, "").isBlank()
+        && (areCommits || !mode.matches("(?i)initial(_only)?"))) {
+      ConfigErrors.add(
+          config,
+          FILTER,
+          "needs "
+              + MODE
+              + "=initial or initial_only, and documents instead of commits: a repeated"
+              + " snapshot must cover all changes that it replaces");
+    }
     if (areCommits && mode.equalsIgnoreCase("initial_only")) {
       ConfigErrors.add(
           config, MODE, "is initial_only, but commits are read from the feed, which has no end");

@@ -28,6 +28,8 @@ public final class SourceConfigDef {
   static final String RETRIES_MAX = "errors.max.retries";
   static final String RETRY_PAUSE_MAX = "retriable.restart.connector.wait.ms";
 
+  public static final String SNAPSHOT_FILTER = SnapshotConfigKeys.FILTER;
+
   private static final String READING = "Reading";
 
   private static final Map<String, VisibleWhen> NEEDS =
@@ -52,6 +54,8 @@ public final class SourceConfigDef {
           Map.entry(
               NotificationConfigKeys.TOPIC,
               VisibleWhen.has(NotificationConfigKeys.CHANNELS, "sink")),
+          Map.entry(
+              SnapshotConfigKeys.SINCE_TIME, VisibleWhen.is(SnapshotConfigKeys.MODE, "since")),
           Map.entry(SnapshotConfigKeys.SINCE, VisibleWhen.is(SnapshotConfigKeys.MODE, "since")));
 
   public static final ConfigDef DEF = ConfigRecommenders.of(definition(), NEEDS);

@@ -2,6 +2,7 @@ package io.defradb.connect.source.settings;
 
 import io.defradb.connect.settings.ConfigErrors;
 import io.defradb.connect.settings.NodeConfigKeys;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +16,6 @@ import org.apache.kafka.common.config.ConfigDef;
  * contradictory settings, which the validator of a single setting cannot detect.
  */
 public final class SourceValidation {
-  private static final String KEY_COLUMNS = "message.key.columns";
-
   /** Prefixes of settings that belong to Connect's sources, to tasks or to clients. */
   private static final List<String> FRAMEWORK_KEYS =
       List.of(
@@ -33,16 +32,8 @@ public final class SourceValidation {
     ConfigDef strategy = TopicConfigKeys.ownSettings(given);
     Set<String> known = new HashSet<>(SourceConfigDef.DEF.names());
     known.addAll(strategy.names());
-    known.add(KEY_COLUMNS);
+    given.keySet().stream().filter(FieldMasks::isMask).forEach(known::add);
     HubGroups.names(given).forEach(group -> known.add(HubGroups.urlKey(group)));
-    if (given.containsKey(KEY_COLUMNS)) {
-      ConfigErrors.add(
-          config,
-          KEY_COLUMNS,
-          "is not supported: the key is the DocID. For another key, use the transform"
-              + " ExtractNewDocumentState with delete.tombstone.handling.mode=rewrite, and then"
-              + " Kafka's ValueToKey. Deletes are then records with __deleted=true.");
-    }
     ConfigErrors.addUnknown(config, given.keySet(), known, FRAMEWORK_KEYS);
     strategy.validate(given).stream()
         .filter(value -> !value.errorMessages().isEmpty())
@@ -65,9 +56,25 @@ public final class SourceValidation {
    *
    * @param present names of existing fields
    */
-  public static void checkFields(Config config, ChangeFilter filter, Set<String> present) {
+  public static void checkFields(Config config, SourceSettings settings, Set<String> present) {
+    ChangeFilter filter = settings.filter();
+    for (FieldMasks.Rule rule : settings.eventFormat().masks().rules()) {
+      checkFields(config, rule.key(), Set.copyOf(rule.fields()), present);
+    }
     checkFields(config, FilterConfigKeys.FIELDS_INCLUDED, filter.fieldsIncluded(), present);
     checkFields(config, FilterConfigKeys.FIELDS_EXCLUDED, filter.fieldsExcluded(), present);
+  }
+
+  /** Reports keys of collections that are not among those that the connector reads. */
+  public static void checkKeyColumns(Config config, KeyColumns keys, Collection<String> read) {
+    for (KeyColumns.Rule rule : keys.rules()) {
+      if (read.stream().noneMatch(rule::matches)) {
+        ConfigErrors.add(
+            config,
+            KeyColumns.KEY,
+            "names " + rule.collections() + ", but no such collection is read");
+      }
+    }
   }
 
   private static void checkFields(

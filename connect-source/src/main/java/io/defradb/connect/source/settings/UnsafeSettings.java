@@ -41,12 +41,13 @@ public final class UnsafeSettings {
     find(
         settings.collections(),
         (key, clause) -> {
-          throw new ConnectException(key + " " + clause);
+          throw new ConnectException(FieldMasks.withoutSalt(key) + " " + clause);
         });
   }
 
   private void find(List<String> collections, BiConsumer<String, String> errors) {
     checkFieldLists(errors);
+    checkKeyAndMasks(errors);
     checkTransforms(errors);
     checkTopics(collections, errors);
   }
@@ -59,6 +60,27 @@ public final class UnsafeSettings {
             "cannot be given together with output.format=commit: a commit has the blocks of all"
                 + " its fields. Use output.format=envelope or document");
       }
+    }
+  }
+
+  private void checkKeyAndMasks(BiConsumer<String, String> errors) {
+    boolean areCommits = settings.format() == OutputFormat.COMMIT;
+    String remedy = ". Use output.format=envelope or document";
+    if (areCommits) {
+      for (FieldMasks.Rule rule : settings.eventFormat().masks().rules()) {
+        errors.accept(rule.key(), "cannot change the blocks of a commit" + remedy);
+      }
+    }
+    if (settings.eventFormat().keys().isEmpty()) {
+      return;
+    }
+    if (areCommits) {
+      errors.accept(KeyColumns.KEY, "needs fields that a commit may lack" + remedy);
+    } else if (settings.shards() > 1) {
+      errors.accept(
+          KeyColumns.KEY,
+          "needs defradb.shards=1: when a key passes from one document to another, the events of"
+              + " different shards could overtake each other");
     }
   }
 
@@ -84,8 +106,7 @@ public final class UnsafeSettings {
       if (isFirst && type.endsWith("ValueToKey") && settings.format() != OutputFormat.COMMIT) {
         LOG.warn(
             "The transform {} cannot make a key for deletes, because a tombstone has no fields. Use"
-                + " output.format=envelope, and put ExtractNewDocumentState with"
-                + " delete.tombstone.handling.mode=rewrite before it.",
+                + " message.key.columns.",
             alias.strip());
       }
       isFirst = false;

@@ -1,11 +1,13 @@
 package io.defradb.connect.source.signal;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.IOException;
+import io.defradb.connect.source.settings.CollectionFilters;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,10 +18,15 @@ import org.slf4j.LoggerFactory;
  *
  * @param collections collections that it concerns; empty = all
  * @param message text of a log signal
+ * @param conditions filters by collection, of which a document of the snapshot must match one
  */
-public record Signal(String id, Type type, List<String> collections, String message) {
+public record Signal(
+    String id,
+    Type type,
+    List<String> collections,
+    String message,
+    Map<String, List<JsonNode>> conditions) {
   private static final Logger LOG = LoggerFactory.getLogger(Signal.class);
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   /** The supported signals, with their names. */
   public enum Type {
@@ -40,23 +47,29 @@ public record Signal(String id, Type type, List<String> collections, String mess
     collections = List.copyOf(collections);
   }
 
+  /** Creates a signal without conditions. */
+  public Signal(String id, Type type, List<String> collections, String message) {
+    this(id, type, collections, message, Map.of());
+  }
+
   /**
    * Parses a signal. Returns empty for an invalid one, which is logged: a mistake must not stop the
    * source.
    */
   static Optional<Signal> parse(String text) {
-    JsonNode json;
-    try {
-      json = JSON.readTree(text);
-    } catch (IOException e) {
+    JsonNode json = CollectionFilters.object(text).orElse(null);
+    if (json == null) {
       LOG.warn("Ignoring a signal that is not valid JSON: {}", text);
       return Optional.empty();
     }
     JsonNode data = json.path("data");
     for (Type type : Type.values()) {
       if (type.word.equals(json.path("type").asText())) {
-        if (isOfSomeDocuments(data)) {
-          LOG.warn("Ignoring a signal with conditions, which are not supported: {}", text);
+        Map<String, List<JsonNode>> conditions = conditions(data);
+        if (conditions == null) {
+          LOG.warn(
+              "Ignoring a signal whose additional-conditions are not objects with a data-collection and a filter in JSON: {}",
+              text);
           return Optional.empty();
         }
         if (data.path("type").asText().equalsIgnoreCase("blocking")) {
@@ -69,19 +82,38 @@ public record Signal(String id, Type type, List<String> collections, String mess
           collections.add(names.asText());
         }
         return Optional.of(
-            new Signal(json.path("id").asText(), type, collections, data.path("message").asText()));
+            new Signal(
+                json.path("id").asText(),
+                type,
+                collections,
+                data.path("message").asText(),
+                conditions));
       }
     }
     LOG.warn("Ignoring a signal of unknown type: {}", text);
     return Optional.empty();
   }
 
-  /**
-   * Returns whether a signal requests only some documents. It is rejected, because its sender does
-   * not expect all of them.
-   */
-  private static boolean isOfSomeDocuments(JsonNode data) {
-    return !data.path("additional-conditions").isEmpty()
-        || !data.path("additional-condition").asText().isBlank();
+  /** Returns {@code null} for invalid conditions, whose sender does not expect all documents. */
+  private static @Nullable Map<String, List<JsonNode>> conditions(JsonNode data) {
+    JsonNode given = data.path("additional-conditions");
+    if (!data.path("additional-condition").asText("").isBlank()
+        || data.path("additional-condition").isContainerNode()
+        || (data.hasNonNull("additional-conditions") && !given.isArray())) {
+      return null;
+    }
+    Map<String, List<JsonNode>> conditions = new HashMap<>();
+    for (JsonNode condition : given) {
+      JsonNode filter = condition.path("filter");
+      JsonNode parsed =
+          filter.isObject() ? filter : CollectionFilters.object(filter.asText()).orElse(null);
+      if (parsed == null || !condition.path("data-collection").isTextual()) {
+        return null;
+      }
+      conditions
+          .computeIfAbsent(condition.get("data-collection").asText(), any -> new ArrayList<>())
+          .add(parsed);
+    }
+    return conditions;
   }
 }

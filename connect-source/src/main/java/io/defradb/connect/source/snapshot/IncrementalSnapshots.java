@@ -1,14 +1,19 @@
 package io.defradb.connect.source.snapshot;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.client.Change;
 import io.defradb.client.DefraClient;
 import io.defradb.client.SnapshotQuery;
 import io.defradb.client.SnapshotStream;
+import io.defradb.connect.source.offset.IncrementalPosition;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
 import io.defradb.connect.source.record.EventMapper;
 import io.defradb.connect.source.record.RowReader;
+import io.defradb.connect.source.settings.CollectionFilters;
 import io.defradb.connect.source.settings.SourceSettings;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -18,6 +23,8 @@ import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the Kafka source's incremental snapshots, which publish existing documents again in chunks
@@ -28,11 +35,15 @@ import org.jspecify.annotations.Nullable;
  * For one thread.
  */
 public final class IncrementalSnapshots {
+  private static final Logger LOG = LoggerFactory.getLogger(IncrementalSnapshots.class);
   private static final int PARTITIONS_MAX = 10_000;
+
+  /** The filters are part of every offset, and of the URL of each request. */
+  private static final int POSITION_CHARS_MAX = 4_096;
 
   /** Receives the progress of a partition; {@code null} = complete or stopped. */
   public interface Progress {
-    void noteIncremental(SourcePartition sourcePartition, @Nullable String lastDocId);
+    void noteIncremental(SourcePartition sourcePartition, @Nullable String position);
   }
 
   /**
@@ -52,7 +63,7 @@ public final class IncrementalSnapshots {
   private final EventMapper mapper;
   private final RowReader rows;
   private final SnapshotProgress snapshotProgress;
-  private final Map<SourcePartition, String> waiting = new LinkedHashMap<>();
+  private final Map<SourcePartition, IncrementalPosition> waiting = new LinkedHashMap<>();
   private @Nullable Chunk chunk;
   private boolean isPaused;
 
@@ -70,18 +81,41 @@ public final class IncrementalSnapshots {
   }
 
   /**
-   * Adds partitions. One that is already waiting is read only once.
+   * Adds partitions. A partition that is already waiting is read only once, unless the request
+   * selects further documents.
    *
    * @param id ID of the signal
+   * @param conditions filters by collection; the other collections are read completely
    */
-  public void begin(String id, Collection<SourcePartition> sourcePartitions, Progress progress) {
+  public void begin(
+      String id,
+      Collection<SourcePartition> sourcePartitions,
+      Map<String, List<JsonNode>> conditions,
+      Progress progress) {
     List<SourcePartition> begun = new ArrayList<>();
     for (SourcePartition sourcePartition : sourcePartitions) {
-      if (!waiting.containsKey(sourcePartition) && waiting.size() < PARTITIONS_MAX) {
-        waiting.put(sourcePartition, "");
-        progress.noteIncremental(sourcePartition, "");
-        begun.add(sourcePartition);
+      var requested =
+          new IncrementalPosition(
+              "", conditions.getOrDefault(sourcePartition.collection(), List.of()));
+      IncrementalPosition running = waiting.get(sourcePartition);
+      if (running == null ? waiting.size() >= PARTITIONS_MAX : running.includes(requested)) {
+        continue;
       }
+      IncrementalPosition start = running == null ? requested : running.merge(requested);
+      if (start.toText().length() > POSITION_CHARS_MAX) {
+        LOG.warn(
+            "Ignoring signal {} for {}: the filters of a running snapshot may have {} characters",
+            id,
+            sourcePartition,
+            POSITION_CHARS_MAX);
+        continue;
+      }
+      if (sourcePartition.equals(head())) {
+        chunk = null;
+      }
+      waiting.put(sourcePartition, start);
+      progress.noteIncremental(sourcePartition, start.toText());
+      begun.add(sourcePartition);
     }
     if (!begun.isEmpty()) {
       snapshotProgress.incrementalStarted(id, begun);
@@ -89,9 +123,10 @@ public final class IncrementalSnapshots {
   }
 
   /** Resumes the snapshot of an earlier task, as given by the partition's offset. */
-  public void resumeAt(SourcePartition sourcePartition, String lastDocId) {
-    waiting.put(sourcePartition, lastDocId);
-    snapshotProgress.incrementalResumed(sourcePartition, lastDocId);
+  public void resumeAt(SourcePartition sourcePartition, String position) {
+    IncrementalPosition stored = IncrementalPosition.parse(position);
+    waiting.put(sourcePartition, stored);
+    snapshotProgress.incrementalResumed(sourcePartition, stored.lastDocId());
   }
 
   public void stop(Collection<SourcePartition> sourcePartitions, Progress progress) {
@@ -149,12 +184,11 @@ public final class IncrementalSnapshots {
     }
     Map<String, Object> partition = sourcePartition.toPartition();
     for (SourceRecord record : streamed) {
-      boolean isOfDocument =
-          record.key() instanceof Struct key && key.schema().field("docID") != null;
-      if (isOfDocument && record.sourcePartition().equals(partition)) {
+      String docId = EventMapper.docId(record);
+      if (docId != null && record.sourcePartition().equals(partition)) {
         Header seq = record.headers().lastWithName(EventMapper.SEQ);
         if (seq != null && seq.value() instanceof Long number && number > held.seq()) {
-          held.documents().remove(((Struct) record.key()).getString("docID"));
+          held.documents().remove(docId);
         }
       }
     }
@@ -174,15 +208,26 @@ public final class IncrementalSnapshots {
     if (sourcePartition == null || reached == null || isPaused) {
       return List.of();
     }
+    IncrementalPosition position = waiting.getOrDefault(sourcePartition, IncrementalPosition.ALL);
     Chunk held = chunk;
     if (held == null) {
-      held = read(sourcePartition, waiting.getOrDefault(sourcePartition, ""));
+      try {
+        held = read(sourcePartition, position);
+      } catch (DefraException e) {
+        if (position.conditions().isEmpty() || e.code().category() != ErrorCode.Category.INVALID) {
+          throw e;
+        }
+        LOG.warn(
+            "The node rejects the filter of a signal for {}: {}", sourcePartition, e.getMessage());
+        stop(List.of(sourcePartition), progress);
+        return List.of();
+      }
       chunk = held;
     }
     if (reached.seq() < held.seq()) {
       return List.of();
     }
-    @Nullable String next = held.isLast() ? null : held.after();
+    @Nullable String next = held.isLast() ? null : position.after(held.after()).toText();
     List<SourceRecord> records = new ArrayList<>(held.documents().size());
     for (Change<Struct> document : held.documents().values()) {
       boolean isEnd = records.size() == held.documents().size() - 1;
@@ -197,14 +242,16 @@ public final class IncrementalSnapshots {
       waiting.remove(sourcePartition);
       snapshotProgress.incrementalDone(sourcePartition, waiting.isEmpty());
     } else {
-      waiting.replace(sourcePartition, next);
-      snapshotProgress.chunkRead(sourcePartition, next);
+      waiting.replace(sourcePartition, position.after(held.after()));
+      snapshotProgress.chunkRead(sourcePartition, held.after());
     }
     return records;
   }
 
-  private Chunk read(SourcePartition sourcePartition, String afterDocId)
+  private Chunk read(SourcePartition sourcePartition, IncrementalPosition position)
       throws InterruptedException {
+    String afterDocId = position.lastDocId();
+    String matching = settings.filter().matching();
     String collectionId =
         client
             .collection(sourcePartition.collection())
@@ -220,7 +267,10 @@ public final class IncrementalSnapshots {
             collectionId,
             afterDocId,
             limit + 1, // one more shows whether this is the last chunk
-            settings.filter().matching());
+            position
+                .filter()
+                .map(own -> CollectionFilters.narrow(matching, sourcePartition.collection(), own))
+                .orElse(matching));
     Map<String, Change<Struct>> documents = new LinkedHashMap<>();
     var measured = new MeasuredRows(rows);
     int count = 0;

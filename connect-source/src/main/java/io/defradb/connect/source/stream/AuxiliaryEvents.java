@@ -35,7 +35,7 @@ public final class AuxiliaryEvents {
       StreamingMetrics metrics) {
     this.settings = settings;
     this.versions = versions;
-    this.conflicts = new ConflictEvents(settings);
+    this.conflicts = new ConflictEvents(settings, versions);
     this.schemas = schemas;
     this.metrics = metrics;
   }

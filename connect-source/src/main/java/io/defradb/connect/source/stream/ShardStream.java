@@ -10,6 +10,7 @@ import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
 import io.defradb.connect.source.record.DocumentChange;
 import io.defradb.connect.source.record.EventMapper;
+import io.defradb.connect.source.record.KeyChanges;
 import io.defradb.connect.source.record.RowReader;
 import io.defradb.connect.source.settings.ChangeFilter;
 import io.defradb.connect.source.settings.SourceSettings;
@@ -113,7 +114,8 @@ public final class ShardStream implements AutoCloseable {
   }
 
   private static Set<String> parts(SourceSettings settings) {
-    boolean areCompared = settings.filter().isUnchangedSkipped();
+    boolean areCompared =
+        settings.filter().isUnchangedSkipped() || !settings.eventFormat().keys().isEmpty();
     Set<String> parts =
         switch (settings.format()) {
           case ENVELOPE -> Set.of("before", "after");
@@ -196,8 +198,8 @@ public final class ShardStream implements AutoCloseable {
   }
 
   /** Adds the progress of an incremental snapshot to all further records of a partition. */
-  public void noteIncremental(SourcePartition sourcePartition, @Nullable String lastDocId) {
-    offsets.computeIfPresent(sourcePartition, (key, offset) -> offset.withIncremental(lastDocId));
+  public void noteIncremental(SourcePartition sourcePartition, @Nullable String position) {
+    offsets.computeIfPresent(sourcePartition, (key, offset) -> offset.withIncremental(position));
   }
 
   private void transaction(
@@ -245,30 +247,48 @@ public final class ShardStream implements AutoCloseable {
         offset.readTo(lastSeq, 0, seen(entries.get(entries.size() - 1), offset));
     SourceOffset reached = offset;
     int sent = sentChanges(offset, changes);
+    KeyChanges planned = mapper.keyChanges();
+    for (DocumentChange change : changes) {
+      if (isRead(change, offset) && isOfDocument(change) && !isFilteredOut(change)) {
+        planned.add(change);
+      } else {
+        planned.skip();
+      }
+    }
     for (int i = 0; i < changes.size(); i++) {
       DocumentChange change = changes.get(i);
-      Change<Struct> last = change.last();
-      boolean isSent = isDone || i < sent;
-      boolean isCovered = offset.parts().covers(last.docId(), last.seq());
-      if (!last.isErased() && (isCovered || !filter.hasDocument(last.docId()))) {
+      if (!isRead(change, offset)) {
         continue;
       }
-      boolean isOfDocument = isOfDocument(change);
-      boolean isEvent = isOfDocument && (last.isErased() || !isFilteredOut(change));
-      DocumentChange numbered = isEvent ? marks.count(sourcePartition, change) : change;
-      if (isSent) {
+      List<DocumentChange> events = new ArrayList<>(2);
+      for (DocumentChange event : planned.at(i)) {
+        if (!isFilteredOut(event)) {
+          events.add(marks.count(sourcePartition, event));
+        }
+      }
+      if (isDone || i < sent) {
         continue;
       }
       boolean isEnd = i == changes.size() - 1;
-      SourceOffset after = isEnd ? end : offset.readTo(offset.seq(), i + 1, seen(last, offset));
+      SourceOffset after =
+          isEnd ? end : offset.readTo(offset.seq(), i + 1, seen(change.last(), offset));
+      boolean isEvent = !events.isEmpty();
       boolean hasAuxiliaryEvents =
           auxiliaryEvents.add(
               sourcePartition, feedId, change, reached, isEvent ? reached : after, records);
-      if (isEvent) {
-        marks.beforeEvent(sourcePartition, feedId, change, reached, records);
-        mapper.map(sourcePartition, feedId, numbered, reached, after, records);
-        metrics.event(change.op(), last.docId());
-      } else if (isOfDocument) {
+      for (int n = 0; n < events.size(); n++) {
+        DocumentChange event = events.get(n);
+        marks.beforeEvent(sourcePartition, feedId, event, reached, records);
+        mapper.map(
+            sourcePartition,
+            feedId,
+            event,
+            reached,
+            n == events.size() - 1 ? after : reached,
+            records);
+        metrics.event(event.op(), event.last().docId());
+      }
+      if (isOfDocument(change) && isFilteredOut(change)) {
         metrics.filtered();
       }
       reached = isEvent || hasAuxiliaryEvents ? after : reached;
@@ -306,11 +326,21 @@ public final class ShardStream implements AutoCloseable {
     return time == null ? before.seen() : SourceOffset.Seen.of(last.seq(), time);
   }
 
+  /** Returns false for a document that is excluded, or whose change the snapshot has contained. */
+  private boolean isRead(DocumentChange change, SourceOffset.Streaming offset) {
+    Change<Struct> last = change.last();
+    return last.isErased()
+        || (!offset.parts().covers(last.docId(), last.seq()) && filter.hasDocument(last.docId()));
+  }
+
   private static boolean isOfDocument(DocumentChange change) {
     return !change.op().equals(DocumentChange.LATE) && !change.op().equals(DocumentChange.SCHEMA);
   }
 
   private boolean isFilteredOut(DocumentChange change) {
+    if (change.last().isErased()) {
+      return false;
+    }
     String op = change.op();
     Struct after = change.last().after();
     return filter.skippedOps().contains(op)

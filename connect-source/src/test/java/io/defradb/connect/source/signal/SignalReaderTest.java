@@ -96,6 +96,12 @@ class SignalReaderTest {
     assertThat(Signal.parse(signal.formatted("\"additional-conditions\":[]"))).isPresent();
     assertThat(Signal.parse(signal.formatted("\"additional-conditions\":[{\"filter\":\"n=1\"}]")))
         .isEmpty();
+    String condition = "{\"data-collection\":\"User\",\"filter\":\"{\\\"n\\\":{}}\"}";
+    assertThat(
+            Signal.parse(signal.formatted("\"additional-conditions\":[" + condition + "]"))
+                .orElseThrow()
+                .conditions())
+        .hasToString("{User=[{\"n\":{}}]}");
     assertThat(Signal.parse(signal.formatted("\"additional-condition\":\"n=1\""))).isEmpty();
   }
 

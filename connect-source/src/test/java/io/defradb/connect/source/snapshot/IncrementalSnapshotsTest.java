@@ -102,7 +102,7 @@ class IncrementalSnapshotsTest {
 
   @Test
   void givenAStreamThatIsBehind_whenRead_thenChunksWaitForItAndLaterChangesWin() throws Exception {
-    snapshots.begin("1", List.of(PARTITION), this::note);
+    snapshots.begin("1", List.of(PARTITION), Map.of(), this::note);
     assertThat(snapshots.poll(at(5), this::note)).isEmpty();
     snapshots.observe(List.of(streamed("bae-1", 8), streamed("bae-2", 12)));
     assertThat(docIds(snapshots.poll(at(12), this::note))).containsExactly("bae-1");
@@ -118,14 +118,14 @@ class IncrementalSnapshotsTest {
   @Test
   void givenLargeDocuments_whenRead_thenAChunkKeepsToTheLimitInBytes() throws Exception {
     photo = "f".repeat(70_000);
-    snapshots.begin("1", List.of(PARTITION), this::note);
+    snapshots.begin("1", List.of(PARTITION), Map.of(), this::note);
     assertThat(docIds(snapshots.poll(at(20), this::note))).containsExactly("bae-1");
     assertThat(steps).containsExactly("", "bae-1");
   }
 
   @Test
   void givenPauseAndStop_whenQueried_thenNothingIsReadAndNothingIsLeft() throws Exception {
-    snapshots.begin("1", List.of(PARTITION), this::note);
+    snapshots.begin("1", List.of(PARTITION), Map.of(), this::note);
     snapshots.pause();
     assertThat(snapshots.poll(at(20), this::note)).isEmpty();
     snapshots.resume();
@@ -133,14 +133,14 @@ class IncrementalSnapshotsTest {
     snapshots.stop(List.of(PARTITION), this::note);
     assertThat(snapshots.isIdle()).isTrue();
     assertThat(snapshots.poll(at(20), this::note)).isEmpty();
-    snapshots.begin("1", List.of(PARTITION), this::note);
+    snapshots.begin("1", List.of(PARTITION), Map.of(), this::note);
     assertThat(docIds(snapshots.poll(at(20), this::note))).containsExactly("bae-1", "bae-2");
   }
 
   @Test
   void givenATaskThatEnds_whenItsOffsetIsResumed_thenTheNextContinuesAfterTheLastDocument()
       throws Exception {
-    snapshots.begin("1", List.of(PARTITION), this::note);
+    snapshots.begin("1", List.of(PARTITION), Map.of(), this::note);
     List<SourceRecord> first = snapshots.poll(at(20), this::note);
     assertThat(steps).containsExactly("", "bae-2");
     assertThat(first.get(0).sourceOffset()).doesNotContainKey("incremental");
