@@ -4,12 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.client.ClientSettings;
 import io.defradb.client.DefraClient;
+import io.defradb.crypto.KeyType;
+import io.defradb.identity.BearerTokens;
+import io.defradb.identity.Identity;
 import io.defradb.system.guide.Newcomer;
+import io.defradb.testing.FreePorts;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -337,6 +345,40 @@ class ConsoleTest {
         () -> !browser.findElements(By.cssSelector("a[href='#history/" + docId + "']")).isEmpty());
     assertThat(texts("td.id, .op-create")).contains("create");
     picture("changes");
+  }
+
+  @Test
+  void givenANodeThatRequiresALogin_whenTheBrowserHasAnApiKey_thenTheConsoleWorks(
+      @TempDir Path home) throws Exception {
+    String before = browser.getCurrentUrl();
+    Identity owner = Identity.generate(KeyType.SECP256K1, new SplittableRandom(7));
+    String address = "127.0.0.1:" + FreePorts.next();
+    newcomer.start(
+        "defradb start --store memory --no-keyring --no-p2p --require-auth --node-acp-enable true --rootdir "
+            + home
+            + " --url "
+            + address
+            + " --identity "
+            + owner.privateKey().raw().toHex());
+    Duration wait = Duration.ofMinutes(2);
+    String token = BearerTokens.mint(owner, address, Instant.now(), BearerTokens.LIFETIME);
+    try (var closed =
+        new DefraClient(
+            new ClientSettings(URI.create("http://" + address), () -> token, wait, wait, null))) {
+      closed.addSchema("type Memo { text: String }");
+      closed.graphql("mutation { create_Memo(input: {text: \"for staff\"}) { text } }", Map.of());
+      closed.call("PUT", "/roles/staff", "{\"read\":[\"Memo\"]}".getBytes(StandardCharsets.UTF_8));
+      byte[] request = "{\"name\":\"ann\",\"roles\":[\"staff\"]}".getBytes(StandardCharsets.UTF_8);
+      String key = closed.call("POST", "/api-keys", request).get("key").asText();
+
+      browser.get(
+          "http://ann:" + key + "@" + address + "/openapi.json"); // as if typed in the dialog
+      browser.get("http://" + address + "/#documents/Memo");
+
+      eventually(() -> String.join(" ", texts("td")).contains("for staff"));
+    } finally {
+      browser.get(before);
+    }
   }
 
   private String create(String name) throws InterruptedException {
