@@ -200,6 +200,8 @@ class LoginsTest {
                 .page("/")
                 .body())
         .contains("<h1>DefraDB");
+    assertThat(node.anonymous.withHeaders("Authorization", "Basic YTpi").page("/").statusCode())
+        .isEqualTo(401);
     for (Map.Entry<String, Integer> origin :
         Map.of(node.url(), 200, "https://a.example", 401).entrySet()) {
       assertThat(

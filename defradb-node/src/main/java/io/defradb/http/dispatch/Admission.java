@@ -61,7 +61,8 @@ record Admission(@Nullable Response refusal, Credentials caller, boolean mayChan
     try {
       caller = audit.identify(logins.login(attempt(request, client)));
     } catch (DefraException rejected) {
-      return refused(rejection(rejected, request, audit));
+      boolean asksAgain = logins.isRequired() && request.hasBasicLogin();
+      return refused(rejection(rejected, asksAgain ? 401 : 403, audit));
     }
     if (logins.isRequired() && caller.principal().isAnonymous()) {
       return refused(ErrorResponses.loginRequired(logins.nodeDid()));
@@ -91,9 +92,12 @@ record Admission(@Nullable Response refusal, Credentials caller, boolean mayChan
         isForeign ? null : client.certificate());
   }
 
-  private static Response rejection(
-      DefraException failure, ReceivedRequest request, Auditor.Entry audit) {
-    int status = request.hasBasicLogin() ? 401 : 403; // a browser asks again only after 401
+  /**
+   * Records a failed login, and returns its response.
+   *
+   * @param status for wrong credentials; 401 makes a browser ask its user again
+   */
+  private static Response rejection(DefraException failure, int status, Auditor.Entry audit) {
     if (failure instanceof LoginException rejected) {
       if (rejected.user().isEmpty()) {
         audit.noteFailedLogin(rejected.text());
