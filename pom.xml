@@ -22,6 +22,7 @@
     <module>libraries/database</module>
     <module>libraries/replication</module>
     <module>libraries/fleet</module>
+    <module>libraries/sourcehub</module>
     <module>libraries/client</module>
     <module>defradb-node</module>
     <module>libraries/junit</module>
@@ -67,6 +68,8 @@
     <duckdb.version>2.0.0.1</duckdb.version>
     <graphiql.version>2.4.7</graphiql.version>
     <graphql-java.version>26.0</graphql-java.version>
+    <grpc.version>1.86.0</grpc.version>
+    <guava.version>33.7.2-jre</guava.version>
     <jackson.version>2.22.4</jackson.version>
     <jackson-3.version>3.1.9</jackson-3.version>
     <jna.version>5.19.1</jna.version>
@@ -81,6 +84,7 @@
     <nimbus-jose.version>10.11.1</nimbus-jose.version>
     <parquet.version>1.17.1</parquet.version>
     <picocli.version>4.7.7</picocli.version>
+    <protobuf.version>4.36.2</protobuf.version>
     <react.version>18.3.1</react.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <secp256k1.version>0.19.0</secp256k1.version>
@@ -186,6 +190,18 @@
         <groupId>io.defradb</groupId>
         <artifactId>defradb-fleet</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.defradb</groupId>
+        <artifactId>defradb-sourcehub</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.defradb</groupId>
+        <artifactId>defradb-sourcehub</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
       </dependency>
       <dependency>
         <groupId>io.defradb</groupId>
@@ -755,6 +771,11 @@
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
+          <artifactId>build-helper-maven-plugin</artifactId>
+          <version>3.6.1</version>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
           <artifactId>license-maven-plugin</artifactId>
           <version>2.7.0</version>
         </plugin>
@@ -864,7 +885,7 @@
                 <arg>-XDstringConcat=inline</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne ${errorprone.warnings} ${errorprone.style} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                <arg>-Xplugin:ErrorProne ${errorprone.warnings} ${errorprone.style} -XepExcludedPaths:.*/generated-sources/protobuf/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>

@@ -33,6 +33,12 @@
       <artifactId>defradb-fleet</artifactId>
     </dependency>
     <dependency>
+      <!-- It is in the program. Applications that embed a node do not get gRPC unless they ask for it. -->
+      <groupId>io.defradb</groupId>
+      <artifactId>defradb-sourcehub</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <!-- For packages: with other programs on Windows, defradb-core signs in Java. -->
       <groupId>fr.acinq.secp256k1</groupId>
       <artifactId>secp256k1-kmp-jni-jvm-mingw</artifactId>
@@ -131,6 +137,12 @@
     <dependency>
       <groupId>io.defradb</groupId>
       <artifactId>defradb-libp2p</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.defradb</groupId>
+      <artifactId>defradb-sourcehub</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

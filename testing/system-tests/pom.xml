@@ -24,6 +24,18 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Only ArchitectureTest reads it. Its libraries would conflict with those of other connectors. -->
+      <groupId>io.defradb</groupId>
+      <artifactId>defradb-sourcehub</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>io.defradb</groupId>
       <artifactId>connect-source</artifactId>
       <scope>test</scope>

@@ -24,6 +24,12 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
+      <!-- The installed node contains it, so the lists of licences and libraries must, too. -->
+      <groupId>io.defradb</groupId>
+      <artifactId>defradb-sourcehub</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -212,6 +213,15 @@ public final class HttpCall {
         session.invalidate();
       }
     }
+  }
+
+  /**
+   * Prepares a stream of documents. If a service outside the node decides on access, the stream
+   * starts now, so that the client gets the cause of that service's failure.
+   */
+  public StreamSource documentStream(Supplier<StreamSource> source) {
+    boolean isExternal = transactSeparately(true, transaction -> transaction.access().isExternal());
+    return isExternal ? new StartedStream(source.get()) : source.get();
   }
 
   /** A transaction that outlives the call, for a stream to read from. */

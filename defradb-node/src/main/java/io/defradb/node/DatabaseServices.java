@@ -1,7 +1,9 @@
 package io.defradb.node;
 
 import io.defradb.acp.NodeAccess;
+import io.defradb.crypto.PrivateKey;
 import io.defradb.db.Database;
+import io.defradb.db.ExternalAccess;
 import io.defradb.db.Transaction;
 import io.defradb.db.backup.UnfinishedExports;
 import io.defradb.db.erasure.Erasures;
@@ -93,11 +95,28 @@ final class DatabaseServices implements AutoCloseable {
       InstantSource clock,
       SecureRandom random) {
     DatabaseEngine engine =
-        DatabaseEngine.open(files, settings(config, keys), events, clock, random);
+        DatabaseEngine.open(
+            files,
+            settings(config, keys),
+            events,
+            clock,
+            random,
+            externalAccess(config, keys, files));
     try {
       return new DatabaseServices(config, engine, events, memory, clock, random);
     } catch (RuntimeException | Error failure) {
       engine.close();
+      throw failure;
+    }
+  }
+
+  private static @Nullable ExternalAccess externalAccess(
+      NodeConfig config, NodeKeys keys, KeyValueStore files) {
+    PrivateKey account = keys.account();
+    try {
+      return account == null ? null : SourceHubSetup.open(config.acp().sourceHub(), account);
+    } catch (RuntimeException failure) {
+      files.close();
       throw failure;
     }
   }

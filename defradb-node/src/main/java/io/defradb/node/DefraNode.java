@@ -58,8 +58,8 @@ public final class DefraNode implements AutoCloseable {
   private static final int WARM_UP_DELAY_MILLIS = 5_000;
 
   /**
-   * The number of workers if writes are synced. Threads that wait for the disk need no core, and
-   * one sync serves all that wait.
+   * The number of workers if writes wait for the disk or for a chain. Threads that wait need no
+   * core, and one sync or block serves all of them.
    */
   private static final int WORKERS_THAT_SYNC = 16;
 
@@ -127,8 +127,12 @@ public final class DefraNode implements AutoCloseable {
   /** Starts a node without changing settings of the process. */
   static DefraNode startInApplication(NodeConfig config, @Nullable String joinToken) {
     StartChecks.check(config);
-    if (joinToken != null && !config.net().isEnabled()) {
-      throw DisabledFleet.error();
+    if (joinToken != null) {
+      DisabledFleet.of(config)
+          .ifPresent(
+              disabled -> {
+                throw disabled.error();
+              });
     }
     CertificateRenewal renewal = obtainCertificate(config.api().tls());
     var stats = new HttpStats();
@@ -208,7 +212,7 @@ public final class DefraNode implements AutoCloseable {
                     ? null
                     : new TlsSettings(tls.first(), tls.second(), api.logins().clientAuthorities()))
             .withQueryMax(api.queryTimeout());
-    if (config.store().durability() == NodeConfig.Durability.SYNC) {
+    if (config.store().durability() == NodeConfig.Durability.SYNC || config.acp().usesSourceHub()) {
       settings = settings.withWorkers(WORKERS_THAT_SYNC);
     }
     var server = new HttpServer(settings, new DaemonThreads("http"), stats, memory);
@@ -373,7 +377,10 @@ public final class DefraNode implements AutoCloseable {
   /** Returns the operations with which an operator creates and runs a fleet at this node. */
   public Fleet fleet() {
     NetworkServices services = network;
-    return services == null ? new DisabledFleet() : services.fleet().fleet();
+    Optional<DisabledFleet> disabled = DisabledFleet.of(config);
+    return disabled.isPresent() || services == null
+        ? disabled.orElseGet(DisabledFleet::withoutNetwork)
+        : services.fleet().fleet();
   }
 
   /** Waits until the node was closed. */

@@ -9,12 +9,25 @@ import io.defradb.fleet.Invitation;
 import io.defradb.fleet.Plan;
 import java.util.Optional;
 
-/** The fleet operations of a node without a peer-to-peer network. */
-final class DisabledFleet implements Fleet {
-  static DefraException error() {
-    return new DefraException(
-        ErrorCode.INVALID_CONFIG,
+/** The fleet operations of a node that cannot be a member of a fleet. */
+record DisabledFleet(String reason) implements Fleet {
+  /** Returns the operations of a node whose configuration excludes fleets; empty for others. */
+  static Optional<DisabledFleet> of(NodeConfig config) {
+    if (config.acp().usesSourceHub()) {
+      return Optional.of(
+          new DisabledFleet(
+              "a fleet has its own access control; start the node without source-hub"));
+    }
+    return config.net().isEnabled() ? Optional.empty() : Optional.of(withoutNetwork());
+  }
+
+  static DisabledFleet withoutNetwork() {
+    return new DisabledFleet(
         "a fleet needs the peer-to-peer network; start the node without --no-p2p");
+  }
+
+  DefraException error() {
+    return new DefraException(ErrorCode.INVALID_CONFIG, reason);
   }
 
   @Override

@@ -21,7 +21,7 @@ record ExposureCheck(
         address,
         isSecure,
         node == NodeAccess.Status.ENABLED,
-        config.acp().documentType().equals("local"),
+        config.acp().documentType().equals("local") || config.acp().usesSourceHub(),
         config.api().logins().isRequired());
   }
 

@@ -46,7 +46,7 @@ record NodeAuthenticator(
     String did = token.identity().did();
     Instant expires = token.expires();
     return new Credentials(
-        new Principal(did, did.equals(nodeDid)),
+        new Principal(did, did.equals(nodeDid)).withToken(text),
         expires == null ? null : Duration.between(now, expires));
   }
 

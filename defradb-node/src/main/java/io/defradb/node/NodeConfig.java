@@ -353,12 +353,23 @@ public record NodeConfig(
    * @param documentType {@code none}, {@code local} or {@code source-hub}
    * @param identity the identity that starts the node
    * @param scope operations that need a relation to the node
+   * @param sourceHub the chain; used with {@code source-hub} only
    */
   public record Acp(
       boolean isNodeEnabled,
       String documentType,
       @Nullable Identity identity,
-      NodeAccess.Scope scope) {
+      NodeAccess.Scope scope,
+      SourceHub sourceHub) {
+    /** Creates a configuration with the default chain. */
+    public Acp(
+        boolean isNodeEnabled,
+        String documentType,
+        @Nullable Identity identity,
+        NodeAccess.Scope scope) {
+      this(isNodeEnabled, documentType, identity, scope, SourceHub.DEFAULT);
+    }
+
     /**
      * Creates a configuration that protects all operations that change the node or show its
      * configuration.
@@ -366,5 +377,40 @@ public record NodeConfig(
     public Acp(boolean isNodeEnabled, String documentType, @Nullable Identity identity) {
       this(isNodeEnabled, documentType, identity, NodeAccess.Scope.NODE);
     }
+
+    boolean usesSourceHub() {
+      return documentType.equals("source-hub");
+    }
+  }
+
+  /**
+   * The SourceHub chain that decides on the access to documents. It needs the library {@code
+   * defradb-sourcehub}.
+   *
+   * @param grpcAddress {@code host:port}, or {@code https://host:port} for TLS
+   * @param cometRpcAddress the URL of CometBFT's RPC
+   * @param keyName the keyring's entry with the key of the account that pays for transactions
+   * @param profile {@code sourcehub} or {@code vera}
+   * @param fee paid for each message, such as {@code 200uopen}
+   * @param cacheTime how long a decision is used
+   */
+  public record SourceHub(
+      String chainId,
+      String grpcAddress,
+      String cometRpcAddress,
+      String keyName,
+      String profile,
+      String fee,
+      Duration cacheTime) {
+    /** The defaults, which name no chain and no key. */
+    public static final SourceHub DEFAULT =
+        new SourceHub(
+            "",
+            "localhost:9090",
+            "tcp://localhost:26657",
+            "",
+            "sourcehub",
+            "200uopen",
+            Duration.ofSeconds(5));
   }
 }

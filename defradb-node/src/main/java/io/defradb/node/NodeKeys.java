@@ -27,12 +27,14 @@ import org.slf4j.Logger;
  * @param encryption {@code null} = the store is not encrypted
  * @param identity {@code null} = the node has no identity and signs nothing
  * @param peer key of the node's peer ID; {@code null} = the network is disabled
+ * @param account key of the SourceHub account; {@code null} = SourceHub is not used
  * @param fleet stores the key of a fleet that this node founds
  */
 record NodeKeys(
     @Nullable Bytes encryption,
     @Nullable Identity identity,
     @Nullable PrivateKey peer,
+    @Nullable PrivateKey account,
     FleetKeys fleet) {
   private static final Logger LOG = Loggers.get("cli");
   private static final int AES_BYTES = 32;
@@ -45,19 +47,28 @@ record NodeKeys(
           null,
           config.isDevelopment() ? Identity.generate(identityType, random) : null,
           config.net().isEnabled() ? PrivateKey.generate(KeyType.ED25519, random) : null,
+          null,
           FleetKeys.inMemory());
     }
+    PrivateKey account =
+        config.acp().usesSourceHub()
+            ? accountKey(keyring, config.acp().sourceHub().keyName())
+            : null;
     PrivateKey peer = peerKey(keyring, config.net().isEnabled(), random);
     Bytes encryption = config.store().isEncrypted() ? encryptionKey(keyring, random) : null;
     return new NodeKeys(
-        encryption, identity(keyring, identityType, random), peer, new KeyringFleetKeys(keyring));
+        encryption,
+        identity(keyring, identityType, random),
+        peer,
+        account,
+        new KeyringFleetKeys(keyring));
   }
 
   /** Stores a new encryption key in the keyring, and returns the keys with it. */
   NodeKeys replaceEncryption(NodeConfig config, Bytes key, SecureRandom random) {
     Objects.requireNonNull(keyring(config.keys(), random))
         .set(Keyring.ENCRYPTION_KEY, key.toArray());
-    return new NodeKeys(key, identity, peer, fleet);
+    return new NodeKeys(key, identity, peer, account, fleet);
   }
 
   static @Nullable Keyring keyring(NodeConfig.Keys keys, SecureRandom random) {
@@ -83,6 +94,20 @@ record NodeKeys(
     }
     byte[] stored = keyring.get(Keyring.PEER_KEY).orElseThrow();
     return read(Keyring.PEER_KEY, () -> PrivateKey.of(KeyType.ED25519, stored));
+  }
+
+  private static PrivateKey accountKey(Keyring keyring, String name) {
+    byte[] stored =
+        keyring
+            .get(name)
+            .orElseThrow(
+                () ->
+                    new DefraException(
+                        ErrorCode.INVALID_CONFIG,
+                        "the keyring lacks the key of the SourceHub account: add it with defradb keyring import",
+                        "Name",
+                        name));
+    return read(name, () -> PrivateKey.of(KeyType.SECP256K1, stored));
   }
 
   /** Reads a key; an error names the key that cannot be used. */

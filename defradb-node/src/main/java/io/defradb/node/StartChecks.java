@@ -55,6 +55,14 @@ public final class StartChecks {
     }
     switch (acp.documentType()) {
       case "", "none", "local" -> {}
+      case "source-hub" -> {
+        if (acp.sourceHub().keyName().isEmpty() || !config.keys().hasKeyring()) {
+          throw new DefraException(
+              ErrorCode.INVALID_CONFIG,
+              "a txn signer must be provided for SourceHub ACP: name a key of the keyring in"
+                  + " acp.document.sourcehub.keyname");
+        }
+      }
       default ->
           throw new DefraException(
               ErrorCode.INVALID_CONFIG,

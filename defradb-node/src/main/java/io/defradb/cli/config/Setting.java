@@ -15,12 +15,37 @@ public enum Setting {
       "acp.document.sourcehub.address",
       "source-hub-address",
       "",
-      "Not supported: SourceHub account that may act for the user"),
+      "SourceHub account of the node, which may then act for the user"),
+  SOURCE_HUB_CACHE_TIME(
+      "acp.document.sourcehub.cachetime", null, "5s", "How long a decision of the chain is used"),
+  SOURCE_HUB_CHAIN_ID("acp.document.sourcehub.chainid", null, "", "ID of the chain"),
+  SOURCE_HUB_COMET_ADDRESS(
+      "acp.document.sourcehub.cometrpcaddress",
+      null,
+      "tcp://localhost:26657",
+      "URL of CometBFT's RPC"),
+  SOURCE_HUB_FEE(
+      "acp.document.sourcehub.fee", null, "200uopen", "Fee for each message to the chain"),
+  SOURCE_HUB_GRPC_ADDRESS(
+      "acp.document.sourcehub.grpcaddress",
+      null,
+      "localhost:9090",
+      "gRPC address of the chain; with https:// for TLS"),
+  SOURCE_HUB_KEY_NAME(
+      "acp.document.sourcehub.keyname",
+      null,
+      "",
+      "Entry of the keyring with the key of the node's account"),
+  SOURCE_HUB_PROFILE(
+      "acp.document.sourcehub.profile",
+      null,
+      "sourcehub",
+      "Names that the chain uses: sourcehub or vera"),
   DOCUMENT_ACP_TYPE(
       "acp.document.type",
       "document-acp-type",
       "none",
-      "Access control of documents: none or local; source-hub is not supported"),
+      "Access control of documents: none, local or source-hub"),
   NODE_ACP(
       "acp.node.enable",
       "node-acp-enable",

@@ -54,7 +54,7 @@ public final class Settings {
   /** The Go node and curl use this variable, too. */
   private static final String TRUSTED = "SSL_CERT_FILE";
 
-  /** Settings that the Go node does not know; written to the file only if they are set. */
+  /** Settings that the Go node's file lacks; written to the file only if they are set. */
   private static final List<Setting> EXTENSIONS =
       List.of(
           Setting.ACME_CA_FILE,
@@ -85,6 +85,13 @@ public final class Settings {
           Setting.RELAYS,
           Setting.RELAY_SERVICE,
           Setting.SIGN_WHOLE_COMMITS,
+          Setting.SOURCE_HUB_CACHE_TIME,
+          Setting.SOURCE_HUB_CHAIN_ID,
+          Setting.SOURCE_HUB_COMET_ADDRESS,
+          Setting.SOURCE_HUB_FEE,
+          Setting.SOURCE_HUB_GRPC_ADDRESS,
+          Setting.SOURCE_HUB_KEY_NAME,
+          Setting.SOURCE_HUB_PROFILE,
           Setting.SUBNET,
           Setting.SUBSCRIBE_USED,
           Setting.TLS,

@@ -18,14 +18,7 @@ final class UnknownSettings {
 
   /** Settings of the Go node that this node does not need. */
   private static final Set<String> OF_REFERENCE =
-      Set.of(
-          "acp.document.sourcehub.chainid",
-          "acp.document.sourcehub.cometrpcaddress",
-          "acp.document.sourcehub.grpcaddress",
-          "acp.document.sourcehub.keyname",
-          "lens.runtime",
-          "log.caller",
-          "net.relayenabled");
+      Set.of("lens.runtime", "log.caller", "net.relayenabled");
 
   /** A second name of {@code api.tls}, in the file only. */
   private static final String TLS = "tls";

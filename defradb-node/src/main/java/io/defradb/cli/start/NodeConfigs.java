@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +65,8 @@ final class NodeConfigs {
             settings.isOn(Setting.NODE_ACP),
             settings.text(Setting.DOCUMENT_ACP_TYPE),
             settings.identity().orElse(null),
-            scope(settings)),
+            scope(settings),
+            sourceHub(settings)),
         transactionRetries(settings),
         settings.isOn(Setting.DEVELOPMENT),
         natives);
@@ -91,7 +93,7 @@ final class NodeConfigs {
         tls(settings),
         !settings.isOn(Setting.NO_CONSOLE),
         names(settings, Setting.ALLOWED_HOSTS),
-        queryTimeout(settings),
+        time(settings, Setting.QUERY_TIMEOUT),
         settings.path(Setting.BACKUP_FOLDER),
         names(settings, Setting.TOKEN_AUDIENCES),
         LoginSettingsReader.logins(settings),
@@ -102,12 +104,26 @@ final class NodeConfigs {
     return settings.list(setting).stream().filter(name -> !name.isEmpty()).toList();
   }
 
-  /** Parses the query timeout; a number without a unit is in seconds. */
-  private static Duration queryTimeout(Settings settings) {
-    String given = settings.text(Setting.QUERY_TIMEOUT);
+  private static NodeConfig.SourceHub sourceHub(Settings settings) {
+    return new NodeConfig.SourceHub(
+        settings.text(Setting.SOURCE_HUB_CHAIN_ID),
+        settings.text(Setting.SOURCE_HUB_GRPC_ADDRESS),
+        settings.text(Setting.SOURCE_HUB_COMET_ADDRESS),
+        settings.text(Setting.SOURCE_HUB_KEY_NAME),
+        settings.text(Setting.SOURCE_HUB_PROFILE),
+        settings.text(Setting.SOURCE_HUB_FEE),
+        time(settings, Setting.SOURCE_HUB_CACHE_TIME));
+  }
+
+  /** Parses a time; a number without a unit is in seconds. */
+  private static Duration time(Settings settings, Setting setting) {
+    String given = settings.text(setting);
     Matcher time = TIME.matcher(given);
     if (!time.matches()) {
-      throw new CommandException("query-timeout must be a time such as 60s, 500ms or 0: " + given);
+      throw new CommandException(
+          Objects.requireNonNullElse(setting.flag(), setting.key())
+              + " must be a time such as 60s, 500ms or 0: "
+              + given);
     }
     long number = Long.parseLong(time.group(1));
     return switch (time.group(2)) {

@@ -136,7 +136,7 @@ public final class RunningQuery implements QuerySupervisor, Runnable {
     end = null;
     isRunning = true;
     transaction.onRead(this);
-    transaction.onWait(isMutation ? this::pause : null);
+    transaction.onWait(this::pause);
     try {
       work.run();
       throwIfEnded(); // the work may have hidden the exception
@@ -149,7 +149,7 @@ public final class RunningQuery implements QuerySupervisor, Runnable {
     }
   }
 
-  /** Frees the turn or the event loop for others while a mutation waits for another service. */
+  /** Frees the turn or the event loop for others while a request waits for another service. */
   private void pause() {
     if (isOnLoop) {
       end = End.NEEDS_WORKER;

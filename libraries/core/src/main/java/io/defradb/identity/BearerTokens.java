@@ -25,6 +25,12 @@ public final class BearerTokens {
   /** How far the clock of a token's creator may be ahead. */
   public static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
 
+  /**
+   * The claim with a second token of the same identity, which only a SourceHub chain accepts. The
+   * chain publishes the tokens that it gets, and its readers must not act for the identity.
+   */
+  public static final String CHAIN_TOKEN = "chain_token";
+
   private static final String NODE = "node";
   private static final Base64.Encoder ENCODER = Base64.getUrlEncoder().withoutPadding();
 
@@ -64,11 +70,12 @@ public final class BearerTokens {
       Instant now,
       Duration lifetime,
       @Nullable String authorizedAccount) {
-    return mint(identity, audience, now, lifetime, authorizedAccount, null);
+    return sign(identity, claims(identity, audience, now, lifetime, authorizedAccount, ""));
   }
 
   /**
-   * Creates a signed token that can be restricted to one node.
+   * Creates a signed token that can be restricted to one node. With an account, it contains a
+   * {@link #CHAIN_TOKEN}.
    *
    * @param node the node's DID, empty for a node without an identity, or the address on which it
    *     listens; null for any node that is reached under {@code audience}
@@ -80,16 +87,49 @@ public final class BearerTokens {
       Duration lifetime,
       @Nullable String authorizedAccount,
       @Nullable String node) {
+    var extensions = new StringBuilder();
+    if (authorizedAccount != null) {
+      String forChain = chainToken(identity, now, lifetime, authorizedAccount);
+      extensions.append(",\"" + CHAIN_TOKEN + "\":").append(quote(forChain));
+    }
+    if (node != null) {
+      extensions.append(",\"" + NODE + "\":").append(quote(node));
+    }
+    return sign(
+        identity,
+        claims(identity, audience, now, lifetime, authorizedAccount, extensions.toString()));
+  }
+
+  /** Creates a token without the audience and the key that every node requires. */
+  private static String chainToken(
+      Identity identity, Instant now, Duration lifetime, String account) {
+    return sign(
+        identity,
+        "{\"authorized_account\":"
+            + quote(account)
+            + ",\"exp\":"
+            + now.plus(lifetime).getEpochSecond()
+            + ",\"iat\":"
+            + now.getEpochSecond()
+            + ",\"iss\":\""
+            + identity.did()
+            + "\"}");
+  }
+
+  private static String claims(
+      Identity identity,
+      String audience,
+      Instant now,
+      Duration lifetime,
+      @Nullable String authorizedAccount,
+      String extensions) {
     KeyType type = identity.privateKey().type();
-    String header = "{\"alg\":\"" + type.algorithm() + "\",\"typ\":\"JWT\"}";
     var claims = new StringBuilder("{\"aud\":[").append(quote(audience)).append(']');
     if (authorizedAccount != null) {
       claims.append(",\"authorized_account\":").append(quote(authorizedAccount));
     }
-    if (node != null) {
-      claims.append(",\"" + NODE + "\":").append(quote(node));
-    }
-    claims
+    return claims
+        .append(extensions)
         .append(",\"exp\":")
         .append(now.plus(lifetime).getEpochSecond())
         .append(",\"iat\":")
@@ -102,11 +142,17 @@ public final class BearerTokens {
         .append(now.getEpochSecond())
         .append(",\"sub\":\"")
         .append(identity.privateKey().publicKey().text())
-        .append("\"}");
+        .append("\"}")
+        .toString();
+  }
+
+  private static String sign(Identity identity, String claims) {
+    String header =
+        "{\"alg\":\"" + identity.privateKey().type().algorithm() + "\",\"typ\":\"JWT\"}";
     String signed =
         encode(header.getBytes(StandardCharsets.UTF_8))
             + "."
-            + encode(claims.toString().getBytes(StandardCharsets.UTF_8));
+            + encode(claims.getBytes(StandardCharsets.UTF_8));
     return signed + "." + encode(identity.privateKey().signCompact(ascii(signed)));
   }
 

@@ -67,6 +67,11 @@ public interface DocumentAccess extends PolicyCheck {
    */
   void takeOverPolicy(Principal creator, String text, String id);
 
+  /** Returns whether a service outside the node decides, so that peers exchange no rights. */
+  default boolean isExternal() {
+    return false;
+  }
+
   /** Throws UNSUPPORTED on a node without document access control. */
   void requireAvailable();
 

@@ -10,8 +10,6 @@ import io.defradb.schema.rule.PolicyCheck;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -24,9 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LocalDocumentAccess implements DocumentAccess {
   private static final AccessKeys KEYS = AccessKeys.DOCUMENTS;
-  private static final List<String> REQUIRED = List.of("read", "update", "delete");
   private static final Pattern ID = Pattern.compile("[0-9a-f]{64}");
-  private static final String LOCAL = "Local";
 
   private final AccessStore store;
   private final boolean isOffered;
@@ -62,7 +58,7 @@ final class LocalDocumentAccess implements DocumentAccess {
     if (permission != Permission.READ) {
       return relationships.isGranted(target, owner, name(permission), principal.did());
     }
-    return REQUIRED.stream()
+    return AccessRequests.REQUIRED.stream()
         .anyMatch(any -> relationships.isGranted(target, owner, any, principal.did()));
   }
 
@@ -134,49 +130,29 @@ final class LocalDocumentAccess implements DocumentAccess {
     try {
       relationships.register(target, principal.did());
     } catch (DefraException fault) {
-      Map<String, Object> context = new LinkedHashMap<>();
-      context.put("Type", LOCAL);
-      context.put("PolicyID", link.id());
-      context.put("CreatorID", principal.did());
-      context.put("ResourceName", link.resourceName());
-      context.put("DocID", docId.text());
-      throw new DefraException(
-          fault.code(), "failed to register document with acp", context, fault);
+      throw AccessRequests.registrationFailed(link, principal, docId, fault);
     }
   }
 
   @Override
   public String addPolicy(Principal creator, String text) {
     requireAvailable();
-    if (creator.isAnonymous()) {
-      throw new DefraException(ErrorCode.INVALID_ARGUMENT, "policy creator can not be empty");
-    }
-    if (text.isEmpty()) {
-      throw new DefraException(ErrorCode.INVALID_ARGUMENT, "policy data can not be empty");
-    }
+    AccessRequests.requirePolicy(creator, text);
     try {
       Policy policy = Policy.read(text, cache.parser(), this::nextNumber);
       byte[] record = StoredPolicy.encode(lastNumber(), clock.instant(), creator.did(), text);
       store.put(KEYS.policy(policy.id()), record);
       return policy.id();
     } catch (DefraException fault) {
-      Map<String, Object> context = new LinkedHashMap<>();
-      context.put("Type", LOCAL);
-      context.put("CreatorID", creator.did());
-      throw new DefraException(
-          fault.code(),
-          "failed to add policy with acp",
-          context,
-          new DefraException(fault.code(), "CreatePolicy: " + fault.getMessage()));
+      throw AccessRequests.policyFailed(
+          creator, new DefraException(fault.code(), "CreatePolicy: " + fault.getMessage()));
     }
   }
 
   @Override
   public void takeOverPolicy(Principal creator, String text, String id) {
     requireAvailable();
-    if (creator.isAnonymous()) {
-      throw new DefraException(ErrorCode.INVALID_ARGUMENT, "policy creator can not be empty");
-    }
+    AccessRequests.requireCreator(creator);
     if (find(id) != null) {
       return;
     }
@@ -218,28 +194,12 @@ final class LocalDocumentAccess implements DocumentAccess {
     if (!isAvailable()) {
       PolicyCheck.NONE.check(policyId, resourceName);
     }
-    if (policyId.isEmpty() && resourceName.isEmpty()) {
-      throw invalid("missing policy arguments, must have both id and resource");
-    }
-    if (policyId.isEmpty()) {
-      throw invalid("policyID must not be empty");
-    }
-    if (resourceName.isEmpty()) {
-      throw invalid("resource name must not be empty");
-    }
+    AccessRequests.requireLink(policyId, resourceName);
     StoredPolicy stored = find(policyId);
     if (stored == null) {
-      throw new DefraException(
-          ErrorCode.INVALID_SCHEMA,
-          "policyID specified does not exist with acp",
-          "PolicyID",
-          policyId);
+      throw AccessRequests.unknownPolicy(policyId);
     }
-    stored.policy().requireInterface(resourceName, REQUIRED);
-  }
-
-  private static DefraException invalid(String text) {
-    return new DefraException(ErrorCode.INVALID_SCHEMA, text);
+    stored.policy().requireInterface(resourceName, AccessRequests.REQUIRED);
   }
 
   @Override
@@ -287,52 +247,20 @@ final class LocalDocumentAccess implements DocumentAccess {
       Relationship wanted,
       Change change) {
     requireAvailable();
-    CollectionVersion.Policy link = collection.policy();
-    if (link == null) {
-      throw new DefraException(
-          ErrorCode.INVALID_ARGUMENT, "operation requires ACP, but collection has no policy");
-    }
-    Map<String, Object> context = context(link, requester, wanted);
-    if (wanted.docId().isEmpty()
-        || wanted.relation().isEmpty()
-        || wanted.actor().isEmpty()
-        || requester.isAnonymous()) {
-      throw new DefraException(
-          ErrorCode.INVALID_ARGUMENT,
-          "missing a required argument needed to " + verb + " doc actor relationship",
-          context,
-          null);
-    }
-    try {
-      StoredPolicy stored = find(link.id());
-      if (stored == null) {
-        throw new DefraException(ErrorCode.CORRUPT, "the policy of a collection is not stored");
-      }
-      return change.apply(
-          new Relationships(store, KEYS, stored, clock),
-          new Target(link.resourceName(), wanted.docId()));
-    } catch (DefraException fault) {
-      Map<String, Object> typed = new LinkedHashMap<>();
-      typed.put("Type", LOCAL);
-      typed.putAll(context);
-      throw new DefraException(
-          fault.code(),
-          "failed to " + verb + " document actor relationship with acp",
-          typed,
-          fault);
-    }
-  }
-
-  private static Map<String, Object> context(
-      CollectionVersion.Policy link, Principal requester, Relationship wanted) {
-    Map<String, Object> context = new LinkedHashMap<>();
-    context.put("PolicyID", link.id());
-    context.put("ResourceName", link.resourceName());
-    context.put("DocID", wanted.docId());
-    context.put("Relation", wanted.relation());
-    context.put("RequestActor", requester.did());
-    context.put("TargetActor", wanted.actor());
-    return context;
+    return AccessRequests.change(
+        verb,
+        requester,
+        collection,
+        wanted,
+        link -> {
+          StoredPolicy stored = find(link.id());
+          if (stored == null) {
+            throw new DefraException(ErrorCode.CORRUPT, "the policy of a collection is not stored");
+          }
+          return change.apply(
+              new Relationships(store, KEYS, stored, clock),
+              new Target(link.resourceName(), wanted.docId()));
+        });
   }
 
   @Override

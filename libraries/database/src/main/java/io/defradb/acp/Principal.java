@@ -1,5 +1,7 @@
 package io.defradb.acp;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The caller on whose behalf a request runs, for access control: a user identified by a DID, an
  * anonymous user, or the node itself.
@@ -8,8 +10,11 @@ package io.defradb.acp;
  * @param isTrusted true for the node itself, which may do everything
  * @param rights what the roles of the caller allow. They are no part of its identity, so {@link
  *     #equals} ignores them
+ * @param token the bearer token that has proved the DID, for access control outside the node;
+ *     {@code null} = none. It is neither compared nor shown
  */
-public record Principal(String did, boolean isTrusted, CollectionRights rights) {
+public record Principal(
+    String did, boolean isTrusted, CollectionRights rights, @Nullable String token) {
   public static final Principal ANONYMOUS = new Principal("");
 
   /** The node itself, when it replicates or builds an index. */
@@ -17,7 +22,7 @@ public record Principal(String did, boolean isTrusted, CollectionRights rights) 
 
   /** Creates a principal that no roles restrict. */
   public Principal(String did, boolean isTrusted) {
-    this(did, isTrusted, CollectionRights.ALL);
+    this(did, isTrusted, CollectionRights.ALL, null);
   }
 
   public Principal(String did) {
@@ -29,7 +34,12 @@ public record Principal(String did, boolean isTrusted, CollectionRights rights) 
   }
 
   public Principal with(CollectionRights other) {
-    return new Principal(did, isTrusted, other);
+    return new Principal(did, isTrusted, other, token);
+  }
+
+  /** Returns the same caller with the token that has proved its DID. */
+  public Principal withToken(String proof) {
+    return new Principal(did, isTrusted, rights, proof);
   }
 
   /** Returns whether reads and writes must be checked against {@link #rights}. */
@@ -45,5 +55,10 @@ public record Principal(String did, boolean isTrusted, CollectionRights rights) 
   @Override
   public int hashCode() {
     return did.hashCode();
+  }
+
+  @Override
+  public String toString() {
+    return "Principal[did=" + did + ", isTrusted=" + isTrusted + "]";
   }
 }

@@ -54,6 +54,8 @@ public interface LocalState {
     ERASURE(24),
     /** The keys of the values of secret fields, and the list of the missing keys. */
     FIELD_KEY(25),
+    /** The name of the {@link ExternalAccess}, and what it has seen of each document. */
+    EXTERNAL_ACCESS(27),
     /** What restores from backups have done to the log. */
     RESTORE(29),
     /** The API keys and roles of the HTTP API. */

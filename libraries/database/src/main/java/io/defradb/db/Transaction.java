@@ -41,10 +41,13 @@ public interface Transaction extends AutoCloseable {
   default void check() {}
 
   /**
-   * Sets an action that runs before and repeatedly while a write waits for an embedding provider,
-   * or removes it ({@code null}). An exception from it ends the write.
+   * Sets an action that runs before and repeatedly while the transaction waits for another service,
+   * or removes it ({@code null}). An exception from it ends the wait.
    */
   default void onWait(@Nullable Runnable action) {}
+
+  /** Runs the action set by {@link #onWait}. */
+  default void waiting() {}
 
   /** Returns the collections that this transaction sees, including its own changes. */
   Catalog catalog();
@@ -69,6 +72,9 @@ public interface Transaction extends AutoCloseable {
 
   /** Returns the document permissions; changes are part of the transaction. */
   DocumentAccess access();
+
+  /** Logs that the rights of a stored document have changed, so that new readers receive it. */
+  default void noteAccess(CollectionVersion collection, DocId docId) {}
 
   /** Returns a principal's permissions for the fields that have a policy. */
   default FieldAccess fields(Principal principal) {

@@ -1,5 +1,6 @@
 package io.defradb.engine;
 
+import io.defradb.db.ExternalAccess;
 import io.defradb.db.Transaction;
 import io.defradb.db.erasure.Erasures;
 import io.defradb.db.feed.Feed;
@@ -26,6 +27,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Opens, owns and closes the core of a node or embedded database: the key-value store, the document
@@ -42,6 +44,7 @@ public final class DatabaseEngine implements AutoCloseable {
   private final ExecutorService signing = WriteSetup.signing();
   private final ScheduledExecutorService lensTimer = lensTimer();
   private final ExecutorService loading = loading();
+  private final @Nullable ExternalAccess external;
   private boolean isClosed;
 
   private DatabaseEngine(
@@ -49,8 +52,10 @@ public final class DatabaseEngine implements AutoCloseable {
       EngineSettings settings,
       EventBus events,
       InstantSource clock,
-      SecureRandom random) {
+      SecureRandom random,
+      @Nullable ExternalAccess external) {
     this.store = store;
+    this.external = external;
     this.feedState = FeedState.open(store, settings.durability(), BootId.read(), random);
     this.lenses = new LensEngine(LensLimits.DEFAULT, lensTimer);
     this.database =
@@ -62,6 +67,11 @@ public final class DatabaseEngine implements AutoCloseable {
                 .withLenses(lenses)
                 .withBackground(loading),
             events);
+    AccessBinding.bind(database, external);
+    if (external != null) {
+      external.start(database, database::lastSeq);
+      database.useExternalAccess(external);
+    }
     this.maintenance =
         StoreMaintenance.begin(store, database, feedState, clock, settings.afterLoad());
     this.background =
@@ -86,10 +96,32 @@ public final class DatabaseEngine implements AutoCloseable {
       EventBus events,
       InstantSource clock,
       SecureRandom random) {
+    return open(files, settings, events, clock, random, null);
+  }
+
+  /**
+   * Opens a database like {@link #open(KeyValueStore, EngineSettings, EventBus, InstantSource,
+   * SecureRandom)}.
+   *
+   * @param external decides on the access to documents, and is closed with the database; {@code
+   *     null} = the local engine does
+   * @throws io.defradb.error.DefraException INVALID_CONFIG if another access control protects the
+   *     store's documents
+   */
+  public static DatabaseEngine open(
+      KeyValueStore files,
+      EngineSettings settings,
+      EventBus events,
+      InstantSource clock,
+      SecureRandom random,
+      @Nullable ExternalAccess external) {
     KeyValueStore store = settings.location().unseal(files, settings.encryptionKey(), random);
     try {
-      return new DatabaseEngine(store, settings, events, clock, random);
+      return new DatabaseEngine(store, settings, events, clock, random, external);
     } catch (RuntimeException | Error failure) {
+      if (external != null) {
+        external.close();
+      }
       store.close();
       throw failure;
     }
@@ -163,6 +195,9 @@ public final class DatabaseEngine implements AutoCloseable {
       return;
     }
     isClosed = true;
+    if (external != null) {
+      external.close();
+    }
     maintenance.close();
     background.close();
     database.close();

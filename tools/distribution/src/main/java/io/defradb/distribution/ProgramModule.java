@@ -33,11 +33,15 @@ final class ProgramModule {
         requires jdk.unsupported;
 
         uses ch.qos.logback.classic.spi.Configurator;
+        uses io.grpc.LoadBalancerProvider;
+        uses io.grpc.NameResolverProvider;
         uses org.freedesktop.dbus.spi.message.ISocketProvider;
         uses org.freedesktop.dbus.spi.transport.ITransportProvider;
         uses org.shredzone.acme4j.provider.ChallengeProvider;
         uses org.slf4j.spi.SLF4JServiceProvider;
 
+        provides io.grpc.LoadBalancerProvider with io.grpc.internal.PickFirstLoadBalancerProvider;
+        provides io.grpc.NameResolverProvider with io.grpc.internal.DnsNameResolverProvider;
         provides org.freedesktop.dbus.spi.transport.ITransportProvider
             with org.freedesktop.dbus.transport.jre.NativeTransportProvider;
         provides org.slf4j.spi.SLF4JServiceProvider

@@ -12,6 +12,7 @@ import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
+import io.defradb.http.StreamSource;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -135,18 +136,21 @@ final class ReadChangesEndpoint implements Endpoint {
     try {
       FeedQuery query = query(parameters, fold(parameters, mode) == Fold.DOCUMENT);
       FeedReader reader = feed.open(place.feedId, place.start, query, call.principal());
+      StreamSource stream =
+          call.documentStream(
+              () ->
+                  switch (mode) {
+                    case NORMAL -> new PageStream(feed, reader, limit, 0, clock);
+                    case LONGPOLL -> new PageStream(feed, reader, limit, timeoutMillis, clock);
+                    case CONTINUOUS ->
+                        new LiveStream(feed, reader, Framing.LINES, heartbeatMillis, clock);
+                    case EVENTSOURCE ->
+                        new LiveStream(feed, reader, Framing.EVENTS, heartbeatMillis, clock);
+                  });
       return switch (mode) {
-        case NORMAL ->
-            Response.stream(Operation.JSON, new PageStream(feed, reader, limit, 0, clock));
-        case LONGPOLL ->
-            Response.stream(
-                Operation.JSON, new PageStream(feed, reader, limit, timeoutMillis, clock));
-        case CONTINUOUS ->
-            Response.stream(
-                LINES, new LiveStream(feed, reader, Framing.LINES, heartbeatMillis, clock));
-        case EVENTSOURCE ->
-            Response.events(
-                new LiveStream(feed, reader, Framing.EVENTS, heartbeatMillis, clock), false);
+        case NORMAL, LONGPOLL -> Response.stream(Operation.JSON, stream);
+        case CONTINUOUS -> Response.stream(LINES, stream);
+        case EVENTSOURCE -> Response.events(stream, false);
       };
     } catch (FeedGoneException gone) {
       return GoneResponse.of(gone);

@@ -83,8 +83,10 @@ final class SnapshotEndpoint implements Endpoint {
             parameters.number("deletedAfter", Long.MAX_VALUE, 0, Long.MAX_VALUE),
             FilterParameter.of(parameters, graphqlParser));
     long limit = parameters.number("limit", Long.MAX_VALUE, 1, Long.MAX_VALUE);
-    SnapshotReader reader = feed.snapshot(query, call.principal());
-    return Response.stream(ReadChangesEndpoint.LINES, new DocumentLines(reader, limit));
+    return Response.stream(
+        ReadChangesEndpoint.LINES,
+        call.documentStream(
+            () -> new DocumentLines(feed.snapshot(query, call.principal()), limit)));
   }
 
   private static SnapshotQuery.@Nullable After after(Parameters parameters) {

@@ -1,10 +1,12 @@
 package io.defradb.http.endpoint.documents;
 
+import io.defradb.db.DocumentReader;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
+import io.defradb.http.StreamSource;
 import io.defradb.schema.CollectionVersion;
 import java.util.Optional;
 
@@ -35,12 +37,13 @@ record ListDocIdsEndpoint() implements Endpoint {
       if (collection.isEmpty()) {
         return Response.notFound();
       }
-      var documents =
-          held.transaction()
-              .documents(call.principal())
-              .scan(collection.get(), null, "true".equals(call.query("show_deleted")));
+      boolean isDeletedShown = "true".equals(call.query("show_deleted"));
+      DocumentReader documents = held.transaction().documents(call.principal());
+      StreamSource stream =
+          call.documentStream(
+              () -> new DocIdStream(held, documents.scan(collection.get(), null, isDeletedShown)));
       isHandedOver = true;
-      return Response.events(new DocIdStream(held, documents), held.isClients());
+      return Response.events(stream, held.isClients());
     } finally {
       if (!isHandedOver) {
         held.close();

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * sends the document as of that commit. A branchable collection has a commit of its own after each,
  * which is sent as an empty list. Unsent events stay in the log, so a slow client holds no memory
  * and misses nothing. A quiet stream gets comment lines, so that proxies keep it open. The stream
- * ends with an error when its collection is dropped.
+ * ends with an error when its collection is dropped, or when access cannot be decided.
  */
 final class SubscriptionStream implements StreamSource {
   /** Commits read in one pull, sent or not: a quiet subscription must not hold a worker. */
@@ -85,7 +85,17 @@ final class SubscriptionStream implements StreamSource {
 
   @Override
   public Progress pull(StreamBuffer out) {
-    Progress progress = writeEvents(out);
+    Progress progress;
+    try {
+      progress = writeEvents(out);
+    } catch (DefraException failure) {
+      if (failure.code() != ErrorCode.BUSY) {
+        throw failure;
+      }
+      ErrorResponse.write(failure, json);
+      writeEvent(out);
+      return Progress.END;
+    }
     long now = nanoClock.getAsLong();
     if (out.length() == 0 && now - lastSentNanos >= QUIET_MAX.toNanos()) {
       out.write(": keep-alive\n\n");

@@ -160,29 +160,17 @@ public final class Policy {
    * @throws DefraException INVALID_SCHEMA
    */
   public void requireInterface(String resource, List<String> required) {
-    if (!hasResource(resource)) {
-      throw new DefraException(
-          ErrorCode.INVALID_SCHEMA,
-          "resource does not exist on the specified policy",
-          "PolicyID",
-          id,
-          "ResourceName",
-          resource);
-    }
-    for (String permission : required) {
-      String expression = resource(resource).permissions().get(permission);
-      if (expression == null) {
-        throw PolicyInterfaceErrors.missing(id, resource, permission);
-      }
-      PolicyInterfaceErrors.requireOwner(permission, expression.replace(" ", ""));
-    }
+    required.forEach(interfaceOf(resource)::requireOwner);
   }
 
   /** Throws INVALID_SCHEMA unless an existing resource defines a permission. */
   public void requirePermission(String resource, String permission) {
-    if (!resource(resource).permissions().containsKey(permission)) {
-      throw PolicyInterfaceErrors.missing(id, resource, permission);
-    }
+    interfaceOf(resource).require(permission);
+  }
+
+  private ResourceInterface interfaceOf(String resource) {
+    return new ResourceInterface(
+        id, resource, hasResource(resource) ? resource(resource).permissions() : null);
   }
 
   private Resource resource(String name) {

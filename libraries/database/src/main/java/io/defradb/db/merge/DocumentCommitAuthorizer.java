@@ -11,6 +11,7 @@ import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,13 +20,15 @@ import org.jspecify.annotations.Nullable;
  * Checks whether the signer of a commit received from a peer may update or delete a document that
  * is under access control. An unsigned commit counts as made by the peer that delivers it.
  * Documents that everyone may change, and documents that are not registered on this node, accept
- * all commits. For one transaction.
+ * all commits. With external access control, a new document also accepts the commits of its first
+ * signer, who is a node and not the owner. For one transaction.
  */
 final class DocumentCommitAuthorizer implements CommitAuthorizer {
   private final DocumentAccess access;
   private final Transaction transaction;
   private final RightsGuard.Check check;
   private final Map<DocId, Boolean> trusted = new HashMap<>();
+  private final Map<DocId, Optional<String>> firstSigners = new HashMap<>();
   private final String self;
   private final Principal assumedAuthor;
   private final @Nullable DocId fetched;
@@ -63,6 +66,7 @@ final class DocumentCommitAuthorizer implements CommitAuthorizer {
         new Change(commit.docId(), commit.isDelete() ? Permission.DELETE : Permission.UPDATE);
     if (trusted.computeIfAbsent(commit.docId(), docId -> check.isTrusted(transaction, owner, docId))
         || commit.docId().equals(fetched)
+        || isFirstSigner(owner, commit.docId(), signer)
         || open.contains(change)) {
       return true;
     }
@@ -82,10 +86,21 @@ final class DocumentCommitAuthorizer implements CommitAuthorizer {
     Principal author = signer == null ? assumedAuthor : new Principal(signer);
     return docId.equals(fetched)
         || isOwn(signer)
+        || isFirstSigner(owner, docId, () -> signer)
         || access.owner(owner, docId) == null
         || (owner.fieldPolicies().containsKey(field)
             && transaction.fields(author).mayUpdate(owner, docId, field))
         || check.admitsFields(transaction, owner, docId, signer);
+  }
+
+  /** Relies on the order of a merge, which checks parents before their children. */
+  private boolean isFirstSigner(
+      CollectionVersion owner, DocId docId, Supplier<@Nullable String> signer) {
+    if (!access.isExternal() || transaction.commits().tip(owner, docId).isPresent()) {
+      return false;
+    }
+    Optional<String> did = Optional.ofNullable(signer.get());
+    return firstSigners.computeIfAbsent(docId, first -> did).equals(did);
   }
 
   private boolean isAllowed(Principal principal, Change change, CollectionVersion owner) {

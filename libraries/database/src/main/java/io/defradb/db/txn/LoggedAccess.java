@@ -24,6 +24,16 @@ record LoggedAccess(
     BiConsumer<CollectionVersion, DocId> revoked,
     Runnable changed)
     implements DocumentAccess {
+  /** Wraps a service outside the node, which logs the changes of relationships itself. */
+  static LoggedAccess external(DocumentAccess access) {
+    return new LoggedAccess(access, (collection, docId) -> {}, (collection, docId) -> {}, () -> {});
+  }
+
+  @Override
+  public boolean isExternal() {
+    return access.isExternal();
+  }
+
   @Override
   public boolean isAllowed(
       Principal principal, Permission permission, CollectionVersion collection, DocId docId) {

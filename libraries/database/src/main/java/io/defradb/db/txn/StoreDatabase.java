@@ -5,6 +5,7 @@ import io.defradb.dag.SignatureCheck;
 import io.defradb.db.Catalog;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
+import io.defradb.db.ExternalAccess;
 import io.defradb.db.ReadListener;
 import io.defradb.db.Transaction;
 import io.defradb.db.apply.SizeLimits;
@@ -64,6 +65,7 @@ public final class StoreDatabase implements Database {
   private final WriteScheduler scheduler = new WriteScheduler(lock);
   private final CommittedState state;
   private volatile @Nullable ReadListener readListener;
+  private volatile @Nullable ExternalAccess externalAccess;
   private long lastId;
   private int open;
 
@@ -206,6 +208,15 @@ public final class StoreDatabase implements Database {
   @Override
   public void signWholeCommits(boolean isWhole) {
     settings().blocks().signWholeCommits(isWhole);
+  }
+
+  /** Lets a service decide on the access to documents in all later transactions. */
+  public void useExternalAccess(ExternalAccess access) {
+    externalAccess = access;
+  }
+
+  @Nullable ExternalAccess externalAccess() {
+    return externalAccess;
   }
 
   /** Signs all later commits with a key. */

@@ -11,6 +11,7 @@ import io.defradb.db.Catalog;
 import io.defradb.db.CommitReader;
 import io.defradb.db.DocumentReader;
 import io.defradb.db.DocumentWriter;
+import io.defradb.db.ExternalAccess;
 import io.defradb.db.LocalState;
 import io.defradb.db.ReadListener;
 import io.defradb.db.StoredDocument;
@@ -61,6 +62,7 @@ final class StoreTransaction implements Transaction {
   private final StoreCommits reader;
   private final LocalAccessStore accessStore;
   private final DocumentAccess access;
+  private final ExternalAccess.@Nullable Session session;
   private final ApplyContext target;
   private @Nullable RightsStore rights;
   private @Nullable TransactionReads reads;
@@ -90,12 +92,16 @@ final class StoreTransaction implements Transaction {
     this.reader =
         new StoreCommits(overlay, catalog, commits, database.blockCache(), database.lastSeq());
     this.accessStore = database.accessStore(overlay);
+    ExternalAccess external = database.externalAccess();
+    this.session = external == null ? null : external.within(this);
     this.access =
-        new LoggedAccess(
-            database.settings().access().within(accessStore),
-            this::noteAccess,
-            this::noteRevocation,
-            accessStore::noteChange);
+        session != null
+            ? LoggedAccess.external(session)
+            : new LoggedAccess(
+                database.settings().access().within(accessStore),
+                this::noteAccess,
+                this::noteRevocation,
+                accessStore::noteChange);
     this.target =
         new ApplyContext(
             overlay,
@@ -134,6 +140,11 @@ final class StoreTransaction implements Transaction {
   @Override
   public void onWait(@Nullable Runnable action) {
     overlay.onWait(action);
+  }
+
+  @Override
+  public void waiting() {
+    overlay.waiting();
   }
 
   @Override
@@ -323,7 +334,8 @@ final class StoreTransaction implements Transaction {
     }
   }
 
-  private void noteAccess(CollectionVersion collection, DocId docId) {
+  @Override
+  public void noteAccess(CollectionVersion collection, DocId docId) {
     reader
         .tip(collection, docId) // a document can be registered without being stored on this node
         .map(
@@ -381,6 +393,9 @@ final class StoreTransaction implements Transaction {
       throw new IllegalStateException("the transaction is closed");
     }
     if (overlay.hasWrites() || !commits.isEmpty()) {
+      if (session != null) {
+        session.beforeCommit();
+      }
       database.commit(this);
       accessStore.publish();
     }

@@ -198,6 +198,7 @@ final class PushAuthorizer {
     if (mayRead
         && !isExposureLogged
         && docId != null
+        && !transaction.access().isExternal()
         && transaction.access().owner(collection, docId) != null) {
       isExposureLogged = true;
       LOG.atWarn()

@@ -145,7 +145,10 @@ public record FieldRights(
 
   /** Returns the peer ID in the rights that a peer has sent, or else the ID of this node. */
   private String creator(DocId docId) {
-    RightsStore.Ownership ownership = transaction.rights().ownership(collection, docId);
+    RightsStore.Ownership ownership =
+        transaction.access().isExternal()
+            ? null
+            : transaction.rights().ownership(collection, docId);
     return ownership == null || ownership.creator().isEmpty()
         ? self.toString()
         : ownership.creator();

@@ -83,6 +83,7 @@ final class GuardedMerge implements RightsGuard.Check {
     if (docId != null
         && collection != null
         && collection.policy() != null
+        && !transaction.access().isExternal()
         && isWellFormed(docId)
         && needsLookup(
             collection,
@@ -119,6 +120,9 @@ final class GuardedMerge implements RightsGuard.Check {
     if (!isWellFormed(docId)) {
       return false; // the merge rejects a malformed DocID
     }
+    if (transaction.access().isExternal()) {
+      return false;
+    }
     PeerId peer = peer();
     RightsPeers peers = context.peers();
     RightsStore.Ownership ownership = transaction.rights().ownership(collection, docId);
@@ -150,7 +154,9 @@ final class GuardedMerge implements RightsGuard.Check {
   }
 
   private void noteJudged(Transaction transaction, CollectionVersion collection, DocId docId) {
-    if (docId.equals(request.docId()) && transaction.rights().isShared()) {
+    if (docId.equals(request.docId())
+        && !transaction.access().isExternal()
+        && transaction.rights().isShared()) {
       Bytes rights = DeferredRetries.hashRights(context, transaction, peer(), collection, docId);
       judged = new Deferred(peer(), collection.collectionId(), docId, request.cid(), rights);
     }
@@ -197,21 +203,26 @@ final class GuardedMerge implements RightsGuard.Check {
   }
 
   /**
-   * Outside a fleet, admits the first signer of a document whose rights were received, because its
-   * changes can arrive through several peers.
+   * Outside a fleet, admits the first signer of a document that another node has created, because
+   * its changes can arrive through several peers.
    */
   @Override
   public boolean admitsSigner(
       Transaction transaction, CollectionVersion collection, DocId docId, @Nullable String signer) {
-    RightsStore.Ownership ownership = transaction.rights().ownership(collection, docId);
     return !context.peers().isFleet()
         && signer != null
-        && ownership != null
-        && !ownership.creator().isEmpty()
-        && !ownership.creator().equals(context.peers().self().toString())
+        && (transaction.access().isExternal() || hasReceivedRights(transaction, collection, docId))
         && FirstCommit.entry(transaction, collection, docId)
             .filter(first -> signer.equals(first.signer()))
             .isPresent();
+  }
+
+  private boolean hasReceivedRights(
+      Transaction transaction, CollectionVersion collection, DocId docId) {
+    RightsStore.Ownership ownership = transaction.rights().ownership(collection, docId);
+    return ownership != null
+        && !ownership.creator().isEmpty()
+        && !ownership.creator().equals(context.peers().self().toString());
   }
 
   private boolean needsLookup(

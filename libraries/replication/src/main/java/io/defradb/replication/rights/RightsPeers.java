@@ -21,8 +21,11 @@ import java.util.TreeMap;
  * DocumentSources} and from the targets of these replicators. Thread-safe.
  */
 record RightsPeers(Scopes scopes, PeerId self) {
-  /** Returns the active collections that have a policy, sorted by name. */
+  /** Returns the active collections whose rights this node stores, sorted by name. */
   static List<CollectionVersion> protectedCollections(Transaction transaction) {
+    if (transaction.access().isExternal()) {
+      return List.of();
+    }
     return transaction.catalog().active().stream()
         .filter(collection -> collection.policy() != null && !collection.isView())
         .toList();
@@ -50,6 +53,7 @@ record RightsPeers(Scopes scopes, PeerId self) {
     return transaction
         .catalog()
         .activeById(collectionId)
+        .filter(collection -> !transaction.access().isExternal())
         .filter(collection -> collection.policy() != null && accepts(peer, collection));
   }
 

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.defradb.lens.LensModules;
+import io.defradb.testing.FreePorts;
 import io.defradb.testing.Pebble;
 import io.defradb.testing.PrivateSecretService;
 import java.io.File;
 import java.io.InputStream;
+import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -110,6 +113,53 @@ class PackageTest {
       assertThat(secrets.programs().read("node.err")).contains("Providing HTTP API at https://");
       assertThat(secrets.lookUp("defradb", "encryption-key")).isNotEmpty();
     }
+  }
+
+  @Test
+  void givenSourceHub_whenItsPortIsClosed_thenTheRuntimeHasWhatGrpcNeedsToFindThatOut()
+      throws Exception {
+    String root = "--rootdir=" + folder.resolve("chained");
+    String chain = "127.0.0.1:" + FreePorts.next();
+    String url = "--url=127.0.0.1:" + FreePorts.next();
+    Path log = folder.resolve("chained.log");
+    ProcessBuilder program = shell("").redirectOutput(Redirect.appendTo(log.toFile()));
+    program.environment().put("PATH", "/usr/bin");
+    program.environment().remove("DEFRADB_READY_FILE");
+    Map.of(
+            "CHAINID",
+            "test",
+            "KEYNAME",
+            "account",
+            "GRPCADDRESS",
+            chain,
+            "COMETRPCADDRESS",
+            "tcp://" + chain)
+        .forEach(
+            (name, value) ->
+                program.environment().put("DEFRA_ACP_DOCUMENT_SOURCEHUB_" + name, value));
+    String defradb = unpacked.resolve("bin/defradb").toString();
+    assertThat(
+            program
+                .command(defradb, "keyring", "import", root, "account", "11".repeat(32))
+                .start()
+                .waitFor())
+        .isZero();
+    Process node =
+        program
+            .command(defradb, "start", root, url, "--no-p2p", "--document-acp-type=source-hub")
+            .start();
+    try {
+      Awaitility.await()
+          .atMost(MINUTES_MAX, TimeUnit.MINUTES)
+          .until(() -> !node.isAlive() || Files.readString(log).contains("Providing"));
+      String sdl = "type Note @policy(id: \"1\", resource: \"note\") { text: String }";
+      program.command(defradb, "client", root, url, "schema", "add", sdl).start().waitFor();
+    } finally {
+      node.destroyForcibly().onExit().join();
+    }
+    assertThat(Files.readString(log))
+        .contains("SourceHub is unavailable", "Connection refused")
+        .doesNotContain("WARNING");
   }
 
   /** Code for the processor of the build would crash one with fewer instructions. */

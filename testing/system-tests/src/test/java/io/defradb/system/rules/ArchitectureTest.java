@@ -33,6 +33,7 @@ class ArchitectureTest {
           "node",
           "http",
           "backup",
+          "sourcehub",
           "fleet",
           "replication",
           "embedded",
@@ -221,6 +222,9 @@ class ArchitectureTest {
     onlyIn("com.nimbusds..", "io.defradb.http.login");
     onlyIn("org.shredzone..", "io.defradb.http.acme");
     onlyIn("com.github.davidmoten..", "io.defradb.backup.s3");
+    onlyIn("io.grpc..", "io.defradb.sourcehub.chain");
+    onlyIn("com.google.protobuf..", "io.defradb.sourcehub..");
+    onlyIn("io.defradb.sourcehub..", "io.defradb.sourcehub..", "io.defradb.node");
     onlyIn("graphql..", "io.defradb.graphql..");
     onlyIn("picocli..", "io.defradb.quickstart..", "io.defradb.streams..");
     onlyIn(

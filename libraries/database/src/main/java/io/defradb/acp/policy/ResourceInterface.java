@@ -4,15 +4,38 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the errors for an access control policy that cannot protect a collection, because a
- * required permission is missing or is not granted to the document's owner.
+ * Checks that a resource of an access control policy can protect a collection.
+ *
+ * @param permissions the resource's expressions by name; {@code null} = the resource does not exist
  */
-final class PolicyInterfaceErrors {
-  private PolicyInterfaceErrors() {}
+public record ResourceInterface(
+    String policyId, String resource, @Nullable Map<String, String> permissions) {
+  /**
+   * Returns the expression of a permission.
+   *
+   * @throws DefraException INVALID_SCHEMA if the resource or the permission does not exist
+   */
+  public String require(String permission) {
+    if (permissions == null) {
+      throw new DefraException(
+          ErrorCode.INVALID_SCHEMA,
+          "resource does not exist on the specified policy",
+          "PolicyID",
+          policyId,
+          "ResourceName",
+          resource);
+    }
+    String expression = permissions.get(permission);
+    if (expression == null) {
+      throw missing(permission);
+    }
+    return expression;
+  }
 
-  static DefraException missing(String policyId, String resource, String permission) {
+  private DefraException missing(String permission) {
     Map<String, Object> context = new LinkedHashMap<>();
     context.put("PolicyID", policyId);
     context.put("ResourceName", resource);
@@ -24,12 +47,9 @@ final class PolicyInterfaceErrors {
         null);
   }
 
-  /**
-   * Requires that an expression grants the permission to the owner, alone or with others.
-   *
-   * @param expression without spaces
-   */
-  static void requireOwner(String permission, String expression) {
+  /** Throws INVALID_SCHEMA unless a permission is granted to the owner, alone or with others. */
+  public void requireOwner(String permission) {
+    String expression = require(permission).replace(" ", "");
     if (!expression.startsWith(Resource.OWNER)) {
       throw new DefraException(
           ErrorCode.INVALID_SCHEMA,
