@@ -12,6 +12,7 @@ import io.defradb.cli.command.ProcessText;
 import io.defradb.cli.keyring.IdentityGroup;
 import io.defradb.cli.keyring.KeyringGroup;
 import io.defradb.cli.migrate.MigrateCommand;
+import io.defradb.cli.repair.RepairCommands;
 import io.defradb.cli.start.ConfigCommand;
 import io.defradb.cli.start.RenewFeedCommand;
 import io.defradb.cli.start.ServerDumpCommand;
@@ -72,8 +73,10 @@ public final class Main {
         KeyringGroup.group(),
         MigrateCommand.command(),
         RenewFeedCommand.command(),
+        RepairCommands.repair(),
         ServerDumpCommand.command(),
         StartCommand.command(),
+        RepairCommands.verify(),
         VersionCommand.command());
   }
 }

@@ -44,6 +44,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -70,6 +71,7 @@ public final class DefraNode implements AutoCloseable {
   private final EventBus events = new EventBus();
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final HttpStats stats;
+  private final Semaphore verifying = new Semaphore(1);
   private volatile @Nullable MetricsPage metrics;
   private volatile DatabaseServices databaseServices;
   private volatile @Nullable NetworkServices network;
@@ -520,7 +522,8 @@ public final class DefraNode implements AutoCloseable {
       return new RunningStore(
           () -> databaseServices.engine(),
           key -> keys = keys.replaceEncryption(config, key, random),
-          random);
+          random,
+          verifying);
     }
 
     @Override

@@ -64,6 +64,19 @@ record NodeKeys(
         new KeyringFleetKeys(keyring));
   }
 
+  /**
+   * Reads the encryption key without generating any key; {@code null} = the store is not encrypted.
+   */
+  static @Nullable Bytes storedEncryption(NodeConfig config) {
+    Keyring keyring = keyring(config.keys(), new SecureRandom());
+    return keyring == null || !config.store().isEncrypted()
+        ? null
+        : Bytes.wrap(
+            keyring
+                .get(Keyring.ENCRYPTION_KEY)
+                .orElseThrow(() -> FileKeyring.notFound().with("Name", Keyring.ENCRYPTION_KEY)));
+  }
+
   /** Stores a new encryption key in the keyring, and returns the keys with it. */
   NodeKeys replaceEncryption(NodeConfig config, Bytes key, SecureRandom random) {
     Objects.requireNonNull(keyring(config.keys(), random))

@@ -206,6 +206,7 @@ class FieldNonInterferenceTest {
             .matcher(response.body().replace(staff.root.toString(), ""))
             .replaceAll("0")
             .lines()
+            .filter(line -> !line.startsWith("{\"step\":")) // the progress of a slow check
             .toList()) {
       text.append(line.matches("\\{.*}") ? canonical("", JSON.readTree(line)) : line);
     }

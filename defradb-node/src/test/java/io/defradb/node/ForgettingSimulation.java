@@ -311,6 +311,7 @@ final class ForgettingSimulation {
    * hub's documents.
    */
   void settleAndCheck() {
+    nodes.stream().filter(SimulatedNode::isRunning).forEach(Findings::assertNone);
     while (!repairs.isEmpty()) {
       repairs.remove(0).run();
     }

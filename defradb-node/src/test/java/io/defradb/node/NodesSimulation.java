@@ -411,6 +411,7 @@ final class NodesSimulation {
           replica.log(0).stream().map(LogEntry::cid).filter(Objects::nonNull).toList();
       assertThat(logged).as(node.name()).doesNotHaveDuplicates();
     }
+    Findings.assertNone(one);
     assertThat(blocks(first)).as("acknowledged commits").containsAll(acknowledged);
     checkSums(first, "User", "points", points);
     checkSums(first, "Event", "count", counts);

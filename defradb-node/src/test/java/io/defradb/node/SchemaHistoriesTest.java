@@ -1,5 +1,7 @@
 package io.defradb.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
@@ -33,6 +35,7 @@ class SchemaHistoriesTest {
       for (int step = 0; step < STEPS; step++) {
         history.step();
       }
+      assertThat(node.send("POST", "/storage/verify", "").body()).endsWith(Findings.NONE);
     }
   }
 }

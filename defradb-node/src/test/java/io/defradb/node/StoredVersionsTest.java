@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.defradb.db.verify.Finding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -49,6 +51,7 @@ class StoredVersionsTest {
     unpack(FOLDER.resolve(name + ".zip"));
     SampleStore.lens("{}");
     NodeConfig config = config(!name.endsWith("-plain"));
+    assertThat(Findings.ofStopped(config)).isEmpty();
     try (DefraNode node = DefraNode.start(config)) {
       var store = new SampleStore("127.0.0.1:" + node.httpAddress().getPort());
       checkReads(store, Files.readAllLines(FOLDER.resolve(name + ".txt")));
@@ -62,6 +65,27 @@ class StoredVersionsTest {
       assertThat(store.graphql("nobody", "{Book(filter:{year:{_eq:2024}}){title sold}}"))
           .isEqualTo("{\"data\":{\"Book\":[{\"sold\":8,\"title\":\"Waves\"}]}}");
       assertThat(store.graphql("bob", "{Note{text}}")).contains("changed");
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("samples")
+  void givenAStoreOfAnEarlierVersion_whenRebuilt_thenItsResponsesAreUnchanged(String name)
+      throws Exception {
+    unpack(FOLDER.resolve(name + ".zip"));
+    SampleStore.lens("{}");
+    NodeConfig config = config(!name.endsWith("-plain"));
+    var forced = new StoreRepair.Options(List.of(), null, false, true);
+    List<Finding> lost = new ArrayList<>();
+
+    StoreRepair.Result result = new StoreRepair(config, forced, lost::add, note -> {}).run();
+
+    assertThat(lost).isEmpty();
+    assertThat(result).isEqualTo(StoreRepair.Result.REPAIRED);
+    try (DefraNode node = DefraNode.start(config)) {
+      var store = new SampleStore("127.0.0.1:" + node.httpAddress().getPort());
+      checkReads(store, Files.readAllLines(FOLDER.resolve(name + ".txt")));
+      checkWrites(store);
     }
   }
 

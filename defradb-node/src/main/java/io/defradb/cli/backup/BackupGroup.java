@@ -88,7 +88,7 @@ public final class BackupGroup {
   }
 
   /** Adds the reason to the message of a failed file operation, which often has only the path. */
-  static Command.Action explaining(Command.Action action) {
+  public static Command.Action explaining(Command.Action action) {
     return call -> {
       try {
         action.run(call);

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Validates the settings from flags, environment and {@code config.yaml}, and converts them to the
  * {@code NodeConfig} that a node starts with.
  */
-final class NodeConfigs {
+public final class NodeConfigs {
   private static final Path DEFAULT_CERTIFICATE = Path.of("certs", "server.crt");
   private static final Path DEFAULT_KEY = Path.of("certs", "server.key");
 
@@ -35,7 +35,7 @@ final class NodeConfigs {
 
   private NodeConfigs() {}
 
-  static NodeConfig of(Settings settings, @Nullable Path natives) {
+  public static NodeConfig of(Settings settings, @Nullable Path natives) {
     List<Duration> retryIntervals = retryIntervals(settings);
     List<String> p2pAddresses = addresses(settings, Setting.P2P_ADDRESSES);
     boolean hasSecureWebSocket =

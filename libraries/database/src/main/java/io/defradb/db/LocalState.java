@@ -59,7 +59,9 @@ public interface LocalState {
     /** What restores from backups have done to the log. */
     RESTORE(29),
     /** The API keys and roles of the HTTP API. */
-    LOGIN(30);
+    LOGIN(30),
+    /** The documents that a repair has not recovered yet. */
+    LOST(33);
 
     private final int number;
 

@@ -35,12 +35,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DatabaseEngine implements AutoCloseable {
 
+  private static final Duration METADATA_CHECK = Duration.ofSeconds(2);
+
   private final KeyValueStore store;
   private final FeedState feedState;
   private final LensEngine lenses;
   private final StoreDatabase database;
   private final StoreMaintenance maintenance;
   private final BackgroundWork background;
+  private final MetadataCopy metadata;
   private final ExecutorService signing = WriteSetup.signing();
   private final ScheduledExecutorService lensTimer = lensTimer();
   private final ExecutorService loading = loading();
@@ -48,6 +51,7 @@ public final class DatabaseEngine implements AutoCloseable {
   private boolean isClosed;
 
   private DatabaseEngine(
+      KeyValueStore files,
       KeyValueStore store,
       EngineSettings settings,
       EventBus events,
@@ -82,6 +86,8 @@ public final class DatabaseEngine implements AutoCloseable {
             clock,
             settings.filters());
     background.schedule(maintenance);
+    this.metadata = new MetadataCopy(files, settings.location().directory());
+    maintenance.every(METADATA_CHECK, metadata::update);
   }
 
   /**
@@ -117,7 +123,7 @@ public final class DatabaseEngine implements AutoCloseable {
       @Nullable ExternalAccess external) {
     KeyValueStore store = settings.location().unseal(files, settings.encryptionKey(), random);
     try {
-      return new DatabaseEngine(store, settings, events, clock, random, external);
+      return new DatabaseEngine(files, store, settings, events, clock, random, external);
     } catch (RuntimeException | Error failure) {
       if (external != null) {
         external.close();
@@ -205,6 +211,7 @@ public final class DatabaseEngine implements AutoCloseable {
     lensTimer.shutdown();
     loading.shutdown();
     try (store) {
+      metadata.update();
       feedState.close();
     }
   }

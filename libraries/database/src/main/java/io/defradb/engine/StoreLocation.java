@@ -68,12 +68,10 @@ public record StoreLocation(@Nullable Path directory, @Nullable Path nativeDirec
     if (directory == null) {
       return new MemoryStore();
     }
-    var columns = new ArrayList<>(COLUMNS);
-    columns.add(SealedStore.COLUMN);
     return RocksDbStore.open(
         directory,
-        columns,
-        RocksDbSettings.DEFAULT.withNativeDirectory(nativeDirectory),
+        allColumns(),
+        settings(),
         new LossPolicy(BootId.read(), isLossAccepted, FeedState.renewal()));
   }
 
@@ -101,5 +99,15 @@ public record StoreLocation(@Nullable Path directory, @Nullable Path nativeDirec
       files.close();
       throw failure;
     }
+  }
+
+  static List<ColumnFamily> allColumns() {
+    var columns = new ArrayList<>(COLUMNS);
+    columns.add(SealedStore.COLUMN);
+    return columns;
+  }
+
+  RocksDbSettings settings() {
+    return RocksDbSettings.DEFAULT.withNativeDirectory(nativeDirectory);
   }
 }

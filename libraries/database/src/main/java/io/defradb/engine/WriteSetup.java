@@ -46,8 +46,7 @@ final class WriteSetup {
         new IdleCoreExecutor(signing, Runtime.getRuntime().availableProcessors());
     return new WriteSettings(
         new BlockFactory(settings.signer(), idleCoreExecutor),
-        new DocumentIndexes(
-            new IndexKeys(store instanceof SealedStore sealed ? sealed.indexKey() : null)),
+        indexes(store),
         WriteRandom.of(random),
         new LocalAccessControl(settings.hasPolicies(), clock, settings.policyParser()),
         clock,
@@ -87,5 +86,11 @@ final class WriteSetup {
 
   private static String environment(String name) {
     return Objects.requireNonNullElse(System.getenv(name), "");
+  }
+
+  /** Returns the indexes of a store. An encrypted store hides the values in their entries. */
+  static DocumentIndexes indexes(KeyValueStore store) {
+    return new DocumentIndexes(
+        new IndexKeys(store instanceof SealedStore sealed ? sealed.indexKey() : null));
   }
 }

@@ -2,6 +2,7 @@ package io.defradb.storage;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -125,6 +126,11 @@ public interface KeyValueStore extends AutoCloseable {
 
   /** Ends running and later calls of {@link #compact} and {@link #scrub}. */
   default void cancelCompactions() {}
+
+  /** Lists the files that have the flushed entries. */
+  default List<StoreFile> files() {
+    return List.of();
+  }
 
   /** Returns the approximate size in bytes: on disk, or in memory if there is no disk. */
   long sizeBytes();

@@ -1,5 +1,8 @@
 package io.defradb.http.endpoint.store;
 
+import io.defradb.db.verify.Observer;
+import java.util.concurrent.CompletionStage;
+
 /** The interface through which HTTP endpoints maintain the node's store. Thread-safe. */
 public interface StoreControl {
   /**
@@ -16,4 +19,12 @@ public interface StoreControl {
 
   /** Returns the progress of the latest rotation. Throws UNSUPPORTED without encryption. */
   Rotation rotation();
+
+  /**
+   * Begins a check of the store on a thread of its own. Throws BUSY while another check runs.
+   *
+   * @param bytesPerSecond 0 = no limit
+   * @return completes when the check has ended
+   */
+  CompletionStage<Void> verify(Observer observer, long bytesPerSecond);
 }

@@ -9,7 +9,9 @@ import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
+import io.defradb.text.Quantities;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 
 /** Defines the endpoints that maintain the store. */
@@ -20,6 +22,9 @@ public final class StoreEndpoints {
       "state":{"type":"string","enum":["encrypting","compacting","done"]},
       "oldKeyNeeded":{"type":"boolean"},"values":{"type":"integer"},"obstacle":{"type":"string"}}}\
       """;
+
+  private static final String LINES = "application/x-ndjson";
+  private static final String DEFAULT_RATE = "32MB";
 
   private StoreEndpoints() {}
 
@@ -37,6 +42,26 @@ public final class StoreEndpoints {
 
   public static List<Endpoint> all(StoreControl store) {
     return List.of(
+        new Route(
+            Operation.guarded(
+                    Permission.NODE_DUMP,
+                    Method.POST,
+                    "/storage/verify",
+                    "store_verify",
+                    "retention",
+                    "Check the store for damage")
+                .query(
+                    "rate",
+                    "Bytes to read per second; 0 = no limit; default " + DEFAULT_RATE,
+                    "{\"type\":\"string\"}")
+                .codedErrors()
+                .answers(LINES, "{\"type\":\"string\"}"),
+            call -> {
+              long rate =
+                  Quantities.parseSize(
+                      Objects.requireNonNullElse(call.query("rate"), DEFAULT_RATE));
+              return Response.stream(LINES, VerificationStream.begin(store, rate));
+            }),
         new Route(
             rotation(Method.POST, "store_rotate_key", "Replace the store's encryption key"),
             call -> {

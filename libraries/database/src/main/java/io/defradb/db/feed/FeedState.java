@@ -107,6 +107,12 @@ public final class FeedState implements AutoCloseable {
     return new WriteBatch().delete(COLUMN, IDENTITY_KEY);
   }
 
+  /** Returns the write after which the images up to a log entry count as expired. */
+  public static WriteBatch expiry(long upTo) {
+    return new WriteBatch()
+        .put(COLUMN, IMAGES_KEY, ByteBuffer.allocate(Long.BYTES).putLong(upTo).array());
+  }
+
   public String feedId() {
     return feedId;
   }

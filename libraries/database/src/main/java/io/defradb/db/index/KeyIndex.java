@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -142,6 +143,14 @@ public final class KeyIndex {
         name ->
             ValueCbor.decode(
                 DocumentIndexes.kind(version, name), values.getOrDefault(name, ValueCbor.NULL)));
+  }
+
+  /** Returns the entry of an active document; empty if it is no alias. */
+  static Optional<List<Bytes>> alias(
+      CollectionVersion version, DocId docId, Map<String, Bytes> values) {
+    Map<String, Value> key = key(version, values);
+    DocId base = key.isEmpty() ? docId : DeclaredKey.docId(version, key);
+    return base.equals(docId) ? Optional.empty() : Optional.of(component(base));
   }
 
   private static List<Bytes> component(DocId base) {

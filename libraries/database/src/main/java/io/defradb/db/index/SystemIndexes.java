@@ -28,7 +28,7 @@ public final class SystemIndexes {
   /** The first index ID for relation keys; the field's number is added. */
   private static final int RELATIONS = 0x4000_0000;
 
-  private static final int DELETED = 0x7fff_ffff;
+  static final int DELETED = 0x7fff_ffff;
 
   private final IndexKeys keys;
 

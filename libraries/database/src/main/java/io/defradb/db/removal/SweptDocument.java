@@ -27,7 +27,8 @@ public record SweptDocument(String collectionId, DocId docId, boolean isErased) 
     return local.get(Space.RETENTION, key()) != null;
   }
 
-  void add(LocalState local) {
+  /** Makes the document wait for the next scan. */
+  public void add(LocalState local) {
     local.put(Space.RETENTION, key(), new byte[0]);
   }
 

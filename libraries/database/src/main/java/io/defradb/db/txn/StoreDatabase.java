@@ -32,6 +32,7 @@ import java.util.Comparator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -133,6 +134,19 @@ public final class StoreDatabase implements Database {
               return result;
             }
           });
+    }
+  }
+
+  /** Runs work on the stored entries in a transaction of its own, and commits it. */
+  public void inspect(boolean isReadOnly, Consumer<Inspection> work) {
+    try (StoreTransaction transaction = begin(isReadOnly, Origin.LOCAL)) {
+      work.accept(
+          new Inspection(
+              transaction,
+              transaction.overlay(),
+              transaction.ownCatalog().state(),
+              settings().indexes()));
+      transaction.commit();
     }
   }
 

@@ -39,7 +39,16 @@ final class AcknowledgedWrites implements AutoCloseable {
    * @param written RocksDB's sequence number of the last acknowledged write
    * @param synced the sequence number up to which writes were synced to disk
    */
-  record Mark(long written, long synced, String bootId) {}
+  record Mark(long written, long synced, String bootId) {
+    boolean isOf(String currentBoot) {
+      return !bootId.isEmpty() && bootId.equals(currentBoot);
+    }
+
+    /** Returns the sequence number up to which the store must have all writes. */
+    long required(String currentBoot) {
+      return isOf(currentBoot) ? written : synced;
+    }
+  }
 
   private AcknowledgedWrites(RandomAccessFile file, long sequence) {
     this.file = file;

@@ -38,7 +38,7 @@ public final class FormatFile {
   public static int read(Path directory) {
     String text;
     try {
-      text = Files.readString(directory.resolve(NAME)).strip();
+      text = Files.readString(directory.resolve(NAME), StandardCharsets.ISO_8859_1).strip();
     } catch (NoSuchFileException | NotDirectoryException e) {
       return FIRST_VERSION;
     } catch (IOException e) {

@@ -39,12 +39,9 @@ record LogCheck(RocksDbInstance reader, boolean hasLoss) {
       reader = opener.openReadOnly(WALRecoveryMode.PointInTimeRecovery);
     }
     String detail = damage == null ? "a file *.log is truncated or missing" : damage;
-    boolean isSameBoot =
-        mark != null && !mark.bootId().isEmpty() && mark.bootId().equals(policy.bootId());
+    boolean isSameBoot = mark != null && mark.isOf(policy.bootId());
     boolean isLost =
-        mark == null
-            ? damage != null
-            : reader.sequence() < (isSameBoot ? mark.written() : mark.synced());
+        mark == null ? damage != null : reader.sequence() < mark.required(policy.bootId());
     if (isLost && !policy.isAccepted()) {
       reader.close();
       throw lost(directory, detail);

@@ -152,6 +152,16 @@ final class RocksDbInstance implements AutoCloseable {
                 + database.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables"));
   }
 
+  /** Returns the names of the table files. */
+  List<String> tables() {
+    return read(
+        () ->
+            database.getLiveFilesMetaData().stream()
+                .map(table -> table.fileName().replaceFirst("^[/\\\\]", ""))
+                .sorted()
+                .toList());
+  }
+
   /** Returns how many flushes and compactions have failed. */
   long backgroundErrors() {
     return read(() -> database.getLongProperty("rocksdb.background-errors"));

@@ -24,15 +24,20 @@ record RocksDbOpener(
 
   /** Creates the store and missing column families. Drops the log after its first damage. */
   RocksDbInstance openWritable() {
-    return open(true, WALRecoveryMode.PointInTimeRecovery);
+    return open(true, WALRecoveryMode.PointInTimeRecovery, true);
   }
 
   /** Opens an existing store without writing a byte. Missing column families stay missing. */
   RocksDbInstance openReadOnly(WALRecoveryMode recovery) {
-    return open(false, recovery);
+    return open(false, recovery, true);
   }
 
-  private RocksDbInstance open(boolean isWritable, WALRecoveryMode recovery) {
+  /** Opens a store for reading although table files are damaged or missing; reads of them fail. */
+  RocksDbInstance openDamaged() {
+    return open(false, WALRecoveryMode.PointInTimeRecovery, false);
+  }
+
+  private RocksDbInstance open(boolean isWritable, WALRecoveryMode recovery, boolean isStrict) {
     var tuning = new RocksDbOptions(settings);
     try {
       var descriptors = new ArrayList<ColumnFamilyDescriptor>();
@@ -45,7 +50,7 @@ record RocksDbOpener(
                       tuning.column(family.access(), family.isSealed()))));
       // Chained logs make RocksDB reject a store without a log even if its tables have all data.
       boolean areLogsChained = !StoreFolder.hasStore(directory) || StoreFolder.hasLog(directory);
-      DBOptions options = tuning.database(recovery, areLogsChained);
+      DBOptions options = tuning.database(recovery, areLogsChained).setParanoidChecks(isStrict);
       var handles = new ArrayList<ColumnFamilyHandle>();
       RocksDB database =
           isWritable

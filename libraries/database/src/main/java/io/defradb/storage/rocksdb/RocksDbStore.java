@@ -10,6 +10,7 @@ import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.Snapshot;
 import io.defradb.storage.StoreCheckpoint;
+import io.defradb.storage.StoreFile;
 import io.defradb.storage.WriteBatch;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -245,6 +246,11 @@ public final class RocksDbStore implements KeyValueStore {
   @Override
   public void cancelCompactions() {
     compaction.cancel();
+  }
+
+  @Override
+  public List<StoreFile> files() {
+    return LiveFile.all(opener.directory(), () -> recovery.read(RocksDbInstance::tables));
   }
 
   @Override

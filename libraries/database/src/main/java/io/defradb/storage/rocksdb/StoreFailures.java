@@ -19,6 +19,14 @@ final class StoreFailures {
   private @Nullable DefraException damage;
   private @Nullable DefraException latest;
   private long latestNanos;
+  private boolean isLogged = true;
+
+  /** Returns an instance for a caller that reports the errors itself. */
+  static StoreFailures unlogged() {
+    var failures = new StoreFailures();
+    failures.isLogged = false;
+    return failures;
+  }
 
   /** Remembers an error, and returns its translation. */
   synchronized DefraException note(RocksDBException cause) {
@@ -26,7 +34,7 @@ final class StoreFailures {
     if (failure.code() == ErrorCode.CORRUPT) {
       if (damage == null) {
         damage = failure;
-        log("The store is damaged, restore it from a backup", failure);
+        log("The store is damaged, run `defradb repair` or restore it from a backup", failure);
       }
     } else {
       if (recent() == null) {
@@ -38,8 +46,10 @@ final class StoreFailures {
     return failure;
   }
 
-  private static void log(String event, DefraException failure) {
-    LOG.atError().addKeyValue("Error", failure.getMessage()).log(event);
+  private void log(String event, DefraException failure) {
+    if (isLogged) {
+      LOG.atError().addKeyValue("Error", failure.getMessage()).log(event);
+    }
   }
 
   /** Returns the first damage that was found, or null. */

@@ -2,14 +2,17 @@ package io.defradb.storage.rocksdb;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.file.FileSync;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -42,7 +45,10 @@ public final class StoreFolder {
               + "|"
               + FormatFile.PART
               + "|"
-              + RocksDbStore.LOADED_FILE);
+              + RocksDbStore.LOADED_FILE
+              + "|"
+              + MetadataFile.NAME
+              + "(\\.part)?");
 
   /**
    * Maximum length of the checksum record in a Badger table, which ends with this length (u32be).
@@ -79,6 +85,13 @@ public final class StoreFolder {
           "Directory",
           directory);
     }
+    if (StoreReplacement.isUnfinished(directory)) {
+      throw new DefraException(
+          ErrorCode.CORRUPT,
+          "a repair was interrupted: run `defradb repair` again",
+          "Directory",
+          directory);
+    }
     if (!isOwn && !tables.isEmpty()) {
       throw new DefraException(
           ErrorCode.CORRUPT,
@@ -92,6 +105,60 @@ public final class StoreFolder {
   /** Returns whether the directory contains a store that {@link RocksDbStore} created. */
   public static boolean hasStore(Path directory) {
     return Files.exists(directory.resolve(CURRENT));
+  }
+
+  /** Returns whether the directory contains a store or its remains. */
+  public static boolean hasRemains(Path directory) {
+    return hasStore(directory)
+        || !tables(directory).isEmpty()
+        || StoreReplacement.isUnfinished(directory);
+  }
+
+  /** Returns whether a killed process has left a large write that the next opening completes. */
+  public static boolean hasUnfinishedWrite(Path directory) {
+    return LargeWrite.isDecided(directory);
+  }
+
+  /**
+   * Makes the file CURRENT name the only manifest, if it does not. Returns whether it has changed
+   * the file.
+   */
+  public static boolean repairPointer(Path directory) {
+    List<String> manifests =
+        files(directory).stream()
+            .map(StoreFolder::name)
+            .filter(name -> name.matches("MANIFEST-\\d+"))
+            .toList();
+    if (manifests.size() != 1) {
+      return false;
+    }
+    Path pointer = directory.resolve(CURRENT);
+    byte[] content = (manifests.get(0) + "\n").getBytes(StandardCharsets.US_ASCII);
+    try {
+      if (Files.exists(pointer) && Arrays.equals(Files.readAllBytes(pointer), content)) {
+        return false;
+      }
+      FileSync.sync(Files.write(pointer, content));
+      return true;
+    } catch (IOException e) {
+      throw RocksDbErrors.translate("cannot repair store", directory, e);
+    }
+  }
+
+  static List<Path> tables(Path directory) {
+    return files(directory).stream()
+        .filter(file -> TABLE.matcher(name(file)).matches())
+        .sorted()
+        .toList();
+  }
+
+  /** Lists the files of the store, without the file that {@link #whileLocked} locks. */
+  static List<Path> ownFiles(Path directory) {
+    return files(directory).stream()
+        .filter(
+            file -> OWN.matcher(name(file)).matches() || name(file).equals(AcknowledgedWrites.NAME))
+        .filter(file -> !name(file).equals(FolderGuard.NAME) && Files.isRegularFile(file))
+        .toList();
   }
 
   static boolean hasLog(Path directory) {

@@ -8,8 +8,10 @@ import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.Snapshot;
 import io.defradb.storage.StoreCheckpoint;
+import io.defradb.storage.StoreFile;
 import io.defradb.storage.WriteBatch;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -245,5 +247,15 @@ public final class SealedStore implements KeyValueStore {
     } finally {
       writing.writeLock().unlock();
     }
+  }
+
+  @Override
+  public List<StoreFile> files() {
+    return store.files();
+  }
+
+  /** Decrypts a value that was read from the files of this store. Throws CORRUPT. */
+  public byte[] decrypt(ColumnFamily columnFamily, byte[] key, byte[] stored) {
+    return columnFamily.isSealed() ? sealer.open(columnFamily, key, stored) : stored;
   }
 }

@@ -1,0 +1,187 @@
+package io.defradb.db.verify;
+
+import io.defradb.dag.Block;
+import io.defradb.dag.BlockCodec;
+import io.defradb.dag.SignatureCheck;
+import io.defradb.db.LocalState.Space;
+import io.defradb.db.index.IndexEntries;
+import io.defradb.db.keys.BlockLocation;
+import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.keys.DocumentKey;
+import io.defradb.db.keys.DocumentRecord;
+import io.defradb.db.log.CommitPack;
+import io.defradb.db.log.LogCodec;
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.LogKeys;
+import io.defradb.db.marker.DocumentMarkers;
+import io.defradb.db.txn.Inspection;
+import io.defradb.document.DocId;
+import io.defradb.error.DefraException;
+import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
+import io.defradb.schema.CollectionVersion;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The checks of single entries of each column family. They return the first damage of an entry. */
+final class EntryChecks {
+  private final SignatureCheck signatures = new SignatureCheck();
+
+  Optional<Finding> log(Inspection view, StoredBlocks blocks, byte[] key, byte[] value) {
+    long seq = LogKeys.seq(key);
+    CommitPack pack = StoredBlocks.decode(seq, value);
+    for (int place = 0; place < pack.size(); place++) {
+      Cid cid = pack.cid(place);
+      if (!new BlockLocation(seq, place).equals(blocks.location(cid)) && blocks.raw(cid) == null) {
+        return block(cid, "its location is missing or wrong");
+      }
+      if (BlockCodec.isCommit(pack.block(place))
+          && !isSigned(BlockCodec.read(pack.block(place)), blocks)) {
+        return block(cid, "its signature is missing or invalid");
+      }
+    }
+    return CommitPack.entries(seq, value).stream()
+        .flatMap(
+            entry ->
+                view
+                    .collectionOf(entry)
+                    .flatMap(owner -> effect(view, blocks, owner, entry))
+                    .stream())
+        .findFirst();
+  }
+
+  private boolean isSigned(Block block, StoredBlocks blocks) {
+    Cid signature = block.signature();
+    byte[] raw = signature == null ? null : blocks.raw(signature);
+    if (raw == null) {
+      return signature == null;
+    }
+    try {
+      signatures.signer(block, Bytes.wrap(raw));
+      return true;
+    } catch (DefraException invalid) {
+      return false;
+    }
+  }
+
+  /**
+   * Checks that the store still shows the effect of a log entry, unless it was removed on purpose.
+   */
+  private static Optional<Finding> effect(
+      Inspection view, StoredBlocks blocks, CollectionVersion collection, LogEntry entry) {
+    if (entry.kind() == LogEntry.Kind.COLLECTION) {
+      List<Cid> heads = view.transaction().commits().collectionHeads(collection);
+      return !heads.isEmpty()
+              && Stream.concat(heads.stream(), entry.heads().stream())
+                  .allMatch(cid -> blocks.location(cid) != null)
+          ? Optional.empty()
+          : Optional.of(
+              new Finding(
+                  Finding.Kind.HISTORY,
+                  collection.name(),
+                  "a commit of the collection is missing"));
+    }
+    DocId docId = entry.docId();
+    if (docId == null || !entry.kind().isDocumentCommit()) {
+      return Optional.empty();
+    }
+    byte[] record = view.overlay().get(ColumnFamilies.STATE, view.key(collection, docId));
+    if (record != null && DocumentRecord.seq(record) >= entry.seq()) {
+      return Optional.empty();
+    }
+    DocumentMarkers markers = view.markers(collection, docId);
+    return markers.isErased() || markers.eviction() != null
+        ? Optional.empty()
+        : Optional.of(
+            Finding.of(
+                Finding.Kind.DOCUMENT,
+                collection,
+                docId,
+                record == null ? "it is missing" : "it lacks a commit of the log"));
+  }
+
+  static Optional<Finding> location(
+      Inspection view, StoredBlocks blocks, byte[] key, byte[] value) {
+    return key.length == Cid.DIGEST_BYTES && blocks.raw(cid(key)) == null
+        ? block(cid(key), "the log lacks it")
+        : Optional.empty();
+  }
+
+  static Optional<Finding> document(
+      Inspection view, StoredBlocks blocks, byte[] key, byte[] value) {
+    CollectionVersion collection = view.collectionOf(key).orElse(null);
+    if (collection == null) {
+      return Optional.empty();
+    }
+    DocId docId = DocumentKey.docId(key);
+    DocumentRecord record = DocumentRecord.decode(value);
+    Optional<String> difference;
+    try {
+      difference =
+          view.markers(collection, docId).isErased()
+              ? Optional.of("it was erased")
+              : new Replay(view, blocks, collection, docId, record).difference();
+    } catch (DefraException failure) {
+      Verifier.requireDamage(failure);
+      return Optional.of(Finding.of(Finding.Kind.HISTORY, collection, docId, failure.getMessage()));
+    }
+    if (difference.isPresent()) {
+      return Optional.of(Finding.of(Finding.Kind.DOCUMENT, collection, docId, difference.get()));
+    }
+    IndexEntries entries = view.indexEntries(collection);
+    return entries.of(docId, record).stream()
+        .map(Bytes::unsafeArray)
+        .filter(
+            entry ->
+                entries.isMaintained(entry)
+                    && view.overlay().get(ColumnFamilies.INDEX, entry) == null)
+        .findFirst()
+        .map(entry -> Finding.of(Finding.Kind.INDEX, collection, docId, "an index lacks it"));
+  }
+
+  static Optional<Finding> index(Inspection view, StoredBlocks blocks, byte[] key, byte[] value) {
+    CollectionVersion collection = view.collectionOf(key).orElse(null);
+    if (collection == null || !view.indexEntries(collection).isMaintained(key)) {
+      return Optional.empty();
+    }
+    DocId docId = DocumentKey.docId(key);
+    byte[] record = view.overlay().get(ColumnFamilies.STATE, view.key(collection, docId));
+    return record != null
+            && view.indexEntries(collection)
+                .of(docId, DocumentRecord.decode(record))
+                .contains(Bytes.wrap(key))
+        ? Optional.empty()
+        : Optional.of(
+            Finding.of(Finding.Kind.INDEX, collection, docId, "an index has a wrong entry for it"));
+  }
+
+  /** Checks a block that is stored under its digest. */
+  static Optional<Finding> digest(Inspection view, StoredBlocks blocks, byte[] key, byte[] value) {
+    return BlockCodec.cid(value).equals(cid(key))
+        ? Optional.empty()
+        : block(cid(key), "it does not match its CID");
+  }
+
+  static Optional<Finding> image(Inspection view, StoredBlocks blocks, byte[] key, byte[] value) {
+    LogCodec.decodeImage(value);
+    return Optional.empty();
+  }
+
+  static Optional<Finding> local(Inspection view, StoredBlocks blocks, byte[] key, byte[] value) {
+    return key[0] != Space.LOST.number()
+        ? Optional.empty()
+        : Optional.of(LostDocument.decode(Arrays.copyOfRange(key, 1, key.length), value))
+            .filter(lost -> lost.isMissing(view.transaction()))
+            .map(lost -> lost.toFinding(view));
+  }
+
+  private static Cid cid(byte[] digest) {
+    return new Cid(Cid.DAG_CBOR, Bytes.wrap(digest));
+  }
+
+  private static Optional<Finding> block(Cid cid, String detail) {
+    return Optional.of(new Finding(Finding.Kind.BLOCK, cid.toString(), detail));
+  }
+}

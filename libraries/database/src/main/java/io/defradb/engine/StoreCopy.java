@@ -1,0 +1,361 @@
+package io.defradb.engine;
+
+import io.defradb.dag.BlockCodec;
+import io.defradb.db.LocalState.Space;
+import io.defradb.db.catalog.CatalogState;
+import io.defradb.db.catalog.CatalogStore;
+import io.defradb.db.feed.FeedState;
+import io.defradb.db.keys.BlockLocation;
+import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.keys.DocumentKey;
+import io.defradb.db.keys.DocumentRecord;
+import io.defradb.db.log.CommitPack;
+import io.defradb.db.log.LogCodec;
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.LogKeys;
+import io.defradb.db.log.Origin;
+import io.defradb.db.marker.MarkerIndex;
+import io.defradb.db.marker.Markers;
+import io.defradb.db.verify.Observer;
+import io.defradb.db.verify.StoredBlocks;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.multiformats.Bytes;
+import io.defradb.storage.ColumnFamily;
+import io.defradb.storage.Cursor;
+import io.defradb.storage.KeyGaps;
+import io.defradb.storage.KeyRange;
+import io.defradb.storage.KeyValueStore;
+import io.defradb.storage.KeyValueStore.Durability;
+import io.defradb.storage.Snapshot;
+import io.defradb.storage.WriteBatch;
+import io.defradb.storage.memory.MemoryStore;
+import io.defradb.storage.rocksdb.SalvagedStore;
+import io.defradb.storage.sealed.SealedStore;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies the readable entries of a damaged store into an empty one, except those that are derived
+ * from others, and determines what is lost. An unreadable range is filled from single table files
+ * only where an outdated entry does no harm: it must not restore a revoked right.
+ */
+final class StoreCopy {
+  private static final int BATCH_BYTES = 4 << 20;
+
+  private static final Set<Space> DERIVED = Set.of(Space.HEAD_SUM, Space.INDEX_ORDER);
+
+  /**
+   * The sequence numbers that are skipped if the end of the log is unknown, because peers may have
+   * seen them.
+   */
+  private static final long SKIPPED_SEQS = 1 << 20;
+
+  private final SalvagedStore source;
+  private final KeyValueStore target;
+  private final Observer observer;
+  private final MetadataCopy.@Nullable Content metadata;
+  private final Map<ColumnFamily, List<KeyRange>> gaps = new HashMap<>();
+  private final @Nullable SealedStore cipher;
+  private WriteBatch batch = new WriteBatch();
+  private long batchBytes;
+  private long entries;
+  private long lastSeq;
+  private long lastSchemaSeq;
+
+  /** Throws CORRUPT if the records of the encryption are lost, and ENCRYPTION_KEY_MISMATCH. */
+  StoreCopy(
+      SalvagedStore source,
+      Path directory,
+      @Nullable Bytes key,
+      KeyValueStore target,
+      Observer observer) {
+    this.source = source;
+    this.target = target;
+    this.observer = observer;
+    this.metadata = MetadataCopy.read(directory).orElse(null);
+    if (source.hasLostWrites() && hasUnlistedCommits()) {
+      source.close();
+    }
+    this.cipher = cipher(key);
+  }
+
+  /** Returns whether the manifest has lost its end, so that it describes an earlier state. */
+  private boolean hasUnlistedCommits() {
+    long[] listed = {0};
+    List<KeyRange> unreadable =
+        source.scan(LogKeys.ENTRIES, (key, value) -> listed[0] = LogKeys.seq(key));
+    boolean[] isFound = {false};
+    if (unreadable.isEmpty()) {
+      source.scanTables(
+          LogKeys.ENTRIES,
+          new KeyRange(LogKeys.seq(listed[0] + 1), null),
+          (key, value) -> isFound[0] = true);
+    }
+    return isFound[0];
+  }
+
+  private @Nullable SealedStore cipher(@Nullable Bytes key) {
+    var records = new WriteBatch();
+    BiConsumer<byte[], byte[]> add = (name, value) -> records.put(SealedStore.COLUMN, name, value);
+    List<KeyRange> unreadable = source.scan(SealedStore.COLUMN, add);
+    if (key != null || metadata != null) {
+      unreadable.forEach(gap -> fromMetadata(SealedStore.COLUMN, gap, add));
+    }
+    var store = new MemoryStore();
+    store.write(records, Durability.OS);
+    if (key == null) {
+      SealedStore.openPlain(store);
+      return null;
+    }
+    return (SealedStore) SealedStore.open(store, key, new SecureRandom());
+  }
+
+  private void fromMetadata(ColumnFamily column, KeyRange gap, BiConsumer<byte[], byte[]> visitor) {
+    if (metadata == null
+        || (column.equals(ColumnFamilies.SYSTEM) && metadata.seq() < lastSchemaSeq)) {
+      throw unrepairable(
+          "the column " + column.name() + " is damaged, and the file METADATA has no current copy");
+    }
+    try (Snapshot snapshot = metadata.entries().snapshot()) {
+      KeyGaps.scan(range -> snapshot.cursor(column, range, false), gap, visitor);
+    }
+  }
+
+  private void requireFromMetadata(ColumnFamily column, KeyRange gap) {
+    fromMetadata(
+        column,
+        gap,
+        (key, value) -> {
+          if (!put(column, key, value)) {
+            throw unrepairable("the file METADATA is outdated");
+          }
+        });
+  }
+
+  private static DefraException unrepairable(String reason) {
+    return new DefraException(
+        ErrorCode.CORRUPT,
+        "the store cannot be repaired: " + reason + ". Nothing was changed. Restore a backup");
+  }
+
+  /** Copies the entries. Throws CORRUPT if the copy could expose protected or erased documents. */
+  void run() {
+    for (ColumnFamily column : List.of(LogKeys.ENTRIES, ColumnFamilies.ENCRYPTION)) {
+      copy(column)
+          .forEach(gap -> source.scanTables(column, gap, (key, value) -> put(column, key, value)));
+    }
+    copy(ColumnFamilies.SYSTEM).forEach(gap -> requireFromMetadata(ColumnFamilies.SYSTEM, gap));
+    for (ColumnFamily column :
+        List.of(
+            ColumnFamilies.STATE,
+            ColumnFamilies.INDEX,
+            ColumnFamilies.LOCAL,
+            ColumnFamilies.PENDING,
+            LogKeys.IMAGES,
+            FeedState.COLUMN)) {
+      copy(column);
+    }
+    if (isLost(Space.ACCESS.number())) {
+      gaps(ColumnFamilies.LOCAL).forEach(gap -> requireFromMetadata(ColumnFamilies.LOCAL, gap));
+    }
+    for (int space : List.of(Markers.ERASED_SPACE, Space.ERASURE.number())) {
+      if (isLost(space)) {
+        source.scanTables(
+            ColumnFamilies.LOCAL,
+            range(space),
+            (key, value) -> putIfLost(ColumnFamilies.LOCAL, key, value));
+      }
+    }
+    flush();
+    requireSafe();
+    expireImages();
+  }
+
+  private List<KeyRange> copy(ColumnFamily column) {
+    List<KeyRange> unreadable = new ArrayList<>();
+    List<KeyRange> skipped =
+        source.scan(
+            column,
+            (key, value) -> {
+              if (!put(column, key, value)) {
+                unreadable.add(new KeyRange(key, KeyGaps.after(key)));
+              }
+            });
+    unreadable.addAll(skipped);
+    gaps.put(column, unreadable);
+    return unreadable;
+  }
+
+  private void putIfLost(ColumnFamily column, byte[] key, byte[] stored) {
+    if (KeyGaps.overlap(gaps(column), new KeyRange(key, KeyGaps.after(key)))) {
+      put(column, key, stored);
+    }
+  }
+
+  /** Copies an entry unless it is derived. Returns false if its value is damaged. */
+  private boolean put(ColumnFamily column, byte[] key, byte[] stored) {
+    if (isDerived(column, key)) {
+      return true;
+    }
+    byte[] value;
+    try {
+      value = cipher == null ? stored : cipher.decrypt(column, key, stored);
+      check(column, key, value);
+    } catch (DefraException damaged) {
+      return false;
+    }
+    batch.put(column, key, value);
+    entries++;
+    batchBytes += key.length + value.length;
+    if (batchBytes >= BATCH_BYTES) {
+      flush();
+    }
+    return true;
+  }
+
+  private static boolean isDerived(ColumnFamily column, byte[] key) {
+    if (column.equals(ColumnFamilies.INDEX)) {
+      return !KeyGaps.overlap(
+          List.of(MarkerIndex.all(DocumentKey.collection(key))),
+          new KeyRange(key, KeyGaps.after(key)));
+    }
+    return column.equals(ColumnFamilies.LOCAL)
+        && DERIVED.stream().anyMatch(space -> space.number() == key[0]);
+  }
+
+  private void check(ColumnFamily column, byte[] key, byte[] value) {
+    if (column.equals(LogKeys.ENTRIES)) {
+      long seq = LogKeys.seq(key);
+      StoredBlocks.decode(seq, value);
+      lastSeq = Math.max(lastSeq, seq);
+      if (CommitPack.entries(seq, value).get(0).kind() == LogEntry.Kind.SCHEMA) {
+        lastSchemaSeq = Math.max(lastSchemaSeq, seq);
+      }
+    } else if (column.equals(ColumnFamilies.STATE)) {
+      lastSeq = Math.max(lastSeq, DocumentRecord.decode(value).lastSeq());
+    } else if (column.equals(LogKeys.IMAGES)) {
+      LogCodec.decodeImage(value);
+    } else if ((column.equals(ColumnFamilies.PENDING) || column.equals(ColumnFamilies.ENCRYPTION))
+        && !Arrays.equals(key, BlockLocation.key(BlockCodec.cid(value)))) {
+      throw new DefraException(ErrorCode.CORRUPT, "a block does not match its CID");
+    }
+  }
+
+  private void flush() {
+    target.write(batch, Durability.OS);
+    batch = new WriteBatch();
+    batchBytes = 0;
+    observer.progress("readable entries", entries);
+  }
+
+  private void requireSafe() {
+    if (isLost(Space.ACCESS.number())
+        && catalog().versions().values().stream().anyMatch(version -> version.policy() != null)) {
+      throw unrepairable("the owners of protected documents are lost");
+    }
+    // Each erasure has a marker and an entry in the log.
+    if (isLost(Markers.ERASED_SPACE)
+        && hasGaps(LogKeys.ENTRIES)
+        && (source.isOpen() || !source.areTablesIntact())) {
+      throw unrepairable("it is no longer known which documents were erased");
+    }
+  }
+
+  /** Makes the change feed reject readers that need a lost image. */
+  private void expireImages() {
+    if (hasGaps(LogKeys.IMAGES) || hasGaps(FeedState.COLUMN)) {
+      target.write(FeedState.expiry(lastSeq), Durability.OS);
+    }
+  }
+
+  /** Appends an entry to a log that has lost entries, so that no sequence number is used again. */
+  void endLog(Instant now) {
+    boolean isEndUnknown =
+        source.hasLostWrites()
+            || KeyGaps.overlap(gaps(LogKeys.ENTRIES), new KeyRange(LogKeys.seq(lastSeq + 1), null));
+    var gap =
+        new LogEntry(
+            0,
+            0,
+            1,
+            LogEntry.Kind.GAP,
+            LogEntry.Op.DELETE,
+            null,
+            null,
+            "",
+            List.of(),
+            0,
+            List.of(),
+            now,
+            Origin.LOCAL,
+            null,
+            false,
+            false,
+            List.of());
+    byte[] key = LogKeys.seq(lastSeq + (isEndUnknown ? SKIPPED_SEQS : 1));
+    target.write(
+        new WriteBatch()
+            .put(LogKeys.ENTRIES, key, CommitPack.encode(List.of(gap), 0, List.of(), List.of())),
+        Durability.OS);
+  }
+
+  boolean hasGaps(ColumnFamily column) {
+    return !gaps(column).isEmpty();
+  }
+
+  /** Returns the kinds of records that exist only on this node, and of which some may be lost. */
+  List<String> lostRecords() {
+    List<String> lost = new ArrayList<>();
+    for (Space space : Space.values()) {
+      if (!DERIVED.contains(space) && isLost(space.number())) {
+        lost.add(space.name().toLowerCase(Locale.ROOT).replace('_', ' '));
+      }
+    }
+    if (hasRetention()
+        && catalog().shortIds().values().stream()
+            .anyMatch(id -> KeyGaps.overlap(gaps(ColumnFamilies.INDEX), MarkerIndex.all(id)))) {
+      lost.add("retention marker");
+    }
+    if (hasGaps(ColumnFamilies.PENDING)) {
+      lost.add("pending block");
+    }
+    return lost;
+  }
+
+  private boolean hasRetention() {
+    try (Snapshot snapshot = target.snapshot();
+        Cursor records =
+            snapshot.cursor(ColumnFamilies.LOCAL, range(Space.RETENTION.number()), false)) {
+      return records.next();
+    }
+  }
+
+  private CatalogState catalog() {
+    try (Snapshot snapshot = target.snapshot()) {
+      return CatalogStore.load(snapshot);
+    }
+  }
+
+  private boolean isLost(int space) {
+    return KeyGaps.overlap(gaps(ColumnFamilies.LOCAL), range(space));
+  }
+
+  private List<KeyRange> gaps(ColumnFamily column) {
+    return gaps.getOrDefault(column, List.of());
+  }
+
+  private static KeyRange range(int space) {
+    return KeyRange.prefix(new byte[] {(byte) space});
+  }
+}
