@@ -18,6 +18,7 @@ import io.defradb.heap.HeapBudget;
 import io.defradb.http.HttpApi;
 import io.defradb.http.TransactionSessions;
 import io.defradb.http.endpoint.backup.BackupPaths;
+import io.defradb.http.endpoint.backup.Transfers;
 import io.defradb.http.endpoint.node.NodeControl;
 import io.defradb.identity.Identity;
 import io.defradb.replication.Replication;
@@ -42,6 +43,7 @@ final class DatabaseServices implements AutoCloseable {
 
   private final DatabaseEngine engine;
   private final TransactionSessions sessions;
+  private final Transfers transfers;
   private final HttpApiFactory httpApiFactory;
 
   private DatabaseServices(
@@ -61,6 +63,8 @@ final class DatabaseServices implements AutoCloseable {
             config.transactionRetriesMax(),
             System::nanoTime,
             random.nextInt(TransactionSessions.ID_MIN, 1_000_000_000));
+    this.transfers = new Transfers(config.rootDirectory(), clock, random);
+    engine.every(Duration.ofMinutes(1), transfers::expire);
     this.httpApiFactory =
         new HttpApiFactory(
             engine.database(),
@@ -72,7 +76,7 @@ final class DatabaseServices implements AutoCloseable {
             sessions,
             engine.lenses(),
             config.acp().scope(),
-            backups(config),
+            backups(config, transfers),
             new NodeCheckpoints(config, engine, clock, random),
             clock);
     engine.refreshViewsWith(httpApiFactory::refreshViews);
@@ -139,7 +143,7 @@ final class DatabaseServices implements AutoCloseable {
   }
 
   /** Returns the places for backups, after removing what killed exports have left there. */
-  private static BackupPaths backups(NodeConfig config) {
+  private static BackupPaths backups(NodeConfig config, Transfers transfers) {
     var own = new ArrayList<Path>();
     own.add(config.rootDirectory());
     own.add(config.store().directory());
@@ -149,7 +153,7 @@ final class DatabaseServices implements AutoCloseable {
     }
     var unfinished = new UnfinishedExports(config.rootDirectory());
     unfinished.deleteAbandoned();
-    return new BackupPaths(own, config.api().backupFolder(), unfinished);
+    return new BackupPaths(own, config.api().backupFolder(), unfinished, transfers);
   }
 
   KeyValueStore store() {
@@ -215,6 +219,7 @@ final class DatabaseServices implements AutoCloseable {
   /** Closes everything; it must not be in use any more. It may be called repeatedly. */
   @Override
   public void close() {
+    transfers.close();
     sessions.close();
     engine.close();
   }

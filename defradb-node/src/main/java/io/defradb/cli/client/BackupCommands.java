@@ -15,14 +15,19 @@ import java.util.Map;
 /**
  * The CLI commands {@code defradb client backup}, which make a running node export its documents to
  * a backup file or import them from one. The node reads and writes the file, relative to its own
- * working directory.
+ * working directory. The path {@code -} stands for the standard streams of the command.
  */
 final class BackupCommands {
+  private static final String STREAM = "-";
+
   private BackupCommands() {}
 
   static List<Entry> entries() {
     return List.of(
-        Command.named("export", "Write documents to a file of the node", BackupCommands::export)
+        Command.named(
+                "export",
+                "Write documents to a file of the node, or with - to standard output",
+                BackupCommands::export)
             .taking(Arguments.exactly(1, "<path>"))
             .with(
                 Flag.list("collections", "Only these collections").withShorthand('c'),
@@ -30,22 +35,26 @@ final class BackupCommands {
                     .withShorthand('f')
                     .withDefault("\"json\""),
                 Flag.on("pretty", "Pretty-print the JSON").withShorthand('p'),
-                Flag.on("history", "All commits, as a CAR, instead of current values")),
+                Flag.on("history", "All commits, as a CAR, instead of current values"),
+                Flag.on("types", "Include types and policies (default with - or --history)")),
         Command.named(
-                "import", "Create the documents of a file of the node", BackupCommands::importFile)
+                "import",
+                "Create the documents of a file of the node, or with - of standard input",
+                BackupCommands::importFile)
             .taking(Arguments.exactly(1, "<path>"))
             .with(Flag.on("history", "The file holds commits, as export --history wrote them")));
   }
 
   private static void importFile(Call call) throws IOException {
+    NodeCall node = NodeCall.of(call);
+    String path = call.arguments().get(0);
     JsonBody body =
-        JsonBody.object()
-            .text("filepath", call.arguments().get(0))
-            .flag("history", call.isOn("history"))
-            .flag("progress", true)
-            .flag("warnings", true);
+        path.equals(STREAM)
+            ? JsonBody.object().text("upload", ExportTransfer.upload(call, node))
+            : JsonBody.object().text("filepath", path);
+    body.flag("history", call.isOn("history")).flag("progress", true).flag("warnings", true);
     try (OneShotClient.Opened opened =
-        NodeCall.of(call).openResult("POST", "/backup/import", Map.of(), body.bytes())) {
+        node.openResult("POST", "/backup/import", Map.of(), body.bytes())) {
       new ImportProgress(call.console().err()).follow(opened.body());
     }
   }
@@ -55,17 +64,25 @@ final class BackupCommands {
     if (!format.equals("json")) {
       throw new CommandException("invalid export format");
     }
-    byte[] response =
-        NodeCall.of(call)
-            .post(
-                "/backup/export",
-                JsonBody.object()
-                    .text("filepath", call.arguments().get(0))
-                    .text("format", format)
-                    .flag("pretty", call.isOn("pretty"))
-                    .flag("history", call.isOn("history"))
-                    .flag("warnings", true)
-                    .texts("collections", call.list("collections")));
+    String path = call.arguments().get(0);
+    boolean isStream = path.equals(STREAM);
+    // A file of values that the node writes stays readable for the Go node.
+    boolean hasTypes =
+        call.isGiven("types") ? call.isOn("types") : isStream || call.isOn("history");
+    JsonBody body =
+        JsonBody.object()
+            .text("filepath", path)
+            .text("format", format)
+            .flag("pretty", call.isOn("pretty"))
+            .flag("history", call.isOn("history"))
+            .flag("types", hasTypes)
+            .flag("warnings", true)
+            .texts("collections", call.list("collections"));
+    if (isStream) {
+      ExportTransfer.download(call, body);
+      return;
+    }
+    byte[] response = NodeCall.of(call).post("/backup/export", body);
     if (response.length > 0) {
       ImportProgress.printWarnings(NodeCall.parse(response), call.console().err());
     }

@@ -5,6 +5,8 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.rule.PolicyCheck;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +72,14 @@ public interface DocumentAccess extends PolicyCheck {
   /** Returns whether a service outside the node decides, so that peers exchange no rights. */
   default boolean isExternal() {
     return false;
+  }
+
+  /**
+   * Returns the texts of policies by their IDs, in the order in which they were added. Policies
+   * that this node does not store are left out.
+   */
+  default Map<String, String> policyTexts(Set<String> ids) {
+    return Map.of();
   }
 
   /** Throws UNSUPPORTED on a node without document access control. */

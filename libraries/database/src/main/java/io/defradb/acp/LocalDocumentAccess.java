@@ -9,10 +9,13 @@ import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.rule.PolicyCheck;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -176,6 +179,16 @@ final class LocalDocumentAccess implements DocumentAccess {
     }
     store.put(KEYS.number(), ByteBuffer.allocate(4).putInt(number).array());
     store.put(KEYS.policy(id), StoredPolicy.encode(number, clock.instant(), creator.did(), text));
+  }
+
+  @Override
+  public Map<String, String> policyTexts(Set<String> ids) {
+    Map<String, String> texts = new LinkedHashMap<>();
+    ids.stream()
+        .filter(id -> find(id) != null)
+        .sorted(Comparator.comparingInt(id -> Objects.requireNonNull(find(id)).number()))
+        .forEach(id -> texts.put(id, Objects.requireNonNull(find(id)).text()));
+    return texts;
   }
 
   private long nextNumber() {

@@ -223,6 +223,12 @@ public final class NodeAccess {
     }
   }
 
+  /** Returns whether a principal is the node itself, or was given a permission that is enforced. */
+  public boolean isGranted(Principal principal, Permission permission) {
+    return principal.isTrusted()
+        || (status() == Status.ENABLED && isAllowed(principal, permission));
+  }
+
   /** Returns whether {@link #require(Principal, Permission)} passes. */
   public boolean isAllowed(Principal principal, Permission permission) {
     boolean isOpen = status() != Status.ENABLED && permission != Permission.NAC_RE_ENABLE;

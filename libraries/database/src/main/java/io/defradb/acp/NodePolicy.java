@@ -33,7 +33,7 @@ final class NodePolicy {
     SortedMap<String, Resource> resources = new TreeMap<>();
     resources.put(RESOURCE, new Resource(permissions, relations));
     var draft = new PolicyDraft("Node ACP Policy", ACTOR, resources);
-    return new StoredPolicy(Policy.of(draft, () -> NUMBER), NUMBER);
+    return new StoredPolicy(Policy.of(draft, () -> NUMBER), NUMBER, "");
   }
 
   private static Resource.Relation relation(String... manages) {

@@ -16,7 +16,7 @@ import java.time.Instant;
  * format u8 | number u32 | milliseconds since 1970 i64 | length u16 | creator's DID | text as given
  * </pre>
  */
-record StoredPolicy(Policy policy, int number) {
+record StoredPolicy(Policy policy, int number, String text) {
   private static final int FORMAT = 1;
 
   static byte[] encode(int number, Instant now, String creator, String text) {
@@ -44,7 +44,7 @@ record StoredPolicy(Policy policy, int number) {
       int didBytes = in.getChar();
       in.position(in.position() + didBytes);
       String text = StandardCharsets.UTF_8.decode(in).toString();
-      return new StoredPolicy(Policy.read(text, parser, () -> number), number);
+      return new StoredPolicy(Policy.read(text, parser, () -> number), number, text);
     } catch (RuntimeException fault) {
       throw new DefraException(ErrorCode.CORRUPT, "a stored policy can not be read", fault);
     }

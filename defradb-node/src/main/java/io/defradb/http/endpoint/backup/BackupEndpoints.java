@@ -15,6 +15,8 @@ public final class BackupEndpoints {
       BackupPaths places, Database database, CheckpointSource checkpoints) {
     return List.of(
         new CreateBackupEndpoint(checkpoints),
+        new DownloadEndpoint(places.transfers()),
+        new UploadEndpoint(places.transfers()),
         new ExportEndpoint(places),
         new ImportEndpoint(places, database));
   }

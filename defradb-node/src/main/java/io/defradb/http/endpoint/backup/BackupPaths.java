@@ -19,8 +19,10 @@ import org.jspecify.annotations.Nullable;
  * @param own folders of the node, in which no export is written
  * @param only the only folder for backups; {@code null} = any but the node's own
  * @param unfinished keeps track of the temporary files of exports
+ * @param transfers has the files that pass through clients
  */
-public record BackupPaths(List<Path> own, @Nullable Path only, UnfinishedExports unfinished) {
+public record BackupPaths(
+    List<Path> own, @Nullable Path only, UnfinishedExports unfinished, Transfers transfers) {
   public BackupPaths {
     own = List.copyOf(own);
   }

@@ -17,6 +17,8 @@ final class BackupRequestBody {
           .flag("pretty")
           .flag("progress")
           .flag("history")
+          .flag("types")
+          .text("upload")
           .flag("warnings")
           .texts("collections");
 

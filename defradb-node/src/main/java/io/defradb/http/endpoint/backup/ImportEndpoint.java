@@ -1,13 +1,16 @@
 package io.defradb.http.endpoint.backup;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.backup.BackupFile;
 import io.defradb.db.backup.BackupImport;
 import io.defradb.db.backup.BackupWarnings;
+import io.defradb.db.backup.ExportedTypes;
 import io.defradb.db.backup.HistoryImport;
 import io.defradb.db.backup.LargeImport;
+import io.defradb.ddl.CarriedTypes;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.http.Endpoint;
@@ -21,7 +24,8 @@ import java.io.IOException;
 
 /**
  * The HTTP endpoint {@code POST /api/v0/backup/import}, which loads documents or their commit
- * history from a backup file on the node's machine. It creates all documents or none.
+ * history from a backup file on the node's machine, or from an upload. It adds the missing types of
+ * the file, and then creates all documents or none.
  */
 record ImportEndpoint(BackupPaths places, Database database) implements Endpoint {
   @Override
@@ -36,6 +40,7 @@ record ImportEndpoint(BackupPaths places, Database database) implements Endpoint
         .jsonBody(
             "{\"type\":\"object\",\"properties\":{\"filepath\":{\"type\":\"string\"},"
                 + "\"history\":{\"type\":\"boolean\",\"description\":\"A CAR file with commits\"},"
+                + "\"upload\":{\"type\":\"string\",\"description\":\"The id of an upload, instead of a path\"},"
                 + WarningResponses.PROPERTY
                 + ",\"progress\":{\"type\":\"boolean\",\"description\":\"Events while a large file"
                 + " is imported\"}}}");
@@ -44,24 +49,47 @@ record ImportEndpoint(BackupPaths places, Database database) implements Endpoint
   @Override
   public Response handle(HttpCall call) {
     JsonMembers body = call.bodyJson(BackupRequestBody.SHAPE);
-    var file = new BackupFile(places.source(BackupRequestBody.path(body)));
-    boolean isHistory = body.flag("history");
+    String upload = body.text("upload");
+    BackupFile file =
+        upload.isEmpty()
+            ? new BackupFile(places.source(BackupRequestBody.path(body)))
+            : new BackupFile(BackupFile.STREAM, places.transfers().take(call.principal(), upload));
+    Response response = null;
+    try {
+      response = read(call, body, file);
+      return response;
+    } catch (IOException failure) {
+      throw file.unreadable(failure);
+    } finally {
+      if (!(response instanceof Response.Streamed)) {
+        file.release();
+      }
+    }
+  }
+
+  private Response read(HttpCall call, JsonMembers body, BackupFile file) throws IOException {
+    boolean isHistory = body.flag("history") || (file.upload() != null && file.isHistory());
     if (isHistory) {
       requireNoTransaction(call);
     }
     file.requireKind(isHistory);
-    try {
-      if (!isHistory && !call.hasTransaction() && !file.isSmall()) {
-        return importLarge(call, file, body.flag("progress"));
-      }
-      BackupWarnings warnings =
-          isHistory
-              ? HistoryImport.read(file, database, call.principal())
-              : call.transact(false, transaction -> importAll(call, transaction, file));
-      return WarningResponses.of(body, warnings.report(file.path()));
-    } catch (IOException failure) {
-      throw file.unreadable(failure);
+    JsonNode types = call.hasTransaction() ? null : ExportedTypes.read(file, isHistory);
+    if (types != null) {
+      call.transact(
+          false,
+          transaction -> {
+            CarriedTypes.addMissing(database, transaction, call.principal(), types);
+            return true;
+          });
     }
+    if (!isHistory && !call.hasTransaction() && !file.isSmall()) {
+      return importLarge(call, file, body.flag("progress"));
+    }
+    BackupWarnings warnings =
+        isHistory
+            ? HistoryImport.read(file, database, call.principal())
+            : call.transact(false, transaction -> importAll(call, transaction, file));
+    return WarningResponses.of(body, warnings.report(file.path()));
   }
 
   private static BackupWarnings importAll(HttpCall call, Transaction transaction, BackupFile file) {

@@ -77,6 +77,8 @@ final class ImportProgressStream implements StreamSource {
       batches.close();
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
+    } finally {
+      file.release();
     }
   }
 }

@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a JSON backup of the documents that the caller may read, without deleted documents and
@@ -74,18 +75,30 @@ public final class BackupExport {
   /** Writes the complete export, and returns what it leaves out; does not close {@code out}. */
   public BackupWarnings write(List<CollectionVersion> collections, OutputStream out)
       throws IOException {
+    return write(collections, null, out);
+  }
+
+  /**
+   * Writes an export that begins with the description of its types.
+   *
+   * @param types {@code null} = none
+   */
+  public BackupWarnings write(
+      List<CollectionVersion> collections, @Nullable ExportedTypes types, OutputStream out)
+      throws IOException {
     DocumentReader documents = transaction.documents(principal);
-    var omissions = new ExportOmissions(transaction, principal, collections);
+    var omissions = new ExportOmissions(transaction, principal, collections, any -> false);
     omissions.noteEncrypted();
     try (var newIds = new NewDocIds(documents, collections)) {
       newIds.findEqual();
-      write(collections, documents, newIds, omissions, out);
+      write(collections, types, documents, newIds, omissions, out);
     }
     return omissions.warnings();
   }
 
   private void write(
       List<CollectionVersion> collections,
+      @Nullable ExportedTypes types,
       DocumentReader documents,
       NewDocIds newIds,
       ExportOmissions omissions,
@@ -93,6 +106,11 @@ public final class BackupExport {
       throws IOException {
     text(out, isPretty ? "{\n" : "{");
     String separator = "";
+    if (types != null) {
+      text(out, (isPretty ? "  \"" : "\"") + ExportedTypes.KEY + "\":");
+      out.write(types.json().unsafeArray());
+      separator = isPretty ? ",\n" : ",";
+    }
     for (CollectionVersion collection : collections) {
       text(out, separator);
       separator = isPretty ? ",\n" : ",";

@@ -23,11 +23,35 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A database backup file on the local disk, which an export writes atomically and an import reads.
+ *
+ * @param upload the content of a file that a client has sent; {@code null} = it is at {@code path}
  */
-public record BackupFile(Path path) implements BackupSource {
+public record BackupFile(Path path, @Nullable Spool upload) implements BackupSource {
+  /** Names a file of the client in messages. */
+  public static final Path STREAM = Path.of("-");
+
+  public BackupFile(Path path) {
+    this(path, null);
+  }
+
+  /** Deletes the file if it was uploaded. */
+  public void release() {
+    if (upload != null) {
+      upload.close();
+    }
+  }
+
+  /** Returns whether the file begins like an export with history. */
+  public boolean isHistory() throws IOException {
+    try (InputStream in = open()) {
+      return ExistingBackup.isHistory(in);
+    }
+  }
+
   /** Writes the content of a file, and returns what it leaves out. */
   @FunctionalInterface
   public interface Content {
@@ -105,6 +129,9 @@ public record BackupFile(Path path) implements BackupSource {
    */
   @Override
   public InputStream open() {
+    if (upload != null) {
+      return new BufferedInputStream(upload.open(), 1 << 16);
+    }
     try {
       if (path.toString().isEmpty()) { // Java resolves it to the working folder
         throw new NoSuchFileException("");
@@ -144,7 +171,7 @@ public record BackupFile(Path path) implements BackupSource {
    */
   public boolean isSmall() {
     try (InputStream in = open()) { // throws if the file is unreadable
-      return BackupImport.isSmall(this, Files.size(path));
+      return BackupImport.isSmall(this, upload == null ? Files.size(path) : upload.size());
     } catch (IOException failure) {
       throw unreadable(failure);
     }

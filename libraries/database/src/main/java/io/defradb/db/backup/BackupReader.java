@@ -132,6 +132,11 @@ final class BackupReader implements AutoCloseable {
             isAtEnd = true;
             break;
           }
+          if (json.currentName().equals(ExportedTypes.KEY)) {
+            require(token(json), JsonToken.START_OBJECT, "expected JSON object");
+            json.skipChildren();
+            continue;
+          }
           collection = json.currentName();
           onCollection.accept(collection);
           require(token(json), JsonToken.START_ARRAY, "expected JSON array");

@@ -46,7 +46,7 @@ public final class BackupWarnings {
             + " can be lost. Export related collections into one file, or use --history"),
     LINK_TARGETS("the links %s lead into collections that are not in this file: back them up, too"),
     NEW_OWNER(
-        "a backup has no owners and relationships: new documents in %s belong to the importing"
+        "owners and relationships were not restored: new documents in %s belong to the importing"
             + " identity, and their former owners and readers have no access"),
     NO_OWNER(
         "the import had no identity: new documents in %s have no owner, and everyone can read and"
@@ -58,6 +58,7 @@ public final class BackupWarnings {
         "the values of %s are stored but not shown, because this node lacks these fields or defines"
             + " them differently"),
     ERASED("documents of %s are left out, because they were erased"),
+    DEFINITIONS("the types in the file lack %s"),
     NOT_UNIQUE("restored documents violate a unique index of %s");
 
     private final String format;
@@ -78,6 +79,11 @@ public final class BackupWarnings {
     if (collection.policy() != null) {
       add(importer.isAnonymous() ? Kind.NO_OWNER : Kind.NEW_OWNER, collection.name());
     }
+  }
+
+  /** Notes a part of the schema, such as a lens, that the types of an export lack. */
+  public void noteOmittedDefinition(String what) {
+    add(Kind.DEFINITIONS, what);
   }
 
   public List<String> messages() {

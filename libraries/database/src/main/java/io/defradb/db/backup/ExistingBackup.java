@@ -55,6 +55,9 @@ public final class ExistingBackup {
         return false;
       }
       while (json.nextToken() == JsonToken.FIELD_NAME) {
+        if (json.currentName().equals(ExportedTypes.KEY)) {
+          return true;
+        }
         if (json.nextToken() != JsonToken.START_ARRAY) {
           return false;
         }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 
@@ -24,13 +25,20 @@ final class ExportOmissions {
   private final Set<String> exportedIds;
   private final BackupWarnings warnings = new BackupWarnings();
 
-  ExportOmissions(Transaction transaction, Principal principal, List<CollectionVersion> exported) {
+  /** Begins an export. {@code hasRights} says for which collections it has the owners. */
+  ExportOmissions(
+      Transaction transaction,
+      Principal principal,
+      List<CollectionVersion> exported,
+      Predicate<CollectionVersion> hasRights) {
     this.transaction = transaction;
     this.principal = principal;
     this.exported = exported;
     this.exportedIds =
         exported.stream().map(CollectionVersion::collectionId).collect(Collectors.toSet());
-    exported.stream().filter(collection -> collection.policy() != null).forEach(this::noteRights);
+    exported.stream()
+        .filter(collection -> collection.policy() != null)
+        .forEach(collection -> noteRights(collection, hasRights.test(collection)));
   }
 
   BackupWarnings warnings() {
@@ -38,8 +46,10 @@ final class ExportOmissions {
   }
 
   /** Only the log gets the number of unreadable documents, which the caller may not know. */
-  private void noteRights(CollectionVersion collection) {
-    warnings.add(Kind.RIGHTS, collection.name());
+  private void noteRights(CollectionVersion collection, boolean hasRights) {
+    if (!hasRights) {
+      warnings.add(Kind.RIGHTS, collection.name());
+    }
     collection.fieldPolicies().keySet().stream()
         .filter(collection::isSecret)
         .forEach(field -> warnings.add(Kind.SECRET_FIELDS, collection.name() + "." + field));

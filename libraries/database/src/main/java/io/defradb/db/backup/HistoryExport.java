@@ -53,17 +53,29 @@ public final class HistoryExport {
   /** Writes the complete export, and returns what it leaves out; does not close {@code out}. */
   public BackupWarnings write(List<CollectionVersion> collections, OutputStream out)
       throws IOException {
+    return write(collections, null, out);
+  }
+
+  /**
+   * Writes an export that begins with the description of its types.
+   *
+   * @param types {@code null} = none
+   */
+  public BackupWarnings write(
+      List<CollectionVersion> collections, @Nullable ExportedTypes types, OutputStream out)
+      throws IOException {
     var car = new CarWriter(out);
     byte[] start = new HistoryMark.Start().encode();
     car.header(List.of(BlockCodec.cid(start)));
     car.block(BlockCodec.cid(start), start);
-    byte[] names =
-        new HistoryMark.Collections(collections.stream().map(this::entry).toList()).encode();
-    car.block(BlockCodec.cid(names), names);
-    var omissions = new ExportOmissions(transaction, principal, collections);
-    Map<String, String> wanted = new HashMap<>();
+    write(car, new HistoryMark.Collections(collections.stream().map(this::entry).toList()));
+    if (types != null) {
+      write(car, new HistoryMark.Types(types.json()));
+    }
+    var omissions = new ExportOmissions(transaction, principal, collections, this::carriesRights);
+    Map<String, CollectionVersion> wanted = new HashMap<>();
     for (CollectionVersion collection : collections) {
-      wanted.put(collection.collectionId(), collection.name());
+      wanted.put(collection.collectionId(), collection);
       var fields = new BackupFields(collection);
       for (String key : omissions.outwardKeys(fields)) {
         omissions.warnings().add(Kind.LINK_TARGETS, fields.linkName(key));
@@ -73,14 +85,17 @@ public final class HistoryExport {
     Iterator<CommitReader.DocumentHeads> documents = commits.allHeads();
     while (documents.hasNext()) {
       CommitReader.DocumentHeads document = documents.next();
-      String name = wanted.get(document.collectionId());
-      if (name != null && access.isVisible(document.docId())) {
+      CollectionVersion collection = wanted.get(document.collectionId());
+      if (collection != null && access.isVisible(document.docId())) {
         if (commits.isCut(document.docId())) {
           throw HistoryCut.missing(document.docId());
         }
         String docId = document.docId().text();
+        if (carriesRights(collection)) {
+          write(car, CarriedRights.read(transaction, collection, document.docId()));
+        }
         if (writeHistory(car, document.collectionId(), docId, document.composite())) {
-          omissions.warnings().add(Kind.KEYS, name);
+          omissions.warnings().add(Kind.KEYS, collection.name());
         }
         units++;
       }
@@ -93,9 +108,18 @@ public final class HistoryExport {
         units++;
       }
     }
-    byte[] end = new HistoryMark.End(units, car.blocks()).encode();
-    car.block(BlockCodec.cid(end), end);
+    write(car, new HistoryMark.End(units, car.blocks()));
     return omissions.warnings();
+  }
+
+  private static void write(CarWriter car, HistoryMark mark) throws IOException {
+    byte[] bytes = mark.encode();
+    car.block(BlockCodec.cid(bytes), bytes);
+  }
+
+  /** Only the node itself may learn all owners and relationships. */
+  private boolean carriesRights(CollectionVersion collection) {
+    return principal.isTrusted() && CarriedRights.areStored(transaction, collection);
   }
 
   private HistoryMark.Collections.Entry entry(CollectionVersion collection) {

@@ -1,5 +1,6 @@
 package io.defradb.db.backup;
 
+import io.defradb.acp.DocumentAccess.Relationship;
 import io.defradb.error.DefraException;
 import io.defradb.ipld.CborReader;
 import io.defradb.ipld.CborWriter;
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * {"defradb-history": {"version": 1}}                                first, and the file's root
  * {"collections": [[id, name, has a policy, [field..]]..]}           second; older files lack it
+ * {"types": bytes}                                                   third; optional
+ * {"rights": [docID, owner, [[relation, actor]..]]}                  before a document; optional
  * {"unit": {"docID": text or null, "heads": [link..], "collection": text}}   after its blocks
  * {"end": {"units": n, "blocks": n}}                                 last, if the file is complete
  * </pre>
@@ -59,6 +62,30 @@ sealed interface HistoryMark {
         out.arrayHeader(entry.firstFields.size());
         entry.firstFields.forEach(out::text);
       }
+      return out.toBytes();
+    }
+  }
+
+  /** Carries {@link ExportedTypes}. */
+  record Types(Bytes json) implements HistoryMark {
+    @Override
+    public byte[] encode() {
+      return new CborWriter(256).mapHeader(1).text("types").bytes(json).toBytes();
+    }
+  }
+
+  /**
+   * The rights of the next document.
+   *
+   * @param owner as in {@link io.defradb.acp.DocumentRights}
+   */
+  record Rights(String docId, String owner, List<Relationship> relationships)
+      implements HistoryMark {
+    @Override
+    public byte[] encode() {
+      var out = new CborWriter(256).mapHeader(1).text("rights").arrayHeader(3);
+      out.text(docId).text(owner).arrayHeader(relationships.size());
+      relationships.forEach(it -> out.arrayHeader(2).text(it.relation()).text(it.actor()));
       return out.toBytes();
     }
   }
@@ -118,6 +145,8 @@ sealed interface HistoryMark {
       return switch (kind) {
         case "defradb-history" -> start(in);
         case "collections" -> collections(in);
+        case "types" -> new Types(in.bytes());
+        case "rights" -> rights(in);
         case "unit" -> unit(in);
         case "end" -> end(in);
         default -> null;
@@ -150,6 +179,18 @@ sealed interface HistoryMark {
       entries.add(new Collections.Entry(id, name, hasPolicy, fields));
     }
     return new Collections(entries);
+  }
+
+  private static Rights rights(CborReader in) {
+    in.arrayHeader();
+    String docId = in.text();
+    String owner = in.text();
+    List<Relationship> relationships = new ArrayList<>();
+    for (int left = in.arrayHeader(); left > 0; left--) {
+      in.arrayHeader();
+      relationships.add(new Relationship(docId, in.text(), in.text()));
+    }
+    return new Rights(docId, owner, relationships);
   }
 
   private static Unit unit(CborReader in) {

@@ -54,6 +54,11 @@ public final class HistoryRestore {
   private final List<HistoryMark.Unit> units = new ArrayList<>();
   private final Set<Cid> fieldKeysExpected = new HashSet<>();
   private final Map<DocId, List<EncryptionBlock>> fieldKeys = new HashMap<>();
+  private final Map<String, HistoryMark.Rights> carried = new HashMap<>();
+
+  /** The documents of this part that were created for the owners that the file names. */
+  private final Set<DocId> assigned = new HashSet<>();
+
   private long bytes;
 
   /** Runs a part of a restore in a transaction. It may repeat the part after a conflict. */
@@ -137,6 +142,11 @@ public final class HistoryRestore {
         if (units.size() >= UNITS_MAX || bytes > BYTES_MAX) {
           apply();
         }
+      } else if (mark instanceof HistoryMark.Rights rights) {
+        if (carried.size() > UNITS_MAX) {
+          throw CarReader.corrupt("it has rights without documents");
+        }
+        carried.put(rights.docId(), rights);
       } else if (mark == null) {
         take(section);
       }
@@ -209,6 +219,8 @@ public final class HistoryRestore {
       applied = transactions.transact(transaction -> apply(transaction, from));
     }
     units.clear();
+    carried.clear();
+    assigned.clear();
     fetched.clear();
     keys.clear();
     keysExpected.clear();
@@ -247,7 +259,18 @@ public final class HistoryRestore {
       warnings.add(Kind.ERASED, collection.name());
       return true;
     }
-    var rights = new RestoreRights(transaction, principal, collection, docId);
+    HistoryMark.Rights former = formerRights(transaction, collection, unit);
+    if (former != null && docId != null) {
+      if (transaction.commits().tip(collection, docId).isEmpty()) {
+        assigned.add(docId);
+      } else if (unit.heads().stream()
+          .allMatch(head -> transaction.commits().entry(head).isPresent())) {
+        return true; // a repeated import, whose caller need not have rights to the document
+      }
+    }
+    var rights =
+        new RestoreRights(
+            transaction, principal, collection, docId, assigned.contains(docId) ? former : null);
     if (docId != null && fieldKeys.containsKey(docId)) {
       merger.keepFieldKeys(collection, fieldKeys.get(docId));
     }
@@ -275,6 +298,15 @@ public final class HistoryRestore {
           .forEach(key -> warnings.add(Kind.SEALED, collection.name() + "." + key.field()));
     }
     return isWhole;
+  }
+
+  /** Returns the rights that a unit's document gets if it is new; {@code null} = the caller's. */
+  private HistoryMark.@Nullable Rights formerRights(
+      Transaction transaction, CollectionVersion collection, HistoryMark.Unit unit) {
+    HistoryMark.Rights rights = carried.get(unit.docId());
+    return rights != null && CarriedRights.areApplied(transaction, principal, collection, rights)
+        ? rights
+        : null;
   }
 
   private static @Nullable DocId docId(@Nullable String text) {

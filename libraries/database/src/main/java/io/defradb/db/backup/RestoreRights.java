@@ -22,25 +22,30 @@ final class RestoreRights {
   private final Principal principal;
   private final CollectionVersion collection;
   private final @Nullable DocId docId;
+  private final HistoryMark.@Nullable Rights former;
   private final boolean isNew;
 
   /**
    * Creates the check of one unit.
    *
    * @param docId {@code null}: the collection's own chain, which contains documents of all owners
+   * @param former the rights of a document that this import creates for its former owner, in whose
+   *     name it is then checked; {@code null} = it belongs to the caller
    * @throws DefraException FORBIDDEN
    */
   RestoreRights(
       Transaction transaction,
       Principal principal,
       CollectionVersion collection,
-      @Nullable DocId docId) {
+      @Nullable DocId docId,
+      HistoryMark.@Nullable Rights former) {
     this.transaction = transaction;
-    this.principal = principal;
+    this.principal = former == null ? principal : new Principal(former.owner());
+    this.former = former;
     this.collection = collection;
     this.docId = docId;
     this.isNew = docId != null && !isHere(docId);
-    if (collection.policy() != null && !principal.isTrusted() && !isAllowed()) {
+    if (collection.policy() != null && !this.principal.isTrusted() && !isAllowed()) {
       throw forbidden();
     }
   }
@@ -52,7 +57,7 @@ final class RestoreRights {
   private boolean isAllowed() {
     return docId != null
         && (isNew
-            ? !principal.isAnonymous()
+            ? former != null || !principal.isAnonymous()
             : transaction.access().isAllowed(principal, Permission.UPDATE, collection, docId));
   }
 
@@ -90,7 +95,7 @@ final class RestoreRights {
    * Registers the owner of a new document. Call it in the transaction that stores its first part,
    * because everyone can access a document without an owner.
    *
-   * @return whether the document is new
+   * @return whether the document is new, and belongs to the caller
    */
   boolean registerNew() {
     if (docId == null || !isNew) {
@@ -100,7 +105,12 @@ final class RestoreRights {
       throw CarReader.corrupt("a document without commits");
     }
     transaction.access().registerCreated(principal, collection, docId);
-    return true;
+    if (former != null && !principal.isAnonymous()) {
+      former
+          .relationships()
+          .forEach(it -> transaction.access().addRelationship(principal, collection, it));
+    }
+    return former == null;
   }
 
   private DefraException forbidden() {

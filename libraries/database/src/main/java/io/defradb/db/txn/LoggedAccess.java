@@ -5,6 +5,8 @@ import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.Principal;
 import io.defradb.document.DocId;
 import io.defradb.schema.CollectionVersion;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +68,11 @@ record LoggedAccess(
   @Override
   public String addPolicy(Principal creator, String text) {
     return access.addPolicy(creator, text);
+  }
+
+  @Override
+  public Map<String, String> policyTexts(Set<String> ids) {
+    return access.policyTexts(ids);
   }
 
   @Override
