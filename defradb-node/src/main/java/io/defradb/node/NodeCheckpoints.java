@@ -81,9 +81,10 @@ final class NodeCheckpoints implements CheckpointSource {
     try (Transaction transaction = engine.database().begin(true)) {
       NodeAccess access = transaction.nodeAccess();
       access.require(caller, Permission.BACKUP_EXPORT);
-      boolean isAdministrator = caller.isTrusted() || access.status() == NodeAccess.Status.ENABLED;
+      boolean isAdministrator = access.isGranted(caller, Permission.BACKUP_EXPORT);
       if (!isAdministrator
           && (withKeys
+              || caller.hasRoles()
               || transaction.catalog().all().stream().anyMatch(it -> it.policy() != null))) {
         throw new DefraException(
             ErrorCode.FORBIDDEN,

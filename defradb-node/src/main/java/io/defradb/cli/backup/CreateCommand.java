@@ -99,7 +99,11 @@ final class CreateCommand {
     JsonWriter body = new JsonWriter().beginObject().name("keys").bool(withKeys);
     body.name("known").beginArray();
     writer.knownFiles().forEach(body::string);
-    Identity node = settings.identity().isPresent() ? null : LocalKeys.nodeIdentity(settings);
+    boolean hasLogin =
+        settings.identity().isPresent()
+            || settings.token().isPresent()
+            || settings.clientCertificate() != null;
+    Identity node = hasLogin ? null : LocalKeys.nodeIdentity(settings);
     return new BufferedInputStream(
         NodeDownload.open(call, node, "/backup/create", body.endArray().endObject().toBytes()));
   }
