@@ -319,7 +319,13 @@ final class ForgettingSimulation {
     await(() -> nodes.stream().allMatch(SimulatedNode::isCaughtUp));
     List<SimulatedNode> all = new ArrayList<>(nodes);
     all.add(judge);
-    await(() -> erasures.isSettled(hub, all));
+    await(
+        () -> {
+          if (isHubCutting) { // an order is complete only after the connector has read it
+            RetentionNodes.deliver(hub, METER);
+          }
+          return erasures.isSettled(hub, all);
+        });
     Set<DocId> erased = erasures.check(hub, all);
     acknowledged.keySet().removeIf(commit -> erased.contains(ledger.docId(commit)));
     assertThat(ledger.events(hub)).as("acknowledged commits").containsAll(acknowledged.keySet());
