@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
@@ -102,11 +101,7 @@ public final class DefraSinkConnector extends SinkConnector {
   public Config validate(Map<String, String> submitted) {
     Map<String, String> settings = new HashMap<>(submitted);
     settings.values().removeIf(Objects::isNull);
-    Config config = super.validate(SinkValidation.resolved(settings));
-    if (SinkValidation.checkKeys(config, settings)) {
-      NodeProbe.check(config, SinkSettings.of(settings), settings);
-    }
-    return config;
+    return SinkConfigCheck.of(settings);
   }
 
   /**
@@ -118,7 +113,7 @@ public final class DefraSinkConnector extends SinkConnector {
       Map<String, String> settings, Map<TopicPartition, @Nullable Long> offsets) {
     offsets.forEach(
         (partition, offset) -> {
-          if (offset != null && !isRead(settings, partition.topic())) {
+          if (offset != null && !SinkConfigCheck.isRead(settings, partition.topic())) {
             throw new ConnectException(
                 "The offset of "
                     + partition
@@ -133,12 +128,5 @@ public final class DefraSinkConnector extends SinkConnector {
                 .toList();
     new PositionRequest(checked, routes).apply(offsets);
     return true;
-  }
-
-  private static boolean isRead(Map<String, String> settings, String topic) {
-    String regex = settings.getOrDefault("topics.regex", "");
-    return regex.isBlank()
-        ? List.of(settings.getOrDefault("topics", "").strip().split("\\s*,\\s*")).contains(topic)
-        : Pattern.matches(regex, topic);
   }
 }

@@ -23,7 +23,7 @@ import org.apache.kafka.connect.errors.ConnectException;
  */
 final class DuplicateIncrementGuard {
   /** A sink that may have written counters of a collection. */
-  private record Writer(String sink, String collection) {}
+  private record Writer(String sink, String collection, Set<String> counters) {}
 
   private final SinkSettings settings;
   private final IngestClient route;
@@ -42,7 +42,10 @@ final class DuplicateIncrementGuard {
    */
   void open(Map<TopicPartition, KnownPosition> opened) {
     close(opened.keySet());
-    boolean isCounting = !settings.incrementFields().isEmpty() && !settings.isPositionAdopted();
+    boolean isCounting =
+        opened.keySet().stream()
+                .anyMatch(it -> !settings.forTopic(it.topic()).incrementFields().isEmpty())
+            && !settings.isPositionAdopted();
     if (!isCounting || opened.values().stream().allMatch(KnownPosition::isStored)) {
       return;
     }
@@ -82,7 +85,11 @@ final class DuplicateIncrementGuard {
     for (Map.Entry<String, StoredPosition> other :
         others.getOrDefault(partition, Map.of()).entrySet()) {
       long last = other.getValue().offset();
-      var writer = new Writer(other.getKey(), operation.collection());
+      var writer =
+          new Writer(
+              other.getKey(),
+              operation.collection(),
+              settings.forTopic(partition.topic()).incrementFields());
       if (offset <= last && counted.computeIfAbsent(writer, this::isPossiblyApplied)) {
         throw new ConnectException(
             "The sink "
@@ -102,7 +109,7 @@ final class DuplicateIncrementGuard {
   }
 
   private boolean isPossiblyApplied(Writer writer) {
-    Set<String> counters = new HashSet<>(settings.incrementFields());
+    Set<String> counters = new HashSet<>(writer.counters());
     return query(() -> route.mayHaveWritten(writer.sink(), writer.collection(), counters));
   }
 

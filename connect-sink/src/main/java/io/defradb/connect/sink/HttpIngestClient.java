@@ -126,7 +126,7 @@ final class HttpIngestClient implements IngestClient {
               nodes,
               operation,
               pendingRecord.offset(),
-              batch.match(),
+              batch,
               isShared ? recordId(batch, pendingRecord) : "");
         }
       }
@@ -166,7 +166,7 @@ final class HttpIngestClient implements IngestClient {
       SerializerProvider nodes,
       Operation operation,
       long offset,
-      String match,
+      Batch batch,
       String recordId)
       throws IOException {
     out.writeStartObject();
@@ -178,7 +178,7 @@ final class HttpIngestClient implements IngestClient {
     if (key == null) {
       out.writeStringField("docID", operation.docId());
     } else {
-      out.writeStringField("match", match);
+      out.writeStringField("match", batch.match());
       out.writeFieldName("key");
       key.serialize(out, nodes);
     }
@@ -197,10 +197,11 @@ final class HttpIngestClient implements IngestClient {
     if (!operation.row().equals(Row.UNKNOWN)) {
       write(out, nodes, operation.row());
     }
-    if (settings.isEncrypting()) {
+    SinkSettings own = settings.forTopic(batch.partition().topic());
+    if (own.isEncrypting()) {
       out.writeBooleanField("encrypt", true);
     }
-    writeIfAny(out, "encryptFields", settings.encryptedFields());
+    writeIfAny(out, "encryptFields", own.encryptedFields());
     out.writeEndObject();
   }
 
@@ -216,6 +217,8 @@ final class HttpIngestClient implements IngestClient {
     }
     writeIfAny(out, "decimals", row.decimals());
     writeIfAny(out, "unchanged", row.unchanged());
+    writeIfAny(out, "kept", row.kept());
+    writeIfAny(out, "version", row.version());
     Row.KeyChange change = row.keyChange();
     if (change.formerKey() != null) {
       nodes.defaultSerializeField("formerKey", change.formerKey(), out);

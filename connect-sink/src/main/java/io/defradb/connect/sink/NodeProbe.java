@@ -122,6 +122,17 @@ final class NodeProbe {
             "names " + field + ", which " + collection + " does not have");
       }
     }
+    String version = settings.versionField();
+    FieldKind versionKind = shape.kinds().get(version);
+    if (!version.isEmpty()
+        && (versionKind == null
+            ? !settings.isEvolving()
+            : versionKind != FieldKind.INT && versionKind != FieldKind.DATE_TIME)) {
+      ConfigErrors.add(
+          config,
+          DocumentConfigKeys.VERSION_FIELD,
+          "names " + version + ", which is not an Int or DateTime field of " + collection);
+    }
     for (RelationKey relation : settings.relationKeys()) {
       if (!shape.kinds().containsKey(relation.relation() + "_id")) {
         ConfigErrors.add(

@@ -57,6 +57,7 @@ final class StartedSink implements AutoCloseable {
   private final NodeCollectionCatalog collections;
   private final SinkMetrics metrics;
   private final RecordMapper mapper;
+  private final Map<String, RecordMapper> topicMappers = new HashMap<>();
   private final Map<TopicPartition, AssignedPartition> assigned = new LinkedHashMap<>();
   private final DuplicateIncrementGuard counted;
   private final RedeliveryFilter failed = new RedeliveryFilter();
@@ -81,6 +82,9 @@ final class StartedSink implements AutoCloseable {
     this.route = route;
     this.collections = new NodeCollectionCatalog(route, System::nanoTime);
     this.mapper = new RecordMapper(settings, collections);
+    settings
+        .topics()
+        .forEach((topic, own) -> topicMappers.put(topic, new RecordMapper(own, collections)));
     this.metrics =
         new SinkMetrics(settings.sink(), settings.task(), Clock.systemUTC(), System::nanoTime);
     metrics.showIn(context);
@@ -380,7 +384,8 @@ final class StartedSink implements AutoCloseable {
 
   private PendingRecord pending(SinkRecord record) {
     try {
-      Operation operation = mapper.map(record).orElse(null);
+      Operation operation =
+          topicMappers.getOrDefault(record.originalTopic(), mapper).map(record).orElse(null);
       if (operation != null) {
         counted.check(PendingRecord.partition(record), record.originalKafkaOffset(), operation);
       }

@@ -76,7 +76,7 @@ class DefraSinkConnectorTest {
   void givenAForm_whenItAsks_thenWordsAreOfferedAndOnlyKeysWithASenseAreShown() {
     Map<String, ConfigValue> plain = SinkConfigDef.DEF.validateAll(Map.of());
     assertThat(plain.get("insert.mode").recommendedValues())
-        .containsExactly("insert", "upsert", "update");
+        .containsExactly("insert", "upsert", "update", "replace");
     assertThat(plain.values().stream().filter(value -> !value.visible()).map(ConfigValue::name))
         .containsExactlyInAnyOrder(
             "defradb.identity.key.type", "defradb.identity.token.lifetime.ms");

@@ -55,14 +55,13 @@ record Change(
    * Returns the same change with renamed fields. Fields before the change are only renamed for a
    * delete, which needs them.
    *
-   * @param names new names by old name
    * @param isUsed whether the value of a new name is used
    */
-  Change renamed(Map<String, String> names, Predicate<String> isUsed) {
+  Change renamed(Renaming names, Predicate<String> isUsed) {
     return new Change(
-        RecordFields.renamed(fields, names, isUsed),
-        RecordFields.renamed(before, names, name -> isDelete() && isUsed.test(name)),
-        RecordFields.renamed(documentKey, names, isUsed),
+        names.apply(fields, isUsed),
+        names.apply(before, name -> isDelete() && isUsed.test(name)),
+        names.apply(documentKey, isUsed),
         envelope,
         isReplacing);
   }

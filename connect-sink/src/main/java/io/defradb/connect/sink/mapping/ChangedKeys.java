@@ -23,9 +23,11 @@ final class ChangedKeys {
   private static final String NEW_KEY = "__debezium.newkey";
 
   private final SinkSettings settings;
+  private final Renaming renaming;
 
   ChangedKeys(SinkSettings settings) {
     this.settings = settings;
+    this.renaming = new Renaming(settings);
   }
 
   /**
@@ -62,8 +64,7 @@ final class ChangedKeys {
     if (value instanceof Map<?, ?> wrapped && SchemaAndPayload.isOne(wrapped)) {
       value = wrapped.get("payload");
     }
-    RecordFields fields =
-        RecordFields.renamed(RecordFields.of(value), settings.renamedFields(), key::has);
+    RecordFields fields = renaming.apply(RecordFields.of(value), key::has);
     return pick(fields, key, ChangedKeys::typed);
   }
 

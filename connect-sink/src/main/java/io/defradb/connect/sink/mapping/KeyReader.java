@@ -32,10 +32,12 @@ final class KeyReader {
           FieldKind.BOOLEAN, FieldKind.INT, FieldKind.STRING, FieldKind.DATE_TIME, FieldKind.ID);
 
   private final SinkSettings settings;
+  private final Renaming renaming;
   private final FieldValues fieldValues;
 
   KeyReader(SinkSettings settings, FieldValues fieldValues) {
     this.settings = settings;
+    this.renaming = new Renaming(settings);
     this.fieldValues = fieldValues;
   }
 
@@ -118,9 +120,8 @@ final class KeyReader {
     if (fields == null) {
       SchemaAndPayload.refuse(key, "key");
       fields =
-          RecordFields.renamed(
+          renaming.apply(
               MongoChanges.unquoted(RecordFields.of(key)),
-              settings.renamedFields(),
               name -> names.isEmpty() || names.contains(name));
     }
     if (fields != null) {

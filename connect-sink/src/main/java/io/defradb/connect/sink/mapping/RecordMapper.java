@@ -48,6 +48,7 @@ public final class RecordMapper {
   private static final String AFTER = "after.";
 
   private final SinkSettings settings;
+  private final Renaming renaming;
   private final CollectionCatalog collectionCatalog;
   private final CollectionNames names;
   private final FieldValues fieldValues;
@@ -61,6 +62,7 @@ public final class RecordMapper {
 
   public RecordMapper(SinkSettings settings, CollectionCatalog collectionCatalog) {
     this.settings = settings;
+    this.renaming = new Renaming(settings);
     this.collectionCatalog = collectionCatalog;
     this.names = new CollectionNames(settings);
     this.fieldValues = new FieldValues(settings);
@@ -111,7 +113,7 @@ public final class RecordMapper {
     Change renamed =
         selection
             .selected(record, withoutDeletedValues(received))
-            .renamed(settings.renamedFields(), name -> selection.isUsed(record, name));
+            .renamed(renaming, name -> selection.isUsed(record, name));
     Set<String> unchanged = unchanged(renamed);
     Change change =
         unchanged.isEmpty() ? renamed : renamed.filtered(name -> !unchanged.contains(name));
@@ -276,8 +278,13 @@ public final class RecordMapper {
     ObjectNode increments = JsonNodeFactory.instance.objectNode();
     values.entries().forEach((name, entry) -> fill(name, entry, shape, document, increments));
     ObjectNode relations = relations(change, shape, document);
-    if (change.isReplacing()) {
-      rows.absentFields(parsed, shape).forEach(document::putNull);
+    if (change.isReplacing()
+        || (settings.insertMode() == InsertMode.REPLACE
+            && !change.isDelete()
+            && !change.isRewrittenDelete())) {
+      Set<String> absent = rows.absentFields(parsed, shape);
+      absent.removeAll(claims(record));
+      absent.forEach(document::putNull);
     }
     if (change.isUpdateEvent()
         && !settings.incrementFields().isEmpty()

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param units the unit or scale of each field whose stored value does not show it
  * @param decimals key fields of an existing row whose strings may be decimals of another scale
  * @param unchanged fields whose values the record omits because they have not changed
+ * @param kept fields whose values only a new document gets
+ * @param version the field that shows whether the document is newer than the record; empty = none
  */
 public record Row(
     String keyFormat,
@@ -25,6 +27,8 @@ public record Row(
     Map<String, String> units,
     Set<String> decimals,
     Set<String> unchanged,
+    Set<String> kept,
+    String version,
     KeyChange keyChange) {
 
   /**
@@ -46,5 +50,5 @@ public record Row(
 
   /** The description for an operation that identifies its document by the DocID. */
   public static final Row UNKNOWN =
-      new Row("", "", "", Set.of(), Map.of(), Set.of(), Set.of(), KeyChange.NONE);
+      new Row("", "", "", Set.of(), Map.of(), Set.of(), Set.of(), Set.of(), "", KeyChange.NONE);
 }

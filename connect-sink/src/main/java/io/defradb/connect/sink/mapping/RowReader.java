@@ -46,6 +46,8 @@ final class RowReader {
             ? ColumnUnits.possibleDecimals(keyFields, key)
             : Set.of(),
         parsed.unchanged(),
+        KeptFields.of(change, settings),
+        change.isDelete() || change.isRewrittenDelete() ? "" : settings.versionField(),
         keyChange(parsed, keyFields, key, shape));
   }
 

@@ -2,6 +2,7 @@ package io.defradb.connect.sink.settings;
 
 import io.defradb.connect.settings.AllowedValues;
 import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.Type;
@@ -25,6 +26,9 @@ public final class DocumentConfigKeys {
   static final String PLACEHOLDER = "unavailable.value.placeholder";
   static final String SHARED = "collection.shared";
   static final String JSON_NULL = "json.null.as.null";
+  static final String NAME_ADJUSTMENT = "field.name.adjustment.mode";
+  static final String UPDATE_FIELDS = "update.fields";
+  public static final String VERSION_FIELD = "version.field";
   static final String ENCRYPT = "defradb.encrypt";
   public static final String ENCRYPT_FIELDS = "defradb.encrypt.fields";
   private static final String GROUP = "Documents";
@@ -49,9 +53,9 @@ public final class DocumentConfigKeys {
         INSERT_MODE,
         Type.STRING,
         "upsert",
-        AllowedValues.of("insert", "upsert", "update"),
+        AllowedValues.of("insert", "upsert", "update", "replace"),
         Importance.HIGH,
-        "insert: the document must be new; upsert: new or existing; update: it must exist.",
+        "insert: the document must be new; upsert: new or existing; update: it must exist; replace: like upsert, and fields that the record lacks become null.",
         GROUP,
         2,
         Width.SHORT,
@@ -84,7 +88,7 @@ public final class DocumentConfigKeys {
         "",
         Importance.HIGH,
         "Fields that form the key. Needed for record_value and for a key that is a single value;"
-            + " for a structured key, empty means all its fields.",
+            + " for a structured key, empty means all its fields. A nested field a.b becomes a_b.",
         GROUP,
         5,
         Width.LONG,
@@ -162,7 +166,7 @@ public final class DocumentConfigKeys {
         pairs(),
         Importance.LOW,
         "Fields of keys and values that have another name in the collection, as old:new. Other"
-            + " settings use the new names.",
+            + " settings use the new names. a.b:new copies a nested value.",
         GROUP,
         12,
         Width.LONG,
@@ -226,6 +230,47 @@ public final class DocumentConfigKeys {
         17,
         Width.SHORT,
         "JSON null");
+    def.define(
+        NAME_ADJUSTMENT,
+        Type.STRING,
+        "none",
+        AllowedValues.of("none", "avro"),
+        Importance.LOW,
+        "avro: characters that a field name cannot have become underscores, and a first digit gets"
+            + " one before it; none: such records are rejected.",
+        GROUP,
+        18,
+        Width.SHORT,
+        "Field names");
+    def.define(
+        UPDATE_FIELDS,
+        Type.STRING,
+        "all",
+        AllowedValues.of("all", "changed"),
+        Importance.MEDIUM,
+        "changed: an update event writes only the fields that differ from its before image, so"
+            + " that it does not undo other writes to the document.",
+        GROUP,
+        19,
+        Width.SHORT,
+        "Updated fields");
+    def.define(
+        VERSION_FIELD,
+        Type.STRING,
+        "",
+        Importance.LOW,
+        "An Int or DateTime field that every writer increases. A record with a smaller value than"
+            + " its document writes no values.",
+        GROUP,
+        20,
+        Width.MEDIUM,
+        "Version field");
+  }
+
+  static Set<String> names() {
+    var def = new ConfigDef();
+    define(def);
+    return def.names();
   }
 
   private static ConfigDef.Validator placeholder() {

@@ -39,7 +39,7 @@ public record FieldList(Set<String> entries) {
     return entry.substring(0, Math.max(0, entry.indexOf(SEPARATOR)));
   }
 
-  private static String field(String entry) {
+  static String field(String entry) {
     return entry.substring(entry.indexOf(SEPARATOR) + 1);
   }
 

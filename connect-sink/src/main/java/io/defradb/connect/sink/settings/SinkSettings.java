@@ -4,6 +4,7 @@ import io.defradb.connect.settings.NodeConfigKeys;
 import io.defradb.connect.settings.NodeConnectionConfig;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -21,6 +22,10 @@ import org.apache.kafka.common.config.AbstractConfig;
  * @param collectionFormat name of a record's collection; {@code ${topic}} stands for its topic
  * @param includedFields value fields to write; empty = all
  * @param renamedFields new names by old name
+ * @param areNamesAdjusted whether invalid names of fields are replaced
+ * @param areOnlyChangesWritten whether an update event leaves the fields alone that it repeats
+ * @param versionField the field that shows a record to be outdated; empty = none
+ * @param topics the settings of the topics that have overrides
  * @param binaryText encoding of bytes in strings for Blob fields
  * @param placeholder Debezium's placeholder for omitted values: a text, or {@code hex:} and bytes
  * @param isShared whether several tables, and keys with different fields, may share a collection
@@ -45,6 +50,10 @@ public record SinkSettings(
     FieldList includedFields,
     FieldList excludedFields,
     Map<String, String> renamedFields,
+    boolean areNamesAdjusted,
+    boolean areOnlyChangesWritten,
+    String versionField,
+    Map<String, SinkSettings> topics,
     BinaryText binaryText,
     String placeholder,
     boolean isShared,
@@ -80,7 +89,8 @@ public record SinkSettings(
   public enum InsertMode {
     INSERT("create"),
     UPSERT("upsert"),
-    UPDATE("update");
+    UPDATE("update"),
+    REPLACE("upsert");
 
     private final String operation;
 
@@ -117,6 +127,20 @@ public record SinkSettings(
   public static SinkSettings of(Map<String, String> given) {
     var config = new AbstractConfig(SinkConfigDef.DEF, SinkAliases.resolve(given), false);
     Map<String, String> renamedFields = pairs(config.getList(DocumentConfigKeys.FIELDS_RENAMED));
+    boolean areNamesAdjusted =
+        config.getString(DocumentConfigKeys.NAME_ADJUSTMENT).equalsIgnoreCase("avro");
+    List<String> keyFields = new ArrayList<>();
+    for (String field : config.getList(DocumentConfigKeys.KEY_FIELDS)) {
+      keyFields.add(areNamesAdjusted || field.contains(".") ? adjust(field, renamedFields) : field);
+    }
+    if (areNamesAdjusted) { // The lists may use the record's names.
+      for (String list :
+          List.of(DocumentConfigKeys.FIELDS_INCLUDED, DocumentConfigKeys.FIELDS_EXCLUDED)) {
+        config.getList(list).forEach(entry -> adjust(FieldList.field(entry), renamedFields));
+      }
+    }
+    Map<String, SinkSettings> topics = new HashMap<>();
+    TopicOverrides.byTopic(given).forEach((topic, own) -> topics.put(topic, of(own)));
     return new SinkSettings(
         given.getOrDefault("name", ""),
         Integer.parseInt(given.getOrDefault(TASK, "0")),
@@ -125,11 +149,15 @@ public record SinkSettings(
         InsertMode.valueOf(upper(config.getString(DocumentConfigKeys.INSERT_MODE))),
         config.getBoolean(DocumentConfigKeys.DELETE_ENABLED),
         KeyMode.valueOf(upper(config.getString(DocumentConfigKeys.KEY_MODE))),
-        config.getList(DocumentConfigKeys.KEY_FIELDS),
+        List.copyOf(keyFields),
         config.getString(DocumentConfigKeys.MATCH),
         FieldList.of(config.getList(DocumentConfigKeys.FIELDS_INCLUDED), renamedFields),
         FieldList.of(config.getList(DocumentConfigKeys.FIELDS_EXCLUDED), Map.of()),
         renamedFields,
+        areNamesAdjusted,
+        config.getString(DocumentConfigKeys.UPDATE_FIELDS).equalsIgnoreCase("changed"),
+        config.getString(DocumentConfigKeys.VERSION_FIELD),
+        Map.copyOf(topics),
         BinaryText.of(config.getString(DocumentConfigKeys.BINARY)),
         config.getString(DocumentConfigKeys.PLACEHOLDER),
         config.getBoolean(DocumentConfigKeys.SHARED),
@@ -160,6 +188,17 @@ public record SinkSettings(
     Map<String, Object> own = new HashMap<>(given);
     own.keySet().removeIf(key -> key.startsWith(OVERRIDE));
     return own;
+  }
+
+  /** Returns the name of a field in the collection, and adds a renaming if it needs one. */
+  private static String adjust(String field, Map<String, String> renamedFields) {
+    String adjusted = FieldNames.adjust(field);
+    return adjusted.equals(field) ? field : renamedFields.computeIfAbsent(field, any -> adjusted);
+  }
+
+  /** Returns the settings for the records that are read from a topic. */
+  public SinkSettings forTopic(String topic) {
+    return topics.getOrDefault(topic, this);
   }
 
   public byte[] placeholderBytes() {

@@ -53,7 +53,7 @@ public final class SinkValidation {
       return;
     }
     Map<String, String> errors = new TreeMap<>();
-    if (settings.insertMode() != SinkSettings.InsertMode.UPSERT) {
+    if (!settings.insertMode().operation().equals("upsert")) {
       errors.put(
           DocumentConfigKeys.INSERT_MODE,
           "must be upsert with several hubs: records are applied again after a switch");
@@ -114,6 +114,20 @@ public final class SinkValidation {
           config,
           DocumentConfigKeys.DELETE_ENABLED,
           "cannot be true when primary.key.mode is kafka: no record refers to an earlier one");
+    }
+    if (values
+            .getOrDefault(DocumentConfigKeys.UPDATE_FIELDS, "")
+            .strip()
+            .equalsIgnoreCase("changed")
+        && (mode.equals("docid") || insert.equals("insert") || insert.equals("replace"))) {
+      ConfigErrors.add(
+          config,
+          DocumentConfigKeys.UPDATE_FIELDS,
+          "needs insert.mode=upsert or update, and a key instead of a DocID");
+    }
+    if (!values.getOrDefault(DocumentConfigKeys.VERSION_FIELD, "").isBlank()
+        && mode.equals("docid")) {
+      ConfigErrors.add(config, DocumentConfigKeys.VERSION_FIELD, "needs a key instead of a DocID");
     }
     String change =
         values.getOrDefault(WriteConfigKeys.NODE_CHANGE, "fail").toLowerCase(Locale.ROOT);

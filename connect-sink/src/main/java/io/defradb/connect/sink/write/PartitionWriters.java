@@ -269,7 +269,7 @@ public final class PartitionWriters implements AutoCloseable {
         queue.partition(),
         queue.identity(),
         settings.isPositionAdopted(),
-        settings.match(),
+        settings.forTopic(queue.partition().topic()).match(),
         records,
         records.get(records.size() - 1).offset(),
         queue.feedId(),

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Merges several writes to the same document within one batch of the Kafka sink into a single
  * write. The last value of each field wins, as it would if they were applied one after the other.
  * Increments, deletes and creates are not merged, and no write is moved past them. The same holds
- * for key changes. Writes stay apart if their rows differ in columns or omitted values.
+ * for key changes and records with a version. Writes stay apart if their rows differ in columns or
+ * omitted values.
  */
 final class ReductionBuffer {
   private static final Set<String> ABSORBING = Set.of("upsert", "update");
@@ -43,6 +44,7 @@ final class ReductionBuffer {
       boolean isAbsorbing =
           ABSORBING.contains(operation.op())
               && operation.increments().isEmpty()
+              && operation.row().version().isEmpty()
               && !operation.isKeyChanged();
       if (!isAbsorbing) {
         last.clear(); // it may refer to any of these documents by another key

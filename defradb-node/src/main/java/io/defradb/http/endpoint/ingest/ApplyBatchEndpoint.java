@@ -55,6 +55,7 @@ final class ApplyBatchEndpoint implements Endpoint {
           "decimals":{"type":"array","items":{"type":"string"}},
           "nextKey":{"type":"object"},"position":{"type":"integer"},
           "unchanged":{"type":"array","items":{"type":"string"}},
+          "kept":{"type":"array","items":{"type":"string"}},"version":{"type":"string"},
           "formerKey":{"type":"object"},"deleteFormer":{"type":"boolean"}}},
           "encrypt":{"type":"boolean"},"recordId":{"type":"string"},
           "encryptFields":{"type":"array","items":{"type":"string"}}}}}}}\

@@ -13,6 +13,7 @@ import io.defradb.db.ingest.IngestOperation.Kind;
 import io.defradb.db.ingest.IngestOperation.Target;
 import io.defradb.db.ingest.SourcePartition;
 import io.defradb.db.ingest.SourceRow;
+import io.defradb.db.ingest.UpdateLimits;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
@@ -246,6 +247,8 @@ final class BatchParser {
     Map<String, String> units = Map.of();
     Set<String> decimals = Set.of();
     Set<String> unchanged = Set.of();
+    Set<String> kept = Set.of();
+    String version = "";
     Bytes formerKey = null;
     boolean isDeletingFormer = false;
     Bytes nextKey = null;
@@ -261,6 +264,8 @@ final class BatchParser {
         case "units" -> units = textsByName(name);
         case "decimals" -> decimals = texts(name);
         case "unchanged" -> unchanged = texts(name);
+        case "kept" -> kept = texts(name);
+        case "version" -> version = text(name);
         case "formerKey" -> formerKey = object(name);
         case "deleteFormer" -> isDeletingFormer = bool(name);
         case "nextKey" -> nextKey = object(name);
@@ -269,7 +274,16 @@ final class BatchParser {
       }
     }
     var keyChange = new SourceRow.KeyChange(formerKey, isDeletingFormer, nextKey, position);
-    return new SourceRow(keyFormat, owner, table, missing, units, decimals, unchanged, keyChange);
+    return new SourceRow(
+        keyFormat,
+        owner,
+        table,
+        missing,
+        units,
+        decimals,
+        unchanged,
+        keyChange,
+        new UpdateLimits(kept, version));
   }
 
   private static Target target(@Nullable Bytes key, @Nullable String docId, boolean isByIndex) {

@@ -115,6 +115,7 @@ final class OperationApplier {
       return delete(operation, collection, found);
     }
     Map<String, Value> document = document(operation, collection, key);
+    row.limits().requireVersion(collection, document);
     Set<String> dropped = tables.droppedFields(collection, row, document.keySet());
     Bytes formerJson = row.keyChange().formerKey();
     Map<String, Value> formerKey = formerJson == null ? null : collection.parseKey(formerJson);
@@ -150,6 +151,11 @@ final class OperationApplier {
       requireUnchangedValues(collection, row, former, found.live());
     }
     dropped.forEach(name -> document.putIfAbsent(name, Value.NULL));
+    if (row.limits().isOutdated(collection, found.live(), document)) {
+      document.clear();
+    } else if (formerKey == null || formerKey.equals(key)) { // otherwise it is another row's
+      document.keySet().removeAll(row.limits().kept());
+    }
     if (!hasSharedIncrements(operation, collection)) {
       return update(operation, collection, found.live(), document);
     }

@@ -26,7 +26,8 @@ public record SourceRow(
     Map<String, String> units,
     Set<String> decimals,
     Set<String> unchanged,
-    KeyChange keyChange) {
+    KeyChange keyChange,
+    UpdateLimits limits) {
 
   /**
    * The relation of a record to its row's other keys and deleted documents.
@@ -44,7 +45,8 @@ public record SourceRow(
 
   /** The description of a record about whose source nothing is known. */
   public static final SourceRow UNKNOWN =
-      new SourceRow("", "", "", Set.of(), Map.of(), Set.of(), Set.of(), KeyChange.NONE);
+      new SourceRow(
+          "", "", "", Set.of(), Map.of(), Set.of(), Set.of(), KeyChange.NONE, UpdateLimits.NONE);
 
   public SourceRow {
     missing = Set.copyOf(missing);

@@ -56,6 +56,43 @@ class SinkSettingsSystemTest {
   }
 
   @Test
+  @Proves(
+      of = DefraSinkConnector.class,
+      value = {"field.name.adjustment.mode", "update.fields", "version.field"})
+  void givenTwoTopicsWithSettingsOfTheirOwn_thenEachIsWrittenByThem() throws Exception {
+    String guarded = collection("name: String v: Int");
+    String partial = collection("name: String home_town: String");
+    try (Topic first = topic();
+        Topic second = topic()) {
+      String own = "topic.override." + second.name() + ".";
+      testCluster.addSink(
+          first.name() + "," + second.name(),
+          guarded,
+          Map.of(
+              "topic.override." + first.name() + ".version.field", "v",
+              own + "collection.name.format", partial,
+              own + "update.fields", "changed",
+              own + "field.name.adjustment.mode", "avro"));
+      first.write("{\"id\":\"a\"}", "{\"name\":\"new\",\"v\":2}");
+      first.write("{\"id\":\"a\"}", "{\"name\":\"late\",\"v\":1}");
+      first.write("{\"id\":\"b\"}", "{\"name\":\"last\",\"v\":1}");
+      second.write("{\"id\":\"a\"}", "{\"name\":\"ours\"}");
+      second.write(
+          "{\"id\":\"a\"}",
+          """
+          {"op": "u", "source": {}, "before": {"name": "theirs", "home town": "Rome"},
+           "after": {"name": "theirs", "home town": "Bonn"}}
+          """);
+      first.flush();
+      second.flush();
+
+      awaitRows(guarded, "name", Map.of("a", "new", "b", "last"));
+      awaitRows(partial, "home_town", Map.of("a", "Bonn"));
+      awaitRows(partial, "name", Map.of("a", "ours"));
+    }
+  }
+
+  @Test
   @Proves(of = DefraSinkConnector.class, value = "insert.mode")
   void givenInsertMode_whenAKeyComesTwice_thenTheSecondIsADeadLetterWithTheNodesAnswer()
       throws Exception {
