@@ -10,7 +10,7 @@ import java.util.TreeSet;
 final class KeptFields {
   private KeptFields() {}
 
-  /** Returns nothing unless {@code update.fields} is {@code changed}. */
+  /** Returns nothing unless the setting {@code update.fields=changed} is given. */
   static Set<String> of(Change change, SinkSettings settings) {
     RecordFields after = change.fields();
     if (!settings.areOnlyChangesWritten() || !change.isUpdateEvent() || after == null) {

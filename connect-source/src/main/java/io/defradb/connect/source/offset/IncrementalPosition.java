@@ -3,7 +3,7 @@ package io.defradb.connect.source.offset;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.defradb.connect.source.settings.CollectionFilters;
+import io.defradb.connect.source.filter.CollectionFilters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

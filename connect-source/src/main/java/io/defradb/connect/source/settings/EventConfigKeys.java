@@ -19,6 +19,7 @@ import org.apache.kafka.common.config.ConfigException;
 final class EventConfigKeys {
   static final String OUTPUT_FORMAT = "output.format";
   static final String TOMBSTONES = "tombstones.on.delete";
+  private static final String GRANULARITY = "event.granularity";
   private static final String BINARY = "binary.handling.mode";
   private static final String TIMES = "time.precision.mode";
   private static final String NAMES = "schema.name.adjustment.mode";
@@ -155,6 +156,18 @@ final class EventConfigKeys {
         10,
         Width.MEDIUM,
         "Salt of hashes");
+    def.define(
+        GRANULARITY,
+        Type.STRING,
+        "transaction",
+        AllowedValues.of("transaction", "commit"),
+        Importance.LOW,
+        "transaction: one event for each document that a transaction of the node has changed;"
+            + " commit: one for each commit, so that no intermediate value is omitted.",
+        EVENTS,
+        11,
+        Width.SHORT,
+        "Granularity");
   }
 
   /** Reports contradictory settings. */
@@ -186,6 +199,7 @@ final class EventConfigKeys {
         new EventFormat.Oversize(
             EventFormat.Oversize.Mode.valueOf(config.getString(OVERSIZE).toUpperCase(Locale.ROOT)),
             config.getLong(OVERSIZE_BYTES)),
+        config.getString(GRANULARITY).equalsIgnoreCase("transaction"),
         KeyColumns.parse(config.getString(KeyColumns.KEY)),
         FieldMasks.parse(
             config.originals(),

@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
  * @param areNamesOfAvro whether schema names only contain characters that Avro allows
  * @param oversize handling of oversized events
  * @param areHeadersExtended whether each record identifies its sender
+ * @param isFolded whether the commits of a document in one transaction give one event
  * @param keys fields that are the key of records
  * @param masks fields whose values are replaced
  */
@@ -23,6 +24,7 @@ public record EventFormat(
     boolean areNamesOfAvro,
     boolean areHeadersExtended,
     Oversize oversize,
+    boolean isFolded,
     KeyColumns keys,
     FieldMasks masks) {
   private static final Pattern INVALID_IN_AVRO = Pattern.compile("[^A-Za-z0-9_.]");

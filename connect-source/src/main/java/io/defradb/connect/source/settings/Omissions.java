@@ -1,5 +1,6 @@
 package io.defradb.connect.source.settings;
 
+import io.defradb.connect.source.filter.CollectionFilters;
 import io.defradb.document.JsonText;
 import java.util.Collections;
 import java.util.List;

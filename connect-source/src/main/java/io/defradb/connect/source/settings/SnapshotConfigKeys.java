@@ -2,6 +2,7 @@ package io.defradb.connect.source.settings;
 
 import io.defradb.connect.settings.AllowedValues;
 import io.defradb.connect.settings.ConfigErrors;
+import io.defradb.connect.source.filter.CollectionFilters;
 import io.defradb.connect.source.settings.SourceSettings.SnapshotMode;
 import java.time.Duration;
 import java.time.Instant;

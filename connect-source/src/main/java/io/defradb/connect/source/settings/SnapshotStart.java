@@ -1,5 +1,6 @@
 package io.defradb.connect.source.settings;
 
+import io.defradb.connect.source.filter.CollectionFilters;
 import io.defradb.connect.source.settings.SourceSettings.SnapshotMode;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package io.defradb.connect.source.signal;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.defradb.connect.source.settings.CollectionFilters;
+import io.defradb.connect.source.filter.CollectionFilters;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

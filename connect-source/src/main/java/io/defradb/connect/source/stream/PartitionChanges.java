@@ -47,12 +47,17 @@ final class PartitionChanges {
   /**
    * Returns the changes. Those without a document come last, so that positions within a transaction
    * do not depend on whether they are requested.
+   *
+   * @param isCombining false if each entry of a living document is a change of its own
    */
-  static List<DocumentChange> fold(List<Change<Struct>> entries) {
+  static List<DocumentChange> fold(List<Change<Struct>> entries, boolean isCombining) {
     var changes = new PartitionChanges(entries.size());
     for (Change<Struct> entry : entries) {
       if (entry.kind() == Kind.DOCUMENT) {
         changes.add(entry);
+        if (!isCombining) {
+          changes.open.clear();
+        }
       }
     }
     List<DocumentChange> result = changes.result();

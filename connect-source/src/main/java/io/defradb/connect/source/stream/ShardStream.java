@@ -44,6 +44,7 @@ public final class ShardStream implements AutoCloseable {
   private final FeedReader reader;
   private final String name;
   private final boolean areCommits;
+  private final boolean isFolded;
   private final ChangeFilter filter;
   private final TransactionMonitor marks;
   private final AuxiliaryEvents auxiliaryEvents;
@@ -74,6 +75,7 @@ public final class ShardStream implements AutoCloseable {
     this.filter = settings.filter();
     this.marks = new TransactionMonitor(settings);
     this.areCommits = settings.format() == OutputFormat.COMMIT;
+    this.isFolded = settings.eventFormat().isFolded();
     this.offsets.putAll(from);
     from.keySet()
         .forEach(
@@ -107,7 +109,7 @@ public final class ShardStream implements AutoCloseable {
         settings.filter().docIds(),
         settings.filter().origins(),
         areSchemasIncluded ? Set.of("document", "schema") : Set.of(),
-        settings.format() != OutputFormat.COMMIT,
+        settings.format() != OutputFormat.COMMIT && settings.eventFormat().isFolded(),
         parts(settings),
         settings.format() == OutputFormat.DOCUMENT,
         settings.filter().matching());
@@ -242,7 +244,7 @@ public final class ShardStream implements AutoCloseable {
     long lastSeq = entries.get(0).place().lastSeq();
     boolean isDone = lastSeq <= offset.seq();
     List<DocumentChange> changes =
-        areCommits ? PartitionChanges.each(entries) : PartitionChanges.fold(entries);
+        areCommits ? PartitionChanges.each(entries) : PartitionChanges.fold(entries, isFolded);
     SourceOffset.Streaming end =
         offset.readTo(lastSeq, 0, seen(entries.get(entries.size() - 1), offset));
     SourceOffset reached = offset;

@@ -48,7 +48,7 @@ class PartitionChangesTest {
               .formatted(parts[0], parts[1], isLate ? "update" : parts[2], isLate);
       changes.add(Changes.parse(text, (version, json) -> null));
     }
-    return PartitionChanges.fold(changes).stream().map(PartitionChangesTest::shown).toList();
+    return PartitionChanges.fold(changes, true).stream().map(PartitionChangesTest::shown).toList();
   }
 
   private static String shown(DocumentChange change) {

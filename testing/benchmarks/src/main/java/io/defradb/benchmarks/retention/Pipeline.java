@@ -66,6 +66,8 @@ final class Pipeline implements AutoCloseable {
             settings.exit().url(),
             "topic.prefix",
             "defradb",
+            "event.granularity",
+            "commit",
             "value.converter",
             "org.apache.kafka.connect.json.JsonConverter",
             "value.converter.schemas.enable",

@@ -68,6 +68,25 @@ class SourceFieldsSystemTest {
   }
 
   @Test
+  @Proves(of = DefraSourceConnector.class, value = "event.granularity")
+  void givenEventsByCommit_whenATransactionUpdatesTwice_thenBothValuesAreSent() throws Exception {
+    mutate("create", "input: {n: 0}");
+    String source = testCluster.addSource(collection, Map.of("event.granularity", "commit"));
+    try (Topic topic = new Topic(testCluster, source + "." + collection)) {
+      assertThat(summaries(topic.read(1, PATIENCE))).containsExactly("r0");
+
+      testCluster.node.graphql(
+          "mutation { a: update_%1$s(input: {n: 1}) { n } b: update_%1$s(input: {n: 2}) { n } }"
+              .formatted(collection),
+          Map.of());
+
+      List<Topic.Event> events = topic.read(3, PATIENCE);
+      assertThat(summaries(events)).containsExactly("r0", "u1", "u2");
+      assertThat(events.get(2).value().at("/before/n").asInt()).isOne();
+    }
+  }
+
+  @Test
   @Proves(of = DefraSourceConnector.class, value = "snapshot.since.timestamp")
   void givenATime_thenTheChangesFromThatTimeOnAreSent() throws Exception {
     for (int n = 0; n < 20; n++) {

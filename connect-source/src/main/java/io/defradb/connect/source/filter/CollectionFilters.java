@@ -1,4 +1,4 @@
-package io.defradb.connect.source.settings;
+package io.defradb.connect.source.filter;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -29,14 +29,14 @@ public final class CollectionFilters {
   }
 
   /** Validates a setting, which may be empty. */
-  static void check(String key, Object value) {
+  public static void check(String key, Object value) {
     if (value instanceof String text && !text.isBlank() && object(text).isEmpty()) {
       throw new ConfigException(key, value, "must be a JSON object of filters by collection");
     }
   }
 
   /** Returns the filter of a collection, if the filters have one. */
-  static Optional<JsonNode> of(String filters, String collection) {
+  public static Optional<JsonNode> of(String filters, String collection) {
     return object(filters).map(all -> all.get(collection));
   }
 
