@@ -103,16 +103,19 @@ class ErasureFilesTest {
     send(from, "POST", "/p2p/replicators", "{\"Info\":" + send(to, "GET", "/p2p/info", "") + "}");
   }
 
+  private static String order(DefraNode node, String docId) throws Exception {
+    return JSON.readTree(
+            send(
+                node,
+                "POST",
+                "/erasure/orders",
+                "{\"collection\":\"Customer\",\"docIDs\":[\"" + docId + "\"]}"))
+        .path("order")
+        .asText();
+  }
+
   private static void erase(DefraNode node, String docId) throws Exception {
-    String order =
-        JSON.readTree(
-                send(
-                    node,
-                    "POST",
-                    "/erasure/orders",
-                    "{\"collection\":\"Customer\",\"docIDs\":[\"" + docId + "\"]}"))
-            .path("order")
-            .asText();
+    String order = order(node, docId);
     await()
         .atMost(PATIENCE)
         .untilAsserted(
@@ -244,6 +247,26 @@ class ErasureFilesTest {
         """
             .formatted(
                 op, offset, op.equals("delete") ? "" : ", \"document\": {\"name\": \"Ann\"}"));
+  }
+
+  @Test
+  void givenTheOldFilesOfARepair_thenTheNodeConfirmsOnlyAfterTheyAreDeleted() throws Exception {
+    DefraNode node = start("node");
+    send(node, "POST", "/schema", SDL);
+    String name = secret();
+    String ann = create(node, "ann@example.org", name);
+    Path old = Files.createDirectory(root.resolve("node/data/damaged-1"));
+
+    String path = "/erasure/orders/" + order(node, ann);
+    await().atMost(PATIENCE).until(() -> filesWith("node", name).isEmpty());
+    await()
+        .during(Duration.ofSeconds(2))
+        .atMost(PATIENCE)
+        .untilAsserted(
+            () -> assertThat(send(node, "GET", path, "")).contains("pending", "damaged-1"));
+
+    Files.delete(old);
+    await().atMost(PATIENCE).until(() -> send(node, "GET", path, "").contains("confirmed"));
   }
 
   @Test

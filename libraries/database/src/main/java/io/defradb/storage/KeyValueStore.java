@@ -2,6 +2,7 @@ package io.defradb.storage;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -123,6 +124,11 @@ public interface KeyValueStore extends AutoCloseable {
    * @throws DefraException BUSY if an older snapshot stays open
    */
   default void scrub() {}
+
+  /** Returns a folder in which a repair has left the former files, which no scrub changes. */
+  default Optional<Path> damagedCopy() {
+    return Optional.empty();
+  }
 
   /** Ends running and later calls of {@link #compact} and {@link #scrub}. */
   default void cancelCompactions() {}

@@ -189,7 +189,9 @@ public final class Erasures {
   }
 
   private StatusReader reader(Transaction transaction) {
-    return new StatusReader(transaction, peers, feed.consumers(), reclaimer.obstacle());
+    String lasting = reclaimer.lastingObstacle();
+    return new StatusReader(
+        transaction, peers, feed.consumers(), lasting.isEmpty() ? reclaimer.obstacle() : lasting);
   }
 
   public Peers peers() {

@@ -97,7 +97,9 @@ public final class OrderProcessor {
     }
     for (String id : waiting) {
       apply(id);
-      confirm(id);
+      if (reclaimer.lastingObstacle().isEmpty()) {
+        confirm(id);
+      }
     }
   }
 

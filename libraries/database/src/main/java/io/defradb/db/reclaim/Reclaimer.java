@@ -111,6 +111,18 @@ public final class Reclaimer {
     }
   }
 
+  /** Returns why the store's folder may have erased values that no run removes; empty if none. */
+  public String lastingObstacle() {
+    return store
+        .damagedCopy()
+        .map(
+            folder ->
+                "a repair has left the old files in "
+                    + folder.getFileName()
+                    + ": delete that folder")
+        .orElse("");
+  }
+
   /** Sets how all materialized views are recomputed, because their rows copy erased values. */
   public void refreshViewsWith(Consumer<Transaction> refresh) {
     viewRefresh = refresh;

@@ -244,6 +244,11 @@ public final class RocksDbStore implements KeyValueStore {
   }
 
   @Override
+  public Optional<Path> damagedCopy() {
+    return new StoreReplacement(opener.directory()).damagedCopy();
+  }
+
+  @Override
   public void cancelCompactions() {
     compaction.cancel();
   }

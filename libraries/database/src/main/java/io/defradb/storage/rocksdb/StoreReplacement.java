@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -85,6 +86,16 @@ public final class StoreReplacement {
       FileTrees.delete(folder);
     } catch (IOException e) {
       throw failed(e);
+    }
+  }
+
+  /** Returns the newest folder of {@link #commit} that still exists. */
+  Optional<Path> damagedCopy() {
+    try {
+      int number = lastNumber();
+      return number == 0 ? Optional.empty() : Optional.of(damaged(number));
+    } catch (IOException e) {
+      throw RocksDbErrors.translate("cannot list the store's files", directory, e);
     }
   }
 

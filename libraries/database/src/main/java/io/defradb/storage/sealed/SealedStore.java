@@ -10,6 +10,7 @@ import io.defradb.storage.Snapshot;
 import io.defradb.storage.StoreCheckpoint;
 import io.defradb.storage.StoreFile;
 import io.defradb.storage.WriteBatch;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
@@ -190,6 +191,11 @@ public final class SealedStore implements KeyValueStore {
   @Override
   public void scrub() {
     store.scrub();
+  }
+
+  @Override
+  public Optional<Path> damagedCopy() {
+    return store.damagedCopy();
   }
 
   @Override
