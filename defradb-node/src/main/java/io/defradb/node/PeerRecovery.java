@@ -15,10 +15,12 @@ import io.defradb.replication.FetchedDocument.State;
 import io.defradb.replication.PeerInfo;
 import io.defradb.replication.Replication;
 import io.defradb.schema.CollectionVersion;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /** Fetches the lost documents of a repaired store from one peer. For one thread. */
@@ -26,6 +28,8 @@ final class PeerRecovery {
   private static final int DIFFERENCES_MAX = 10_000;
   private static final int FETCHED_AT_ONCE = 1_000;
   private static final long WAIT_MINUTES_MAX = 30;
+  private static final Duration KEY_POLL_PAUSE = Duration.ofMillis(250);
+  private static final int KEY_POLLS_MAX = 60;
 
   private final Replication replication;
   private final Recovery recovery;
@@ -33,6 +37,7 @@ final class PeerRecovery {
   private final Observer observer;
   private final Consumer<String> notes;
   private long fetched;
+  private boolean areKeysAwaited = true;
 
   PeerRecovery(
       Replication replication,
@@ -127,8 +132,7 @@ final class PeerRecovery {
     for (int from = 0; from < documents.size(); from += FETCHED_AT_ONCE) {
       List<DocumentHeads> some =
           documents.subList(from, Math.min(documents.size(), from + FETCHED_AT_ONCE));
-      for (FetchedDocument result :
-          await(replication.fetch(peer, collection.name(), some, Principal.ANONYMOUS))) {
+      for (FetchedDocument result : fetchWithKeys(collection, some)) {
         if (result.state() == State.FAILED || result.state() == State.KEY_MISSING) {
           isApplied = false;
           String reason =
@@ -147,6 +151,25 @@ final class PeerRecovery {
       observer.progress("documents from the peer", fetched);
     }
     return isApplied;
+  }
+
+  /** Repeats a fetch while keys keep arriving, because the node requests them in the background. */
+  private List<FetchedDocument> fetchWithKeys(
+      CollectionVersion collection, List<DocumentHeads> documents) {
+    long fewest = Long.MAX_VALUE;
+    int polls = 0;
+    while (true) {
+      List<FetchedDocument> results =
+          await(replication.fetch(peer, collection.name(), documents, Principal.ANONYMOUS));
+      long missing = results.stream().filter(it -> it.state() == State.KEY_MISSING).count();
+      polls = missing < fewest ? 0 : polls + 1;
+      fewest = Math.min(fewest, missing);
+      areKeysAwaited &= polls < KEY_POLLS_MAX;
+      if (missing == 0 || !areKeysAwaited) {
+        return results;
+      }
+      LockSupport.parkNanos(KEY_POLL_PAUSE.toNanos());
+    }
   }
 
   private static <T> T await(CompletionStage<T> stage) {
