@@ -27,20 +27,13 @@ public sealed interface Value {
 
   Type type();
 
+  /**
+   * This is no default method, because an interface with one is initialized together with its
+   * classes: two threads could deadlock over {@link #NULL}.
+   */
   boolean isNull();
 
   Null NULL = new Null();
-
-  /**
-   * Any value except {@link Null}. It is a separate interface because an interface with a default
-   * method is initialized together with its classes: two threads could deadlock over {@link #NULL}.
-   */
-  sealed interface Present extends Value {
-    @Override
-    default boolean isNull() {
-      return false;
-    }
-  }
 
   record Null() implements Value {
     @Override
@@ -54,7 +47,7 @@ public sealed interface Value {
     }
   }
 
-  record Bool(boolean value) implements Present {
+  record Bool(boolean value) implements Value {
     public static final Bool TRUE = new Bool(true);
     public static final Bool FALSE = new Bool(false);
 
@@ -66,37 +59,62 @@ public sealed interface Value {
     public Type type() {
       return Type.BOOL;
     }
+
+    @Override
+    public boolean isNull() {
+      return false;
+    }
   }
 
-  record Int(long value) implements Present {
+  record Int(long value) implements Value {
     @Override
     public Type type() {
       return Type.INT;
     }
+
+    @Override
+    public boolean isNull() {
+      return false;
+    }
   }
 
-  record Float64(double value) implements Present {
+  record Float64(double value) implements Value {
     @Override
     public Type type() {
       return Type.FLOAT64;
     }
+
+    @Override
+    public boolean isNull() {
+      return false;
+    }
   }
 
-  record Float32(float value) implements Present {
+  record Float32(float value) implements Value {
     @Override
     public Type type() {
       return Type.FLOAT32;
     }
+
+    @Override
+    public boolean isNull() {
+      return false;
+    }
   }
 
-  record Text(String value) implements Present {
+  record Text(String value) implements Value {
     @Override
     public Type type() {
       return Type.TEXT;
     }
+
+    @Override
+    public boolean isNull() {
+      return false;
+    }
   }
 
-  record Items(List<Value> values) implements Present {
+  record Items(List<Value> values) implements Value {
     public Items {
       values = List.copyOf(values);
     }
@@ -105,13 +123,23 @@ public sealed interface Value {
     public Type type() {
       return Type.LIST;
     }
+
+    @Override
+    public boolean isNull() {
+      return false;
+    }
   }
 
   /** An object, which occurs only inside a JSON value. Its keys are sorted by their UTF-8 bytes. */
-  record Fields(SortedMap<String, Value> values) implements Present {
+  record Fields(SortedMap<String, Value> values) implements Value {
     @Override
     public Type type() {
       return Type.MAP;
+    }
+
+    @Override
+    public boolean isNull() {
+      return false;
     }
   }
 
