@@ -33,6 +33,11 @@ class OutsideProjectTest {
       "<dependency><groupId>io.defradb</groupId>"
           + "<artifactId>defradb-spring-boot-starter</artifactId></dependency>";
   private static final String ALL_MODULES = "--add-modules=ALL-MODULE-PATH";
+
+  /** The node uses this module only if it is asked for, and says so if it is missing. */
+  private static final String OPTIONAL_MODULE =
+      "io/defradb/node/SourceHubSetup -> io/defradb/sourcehub/.*";
+
   private static final String MAIN = "--module=app/app.Main";
   private static final boolean IS_PLATFORM_OF_THE_MANUAL =
       OS.LINUX.isCurrentOs() && System.getProperty("os.arch").equals("amd64");
@@ -182,6 +187,7 @@ class OutsideProjectTest {
     assertThat(Linkage.findMissing(boot(major).dependencies()))
         .isNotEmpty()
         .filteredOn(line -> !line.matches(expected))
+        .filteredOn(line -> !line.matches(OPTIONAL_MODULE))
         .isEmpty();
   }
 
