@@ -49,9 +49,14 @@ class SourceFieldsSystemTest {
         testCluster.addSource(
             collection,
             Map.of(
-                "message.key.columns", collection + ":n",
-                "column.mask.hash.v2.SHA-256", "name",
-                "column.mask.hash.salt", "ab"));
+                "message.key.columns",
+                collection + ":n",
+                "tombstones.on.delete",
+                "true",
+                "column.mask.hash.v2.SHA-256",
+                "name",
+                "column.mask.hash.salt",
+                "ab"));
     try (Topic topic = new Topic(testCluster, source + "." + collection)) {
       assertThat(topic.read(1, PATIENCE).get(0).after().path("name").asText())
           .as("the SHA-256 of abc, from FIPS 180")
