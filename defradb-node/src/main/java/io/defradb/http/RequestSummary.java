@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an HTTP request asks for and where it comes from, without values of documents or secrets.
+ * The operation and the address of an HTTP request, without values of documents or secrets.
  *
  * @param operation {@code null} = the path has none
  * @param parameters the parameters in the path

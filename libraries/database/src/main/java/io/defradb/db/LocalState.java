@@ -56,7 +56,7 @@ public interface LocalState {
     FIELD_KEY(25),
     /** The name of the {@link ExternalAccess}, and what it has seen of each document. */
     EXTERNAL_ACCESS(27),
-    /** What restores from backups have done to the log. */
+    /** The changes that restores from backups have made to the log. */
     RESTORE(29),
     /** The API keys and roles of the HTTP API. */
     LOGIN(30),

@@ -48,7 +48,7 @@ public final class StoppedStore {
   private final SecureRandom random = new SecureRandom();
 
   /**
-   * What a rebuilt store lacks.
+   * The data that a rebuilt store lacks.
    *
    * @param records the kinds of records that only this node had, and of which some may be lost
    * @param hasLostCommits whether the list of lost documents has new entries

@@ -5,8 +5,8 @@ import io.defradb.db.Transaction;
 import java.util.List;
 
 /**
- * What erasure needs to know of other nodes. The defaults are those of a database whose replication
- * is not running. Thread-safe.
+ * Gives erasure access to other nodes. The defaults are those of a database whose replication is
+ * not running. Thread-safe.
  */
 public interface ErasurePeers {
   /** Reaches no peer. */

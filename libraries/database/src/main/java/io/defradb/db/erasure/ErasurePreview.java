@@ -4,7 +4,7 @@ import io.defradb.document.DocId;
 import java.util.List;
 
 /**
- * What an erasure would remove.
+ * The documents that an erasure would remove.
  *
  * @param docIds all selected documents
  * @param deleted the number of selected documents that are deleted, and still have their history

@@ -10,7 +10,7 @@ import java.util.Locale;
  * @param subject a file, a column family, or a collection with a DocID
  */
 public record Finding(Kind kind, String subject, String detail) {
-  /** What is damaged. */
+  /** The kinds of damage. */
   public enum Kind {
     FILE,
     /** Stored entries cannot be read or decrypted. */

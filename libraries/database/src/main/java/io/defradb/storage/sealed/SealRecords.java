@@ -77,7 +77,7 @@ final class SealRecords {
       opened = change(stored(offered(keys, mode)), master, batch, random);
     }
     StoreKeys begun = beginEpoch(opened, batch, random);
-    // With sync: a value can reach the disk before the log does, and then needs its epoch there.
+    // This write is synced: a value can reach the disk before the log, and needs its epoch there.
     store.writeBeforeOthers(batch);
     return begun;
   }
