@@ -1,10 +1,14 @@
 package io.defradb.libp2p.transport.tcp;
 
 import io.defradb.libp2p.transport.EventLoop;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
@@ -16,6 +20,8 @@ public final class TcpLoops implements AutoCloseable {
   private static final long END_SECONDS = 5;
 
   private final EventLoopGroup group;
+  private final ChannelGroup sockets =
+      new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
 
   @SuppressWarnings("deprecation") // Netty 4.1, as in Spring Boot 3, lacks the replacement
   public TcpLoops(int threads, ThreadFactory factory) {
@@ -42,9 +48,20 @@ public final class TcpLoops implements AutoCloseable {
     return new TcpLoop(group.next());
   }
 
-  /** Runs the queued tasks, then stops the threads. Waits a few seconds for that. */
+  /**
+   * Has {@link #close} close a socket. A loop of Netty 4.2 that is busy at its shutdown does not.
+   */
+  void own(Channel socket) {
+    sockets.add(socket);
+  }
+
+  /**
+   * Runs the queued tasks, then closes the sockets and stops the threads. Waits a few seconds for
+   * that.
+   */
   @Override
   public void close() {
+    var unused = sockets.close();
     var terminated = group.shutdownGracefully(0, END_SECONDS, TimeUnit.SECONDS);
     try {
       // The future would be completed by yet another thread, which must start first.

@@ -151,6 +151,7 @@ public final class TcpSockets {
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel channel) {
+                    loops.own(channel);
                     layer.addTo(channel.pipeline());
                   }
                 });
@@ -222,6 +223,7 @@ public final class TcpSockets {
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel channel) {
+                    loops.own(channel);
                     layer.addTo(channel.pipeline());
                     var pipe = new TcpPipe(channel, layer);
                     channel.pipeline().addLast(pipe);

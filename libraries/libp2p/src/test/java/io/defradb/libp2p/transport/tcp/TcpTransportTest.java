@@ -52,6 +52,29 @@ class TcpTransportTest {
     }
   }
 
+  @Test
+  void givenALoopThatIsBusy_whenTheLoopsClose_thenItsSocketsAreClosed() throws Exception {
+    try (var server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      Multiaddr address = Multiaddr.parse("/ip4/127.0.0.1/tcp/" + server.getLocalPort());
+      Pipe pipe = TcpHosts.await(transport.dial(address, LIMIT));
+      try (Socket peer = server.accept()) {
+        var busy = new CompletableFuture<Void>();
+        pipe.loop()
+            .execute(
+                () -> {
+                  busy.complete(null);
+                  await().atMost(PATIENCE).until(loops.executors()::isShuttingDown);
+                });
+        TcpHosts.await(busy);
+
+        loops.close();
+
+        peer.setSoTimeout((int) LIMIT.toMillis());
+        assertThat(peer.getInputStream().read()).isEqualTo(-1);
+      }
+    }
+  }
+
   /** Sends 7 on each connection, and waits for its end. */
   private static void greetAll(ServerSocket peer) {
     try {
