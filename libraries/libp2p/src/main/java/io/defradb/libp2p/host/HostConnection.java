@@ -137,6 +137,11 @@ final class HostConnection implements Connection, Muxer.Listener {
     return streamCount;
   }
 
+  /** See {@link Muxer#probe}. */
+  void probe() {
+    loop().execute(muxer::probe);
+  }
+
   long ageNanos() {
     return link.loop().nanoTime() - openedNanos;
   }

@@ -588,6 +588,9 @@ public final class NetworkHost implements Host {
                 new DefraException(ErrorCode.PEER_CLOSED, "the connection is closed"));
             return;
           }
+          // A peer that has restarted or moved cannot close its old connections, which are still
+          // used.
+          table.of(connection.remotePeer()).forEach(HostConnection::probe);
           table.add(connection);
           tell(listener -> listener.connected(connection));
           connection.loop().execute(connection::start);

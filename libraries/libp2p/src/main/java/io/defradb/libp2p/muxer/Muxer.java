@@ -17,6 +17,12 @@ public interface Muxer {
   /** Returns the number of open streams, whichever side opened them. */
   int streamCount();
 
+  /**
+   * Checks now whether the peer still responds, and ends the connection if it does not. A muxer
+   * that notices this within seconds by itself need not do anything.
+   */
+  default void probe() {}
+
   /** Notifies the peer and closes the pipe. The streams fail and the listener is called. */
   void close();
 

@@ -270,6 +270,23 @@ class NetworkHostTest {
   }
 
   @Test
+  void givenADeadConnection_whenItsPeerConnectsAgain_thenItEndsWithinSeconds_andALiveOneStays() {
+    for (String place : List.of("dead", "alive")) {
+      hosts.await(hosts.host(place, "device").connect(MemoryHosts.addresses(two)));
+    }
+    hosts.network().schedule().runFor(Duration.ofSeconds(1));
+    hosts.network().part("dead", "two");
+
+    hosts.await(hosts.host("new", "device").connect(MemoryHosts.addresses(two)));
+    hosts.network().schedule().runFor(Duration.ofSeconds(12));
+
+    assertThat(two.connections())
+        .map(connection -> connection.remoteAddress().toString())
+        .hasSize(2)
+        .noneMatch(address -> address.contains("dead"));
+  }
+
+  @Test
   void givenMoreConnectionsThanOnePeerMayHave_whenItDials_thenFurtherOnesAreClosed() {
     int max = HostSettings.DEFAULT.connectionsOfPeerMax();
     for (int i = 0; i < max + 3; i++) {

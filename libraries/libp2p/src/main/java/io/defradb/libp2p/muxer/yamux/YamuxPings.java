@@ -47,6 +47,14 @@ final class YamuxPings {
     sendPing();
   }
 
+  /** Sends a ping now, unless a response is awaited already. */
+  void probe() {
+    if (!isResponsePending) {
+      stop();
+      sendPing();
+    }
+  }
+
   private void sendPing() {
     lastPing++;
     sentNanos = loop.nanoTime();

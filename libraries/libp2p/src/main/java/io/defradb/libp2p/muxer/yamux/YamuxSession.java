@@ -128,6 +128,13 @@ final class YamuxSession implements Muxer, PipeReader {
   }
 
   @Override
+  public void probe() {
+    if (!isClosed) {
+      pings.probe();
+    }
+  }
+
+  @Override
   public void close() {
     end(NORMAL, new DefraException(ErrorCode.PEER_CLOSED, "the connection was closed"));
   }
