@@ -1,5 +1,6 @@
 package io.defradb.node;
 
+import io.defradb.acp.NodeAccess;
 import io.defradb.crypto.PrivateKey;
 import io.defradb.engine.DaemonThreads;
 import io.defradb.error.DefraException;
@@ -291,6 +292,12 @@ public final class DefraNode implements AutoCloseable {
 
   private void listen(HttpServer httpServer, @Nullable String joinToken) {
     server = httpServer;
+    ExposureCheck exposure =
+        ExposureCheck.of(
+            httpServer.address(), httpServer.isSecure(), databaseServices.nodeAccess(), config);
+    if (databaseServices.nodeAccess() == NodeAccess.Status.NOT_CONFIGURED) {
+      exposure.requireEffectiveLogins(); // an administrator who has disabled it can enable it again
+    }
     AuditSettings audit = config.api().audit();
     if (audit != null) {
       auditor = new AuditLog(audit, InstantSource.system());
@@ -308,10 +315,7 @@ public final class DefraNode implements AutoCloseable {
         .addKeyValue("PlaygroundEnabled", config.api().hasConsole())
         .log("Providing HTTP API at " + url);
     LOG.info("Providing GraphQL endpoint at {}/api/v0/graphql", url);
-    ExposureCheck.of(
-            httpServer.address(), httpServer.isSecure(), databaseServices.nodeAccess(), config)
-        .warnings()
-        .forEach(LOG::warn);
+    exposure.warnings().forEach(LOG::warn);
     scheduleWarmUp(peers());
   }
 

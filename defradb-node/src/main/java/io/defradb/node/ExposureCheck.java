@@ -1,6 +1,8 @@
 package io.defradb.node;
 
 import io.defradb.acp.NodeAccess;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +17,9 @@ record ExposureCheck(
     boolean isNodeGuarded,
     boolean isDocumentGuarded,
     boolean isLoginRequired) {
+  private static final String UNGUARDED =
+      "Anybody can create an identity, and every identity is an administrator: --require-auth needs --node-acp-enable true --identity FILE";
+
   static ExposureCheck of(
       InetSocketAddress address, boolean isSecure, NodeAccess.Status node, NodeConfig config) {
     return new ExposureCheck(
@@ -25,12 +30,18 @@ record ExposureCheck(
         config.api().logins().isRequired());
   }
 
+  /** Throws INVALID_CONFIG if logins are required, but any other machine can make one. */
+  void requireEffectiveLogins() {
+    if (isLoginRequired && !isNodeGuarded && !address.getAddress().isLoopbackAddress()) {
+      throw new DefraException(ErrorCode.INVALID_CONFIG, UNGUARDED);
+    }
+  }
+
   /** Returns a warning for each exposure. Most apply only if other machines can reach the node. */
   List<String> warnings() {
     var open = new ArrayList<String>();
     if (isLoginRequired && !isNodeGuarded) {
-      open.add(
-          "Anybody can create an identity, and every identity is an administrator: --require-auth needs --node-acp-enable true --identity FILE");
+      open.add(UNGUARDED);
     }
     if (address.getAddress().isLoopbackAddress()) {
       return open;

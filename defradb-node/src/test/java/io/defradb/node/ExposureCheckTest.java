@@ -1,6 +1,7 @@
 package io.defradb.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.InetSocketAddress;
 import org.junit.jupiter.api.Test;
@@ -36,10 +37,16 @@ class ExposureCheckTest {
         .singleElement()
         .asString()
         .contains("--require-auth");
-    assertThat(new ExposureCheck(address, true, false, true, true).warnings())
-        .first()
-        .asString()
-        .contains("Anybody can create an identity");
     assertThat(new ExposureCheck(address, true, true, false, true).warnings()).isEmpty();
+  }
+
+  @Test
+  void givenARequiredLoginWithoutNodeAccessControl_thenOnlyALoopbackAddressIsAccepted() {
+    var open = new ExposureCheck(new InetSocketAddress("0.0.0.0", 9181), true, false, true, true);
+    var local = new ExposureCheck(new InetSocketAddress("::1", 9181), true, false, true, true);
+
+    assertThatThrownBy(open::requireEffectiveLogins).hasMessageContaining("--node-acp-enable");
+    local.requireEffectiveLogins();
+    assertThat(local.warnings()).singleElement().asString().contains("--node-acp-enable");
   }
 }
