@@ -17,6 +17,11 @@ public record KeyRange(byte[] from, byte @Nullable [] to) {
     return new KeyRange(prefix, successor(prefix));
   }
 
+  public boolean contains(byte[] key) {
+    return Arrays.compareUnsigned(from, key) <= 0
+        && (to == null || Arrays.compareUnsigned(key, to) < 0);
+  }
+
   /**
    * Returns the first key after all that begin with {@code prefix}, or {@code null} if there is
    * none.

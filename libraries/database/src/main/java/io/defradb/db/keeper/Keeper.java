@@ -54,6 +54,7 @@ public record Keeper(Database database, KeyValueStore store, Feed feed) {
           connector.isEmpty()
               ? new Deliveries.Delivered(Long.MAX_VALUE, Long.MAX_VALUE, "")
               : feed.delivered(transaction.local(), connector, collection);
+      transaction.markers().prepare(collection.collectionId());
       var judge =
           new Judge(
               transaction,

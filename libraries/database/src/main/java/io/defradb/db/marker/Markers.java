@@ -37,6 +37,14 @@ public final class Markers {
     return new DocumentMarkers(overlay, collectionId, shortIds.applyAsInt(collectionId), docId);
   }
 
+  /** Prepares to read the markers of many documents. Most collections have only evictions. */
+  public void prepare(String collectionId) {
+    int shortId = shortIds.applyAsInt(collectionId);
+    overlay.expectEmpty(ColumnFamilies.INDEX, MarkerIndex.PROMISE.range(shortId));
+    overlay.expectEmpty(ColumnFamilies.INDEX, MarkerIndex.HANDOVER.range(shortId));
+    overlay.expectEmpty(ColumnFamilies.LOCAL, KeyRange.prefix(cutKey(shortId, new byte[0])));
+  }
+
   /** Returns when a document was erased, also if this node lacks its collection. */
   public Optional<Instant> erasedAt(String collectionId, DocId docId) {
     return Optional.ofNullable(overlay.get(ColumnFamilies.LOCAL, erasedKey(collectionId, docId)))

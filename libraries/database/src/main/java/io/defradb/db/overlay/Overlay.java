@@ -37,6 +37,7 @@ public final class Overlay implements AutoCloseable {
   private final LongSet marks = new LongSet();
   private final List<Runnable> undo = new ArrayList<>();
   private final Map<ColumnFamily, Read> lastReads = new HashMap<>();
+  private final List<EmptyRange> emptyRanges = new ArrayList<>();
   private @Nullable SpilledWrites spilled;
   private Runnable onFull = () -> {};
   private @Nullable Runnable check;
@@ -110,11 +111,34 @@ public final class Overlay implements AutoCloseable {
     Read last = lastReads.get(columnFamily);
     if (last == null || !Arrays.equals(key, last.key)) {
       Change change = spilled == null ? null : spilled.get(columnFamily, key);
-      last = new Read(key, change == null ? snapshot.get(columnFamily, key) : change.value());
+      last = new Read(key, change == null ? stored(columnFamily, key) : change.value());
       lastReads.put(columnFamily, last);
     }
     return last.value;
   }
+
+  private byte @Nullable [] stored(ColumnFamily columnFamily, byte[] key) {
+    for (EmptyRange empty : emptyRanges) {
+      if (empty.columnFamily.equals(columnFamily) && empty.range.contains(key)) {
+        return null;
+      }
+    }
+    return snapshot.get(columnFamily, key);
+  }
+
+  /**
+   * Prepares many reads in a range that is usually empty. If the snapshot has no entry there, they
+   * need no look-up. Their results and conflicts stay the same.
+   */
+  public void expectEmpty(ColumnFamily columnFamily, KeyRange range) {
+    try (Cursor entries = snapshot.cursor(columnFamily, range, false)) {
+      if (!entries.next()) {
+        emptyRanges.add(new EmptyRange(columnFamily, range));
+      }
+    }
+  }
+
+  private record EmptyRange(ColumnFamily columnFamily, KeyRange range) {}
 
   @SuppressWarnings("ArrayRecordComponent") // it is never compared
   private record Read(byte[] key, byte @Nullable [] value) {}

@@ -61,6 +61,7 @@ final class Execution {
       repeatFrom = 1;
       return this;
     }
+    transaction.markers().prepare(collection.collectionId());
     for (Candidate candidate : selection.candidates.values()) {
       long first = candidate.seqs.get(0);
       if (candidate.outcome instanceof Candidate.Waiting waiting) {

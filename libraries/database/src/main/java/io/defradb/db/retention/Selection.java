@@ -97,6 +97,7 @@ final class Selection {
   /** Examines the entries after a position, until it has selected {@code selectedMax} of them. */
   Selection read(long afterSeq, int selectedMax) {
     end = afterSeq;
+    transaction.markers().prepare(collection.collectionId());
     long newest = transaction.log().newestSeq();
     Instant due = now.minus(age());
     try (Cursor values = transaction.log().valuesAfter(afterSeq)) {

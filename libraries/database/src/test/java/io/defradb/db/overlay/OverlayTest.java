@@ -39,6 +39,24 @@ class OverlayTest {
     store.close(); // fails while a reader is open
   }
 
+  @Test
+  void givenRangesThatAreExpectedToBeEmpty_thenStoredAndOwnEntriesAreReadAndTracked() {
+    var store = new MemoryStore();
+    store.write(new WriteBatch().put(ColumnFamilies.STATE, HIGH, HIGH), Durability.SYNC);
+    try (var overlay = new Overlay(store.snapshot(), false, 1 << 20)) {
+      overlay.expectEmpty(ColumnFamilies.STATE, new KeyRange(LOW, HIGH));
+      overlay.expectEmpty(ColumnFamilies.STATE, KeyRange.ALL);
+      overlay.expectEmpty(ColumnFamilies.INDEX, KeyRange.ALL);
+
+      assertThat(overlay.get(ColumnFamilies.STATE, HIGH)).isEqualTo(HIGH);
+      assertThat(overlay.get(ColumnFamilies.STATE, LOW)).isNull();
+      assertThat(overlay.reads().toArray())
+          .contains(Overlay.fingerprint(ColumnFamilies.STATE, LOW));
+      overlay.put(ColumnFamilies.STATE, LOW, LOW);
+      assertThat(overlay.get(ColumnFamilies.STATE, LOW)).isEqualTo(LOW);
+    }
+  }
+
   /** A change inside another one may fail alone. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
