@@ -23,6 +23,15 @@ public final class DocumentKey {
   public static final int UUID_BYTES = 16;
   private static final int BYTES = 4 + UUID_BYTES;
 
+  /** The values of lower-case hexadecimal digits. Comparisons of random digits are much slower. */
+  private static final int[] DIGITS = new int[128];
+
+  static {
+    for (int c = 0; c < DIGITS.length; c++) {
+      DIGITS[c] = "0123456789abcdef".indexOf(c);
+    }
+  }
+
   private DocumentKey() {}
 
   /** Returns the key, or {@code null} if the DocID is not in canonical form. */
@@ -48,7 +57,7 @@ public final class DocumentKey {
         }
         continue;
       }
-      int digit = c >= '0' && c <= '9' ? c - '0' : c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
+      int digit = c < DIGITS.length ? DIGITS[c] : -1;
       if (digit < 0) {
         return null;
       }
