@@ -234,10 +234,8 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
    * Returns whether the comparison of a pushed collection waits for its replicator. It would
    * otherwise list every document of the backlog, which costs more than to push it.
    */
-  private boolean isPostponed(ExchangedCollection collection, PushProgress progress) {
-    return scopes.isEnforced()
-        && collection.followed().isEmpty()
-        && progress.hasBacklog(collection.collectionId());
+  private static boolean isPostponed(ExchangedCollection collection, PushProgress progress) {
+    return collection.followed().isEmpty() && progress.hasBacklog(collection.collectionId());
   }
 
   /**
