@@ -23,16 +23,18 @@ import java.util.TreeMap;
  * @param frontier commits whose whole history a keeper has promised to keep
  * @param frontierSeq the log entry after which the frontier was the document's heads
  * @param isDelivered whether Kafka had all removed commits
+ * @param first the oldest stored commit below the removed ones, to which no head may lead any more
  */
 public record HistoryCut(
     long firstSeq,
     Map<String, Long> horizon,
     List<Cid> frontier,
     long frontierSeq,
-    boolean isDelivered) {
+    boolean isDelivered,
+    List<Cid> first) {
   /** Returns the cut before the first removal. */
   public static HistoryCut beginningAt(long seq) {
-    return new HistoryCut(seq, Map.of(), List.of(), 0, true);
+    return new HistoryCut(seq, Map.of(), List.of(), 0, true, List.of());
   }
 
   /** Returns whether a block with this delta may have been removed without a fingerprint. */
@@ -60,7 +62,12 @@ public record HistoryCut(
   byte[] encode() {
     var out = new ByteSink().varint(horizon.size());
     new TreeMap<>(horizon).forEach((chain, height) -> out.text(chain).varint(height));
-    return out.varint(firstSeq).cids(frontier).varint(frontierSeq).bool(isDelivered).toBytes();
+    return out.varint(firstSeq)
+        .cids(frontier)
+        .varint(frontierSeq)
+        .bool(isDelivered)
+        .cids(first)
+        .toBytes();
   }
 
   static HistoryCut decode(byte[] stored) {
@@ -69,6 +76,12 @@ public record HistoryCut(
     for (int i = in.count(); i > 0; i--) {
       horizon.put(in.text(), in.varint());
     }
-    return new HistoryCut(in.varint(), horizon, in.cids(), in.varint(), in.bool());
+    return new HistoryCut(
+        in.varint(),
+        horizon,
+        in.cids(),
+        in.varint(),
+        in.bool(),
+        in.isAtEnd() ? List.of() : in.cids());
   }
 }

@@ -51,6 +51,8 @@ public final class HistoryRemoval {
         Objects.requireNonNullElse(markers.cut(), HistoryCut.beginningAt(seqs.get(0)));
     Map<String, Long> horizon = new HashMap<>(before.horizon());
     List<Long> kept = new ArrayList<>();
+    Set<Cid> below = new HashSet<>(before.first());
+    Set<Cid> removed = new HashSet<>();
     for (long seq : seqs) {
       LogRemoval.Stored value = log.read(seq);
       if (value == null || !Collections.disjoint(heads, value.pack().cids())) {
@@ -68,21 +70,22 @@ public final class HistoryRemoval {
           }
         }
       }
+      value.entries().forEach(entry -> below.addAll(entry.heads()));
+      removed.addAll(pack.cids());
       log.remove(value);
       onRemoved.accept(seq);
     }
     if (kept.size() < seqs.size()) {
-      boolean areDelivered = before.isDelivered() && isDelivered;
+      Tip newer = promised != null && promised.seq() > before.frontierSeq() ? promised : null;
+      below.removeAll(removed);
       markers.put(
-          promised != null && promised.seq() > before.frontierSeq()
-              ? new HistoryCut(
-                  before.firstSeq(), horizon, promised.heads(), promised.seq(), areDelivered)
-              : new HistoryCut(
-                  before.firstSeq(),
-                  horizon,
-                  before.frontier(),
-                  before.frontierSeq(),
-                  areDelivered));
+          new HistoryCut(
+              before.firstSeq(),
+              horizon,
+              newer == null ? before.frontier() : newer.heads(),
+              newer == null ? before.frontierSeq() : newer.seq(),
+              before.isDelivered() && isDelivered,
+              log.oldestCommit(below).stream().toList()));
     }
     return kept;
   }

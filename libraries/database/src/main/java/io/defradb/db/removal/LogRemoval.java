@@ -10,11 +10,13 @@ import io.defradb.db.log.Origin;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.multiformats.Cid;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -107,17 +109,33 @@ public final class LogRemoval {
           parents.addAll(entry.heads());
         }
       }
-      for (Cid parent : parents) {
-        byte[] location =
-            seen.add(parent)
-                ? overlay.getUntracked(ColumnFamilies.CID, BlockLocation.key(parent))
-                : null;
-        if (location != null) {
-          open.add(BlockLocation.decode(location).seq());
-        }
-      }
+      parents.stream().filter(seen::add).forEach(parent -> locate(parent, open));
       parents.clear();
     }
     return open.isEmpty();
+  }
+
+  /** Returns the first in the log of the stored commits at or below some commits. */
+  Optional<Cid> oldestCommit(Collection<Cid> commits) {
+    var open = new TreeSet<Long>();
+    commits.forEach(commit -> locate(commit, open));
+    Cid oldest = null;
+    while (!open.isEmpty()) {
+      Stored value = read(Objects.requireNonNull(open.pollLast()));
+      if (value != null) {
+        oldest = value.entries.get(0).cid();
+        value.entries.forEach(entry -> entry.heads().forEach(parent -> locate(parent, open)));
+        open.tailSet(value.seq).clear();
+      }
+    }
+    return Optional.ofNullable(oldest);
+  }
+
+  /** Adds the number of the value that contains a block, if any does. */
+  private void locate(Cid block, Set<Long> seqs) {
+    byte[] location = overlay.getUntracked(ColumnFamilies.CID, BlockLocation.key(block));
+    if (location != null) {
+      seqs.add(BlockLocation.decode(location).seq());
+    }
   }
 }

@@ -52,12 +52,10 @@ record OrderAuthority(Transaction transaction, Sharing sharing, PeerId self, Era
   }
 
   private boolean isSource(PeerId node, CollectionVersion collection, DocId docId) {
-    return !transaction.commits().isCut(docId)
-        && FirstCommit.origin(transaction, collection, docId)
-            .filter(
-                origin ->
-                    origin instanceof Origin.Remote remote
-                        && remote.peerId().equals(node.toString()))
-            .isPresent();
+    return FirstCommit.origin(transaction, collection, docId)
+        .filter(
+            origin ->
+                origin instanceof Origin.Remote remote && remote.peerId().equals(node.toString()))
+        .isPresent();
   }
 }

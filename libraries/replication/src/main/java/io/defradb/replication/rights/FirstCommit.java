@@ -4,9 +4,11 @@ import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
+import io.defradb.db.marker.HistoryCut;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -28,8 +30,16 @@ public final class FirstCommit {
   static Optional<LogEntry> entry(
       Transaction transaction, CollectionVersion collection, DocId docId) {
     CommitReader commits = transaction.commits();
-    List<Cid> parents =
-        commits.tip(collection, docId).map(CommitReader.Tip::heads).orElse(List.of());
+    List<Cid> parents = new ArrayList<>();
+    commits.tip(collection, docId).ifPresent(tip -> parents.addAll(tip.heads()));
+    HistoryCut cut =
+        parents.isEmpty() ? null : transaction.markers().of(collection.collectionId(), docId).cut();
+    if (cut != null) {
+      if (cut.first().isEmpty()) {
+        return Optional.empty(); // the oldest commit above the cut is not the first
+      }
+      parents.addAll(cut.first());
+    }
     TreeMap<Long, LogEntry> unvisited = new TreeMap<>();
     LogEntry oldest = null;
     while (true) {
@@ -38,7 +48,8 @@ public final class FirstCommit {
         return Optional.ofNullable(oldest);
       }
       oldest = unvisited.pollLastEntry().getValue();
-      parents = oldest.heads();
+      parents.clear();
+      parents.addAll(oldest.heads());
     }
   }
 }

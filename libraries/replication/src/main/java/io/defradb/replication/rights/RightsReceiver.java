@@ -102,8 +102,8 @@ record RightsReceiver(RightsContext context) {
     return !context.peers().isAuthority(peer)
         && (known(transaction, collection, docId) == null
             ? FirstCommit.origin(transaction, collection, docId)
-                .filter(origin -> !origin.equals(new Origin.Remote(peer.toString())))
-                .isPresent()
+                .map(origin -> !origin.equals(new Origin.Remote(peer.toString())))
+                .orElseGet(() -> transaction.commits().isCut(docId))
             : !context.peers().mayChangeRights(transaction, peer, collection, docId));
   }
 
