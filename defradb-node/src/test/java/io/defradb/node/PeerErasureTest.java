@@ -8,6 +8,7 @@ import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.erasure.ErasureOrder;
 import io.defradb.db.erasure.ErasureStatus;
 import io.defradb.db.erasure.ErasureStatus.State;
+import io.defradb.db.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -184,6 +185,62 @@ class PeerErasureTest extends RetentionNodes {
 
     assertThat(edge.erasures().status(order).isComplete()).isTrue();
     assertThat(readings(hub)).isEmpty();
+  }
+
+  @Test
+  void givenACutHistory_thenOnlyTheFirstSenderOfTheDocumentMayEraseIt() {
+    DocId ann = replicated("Ann");
+    SimulatedNode other = node("other", true);
+    push(edge, other);
+    push(other, hub);
+    run(5);
+    increment(other, ann, 9);
+    run(5);
+    hub.retention().set(READING, afterKafka(null, 0, 2));
+    deliver();
+    run(10);
+    assertThat(records(hub, READING, it -> it.get(Figure.CUT_COMMITS)).longValue())
+        .isGreaterThan(5);
+    edge.kill();
+
+    String ofOther = erase(other, ann);
+    run(10);
+    assertThat(state(other, ofOther, hub)).isEqualTo(State.REJECTED);
+    other.kill();
+    edge.start();
+    String order = erase(edge, ann);
+    run(60);
+
+    assertThat(state(edge, order, hub)).isEqualTo(State.CONFIRMED);
+  }
+
+  @Test
+  void givenAHubThatHasPassedTheDocumentToKafka_thenTheOrderIsIncompleteUntilItObeys() {
+    DocId ann = replicated("Ann");
+    hub.retention().set(READING, afterKafka(Duration.ZERO, 0, 0));
+    deliver();
+    run(10);
+    assertThat(readings(hub)).isEmpty();
+
+    String order = erase(edge, ann);
+    run(10);
+    assertThat(state(edge, order, hub)).isEqualTo(State.REJECTED);
+    hub.erasures().trust(edge.id().toString());
+    run(10);
+
+    assertThat(state(edge, order, hub)).isEqualTo(State.CONFIRMED);
+  }
+
+  @Test
+  void givenTypesThatReferToEachOther_thenTheirDocumentsCanBeErased() {
+    DocId docId = edge.replica().create("Team", "{\"name\":\"a\"}", EncryptionChoice.NONE);
+    run(5);
+
+    String order = erase(edge, "Team", docId, Principal.ANONYMOUS);
+    run(10);
+
+    assertThat(edge.erasures().export(order).collectionId()).contains("-");
+    assertThat(state(edge, order, hub)).isEqualTo(State.CONFIRMED);
   }
 
   @Test

@@ -31,6 +31,7 @@ abstract class RetentionNodes {
   private static final String SDL =
       "type Reading { name: String @index note: String total: Int @crdt(type: pncounter) load: Float @crdt(type: pncounter) }"
           + " type Stock @key(fields: [\"sku\"]) { sku: String amount: Int } type Account { email: String @index(unique: true) } type Event @branchable { text: String }"
+          + " type Team { name: String head: Member @primary @relation(name: \"head\") } type Member { team: Team @primary @relation(name: \"team\") }"
           + ProtectedNotes.SDL;
 
   final MemoryNetwork network = new MemoryNetwork(new Random(1));

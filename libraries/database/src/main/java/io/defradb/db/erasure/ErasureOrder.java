@@ -40,7 +40,7 @@ public record ErasureOrder(
           "Documents",
           docIds.size());
     }
-    if (!collectionId.matches("[a-z0-9]{1,128}") || collection.length() > NAME_MAX) {
+    if (!collectionId.matches("[a-z0-9]{1,128}(-[0-9]{1,5})?") || collection.length() > NAME_MAX) {
       throw new DefraException(ErrorCode.INVALID_ARGUMENT, "the order's collection is invalid");
     }
   }

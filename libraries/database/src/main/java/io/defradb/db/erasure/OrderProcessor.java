@@ -1,6 +1,9 @@
 package io.defradb.db.erasure;
 
+import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
+import io.defradb.db.policy.RetentionRecords;
+import io.defradb.db.policy.RetentionRecords.Figure;
 import io.defradb.db.reclaim.Reclaimer;
 import io.defradb.db.txn.StoreDatabase;
 import io.defradb.document.DocId;
@@ -147,11 +150,12 @@ public final class OrderProcessor {
         order.id(),
         clock.instant(),
         others.cardinality(),
-        countStored(transaction, order.collectionId(), order.select(others)),
+        countKept(transaction, order.collectionId(), order.select(others)),
         known);
   }
 
-  private static int countStored(Transaction transaction, String collectionId, List<DocId> docIds) {
+  /** Counts the documents that this node has, or has evicted after its readers got them. */
+  private static int countKept(Transaction transaction, String collectionId, List<DocId> docIds) {
     CollectionVersion collection =
         transaction
             .catalog()
@@ -159,12 +163,22 @@ public final class OrderProcessor {
             .or(() -> transaction.catalog().byVersionId(collectionId))
             .filter(any -> !transaction.catalog().isRemoved(collectionId))
             .orElse(null);
-    return collection == null
-        ? 0
-        : (int)
-            docIds.stream()
-                .filter(docId -> transaction.commits().tip(collection, docId).isPresent())
-                .count();
+    if (collection == null) {
+      return 0;
+    }
+    boolean hasReaders = !transaction.local().list(Space.FEED_CONSUMER, new byte[0], 1).isEmpty();
+    if (hasReaders
+        && new RetentionRecords(transaction, collection).get(Figure.UNMARKED_UNTIL) > 0) {
+      return docIds.size(); // any of them may have been here
+    }
+    return (int)
+        docIds.stream()
+            .filter(
+                docId ->
+                    transaction.commits().tip(collection, docId).isPresent()
+                        || (hasReaders
+                            && transaction.markers().of(collectionId, docId).eviction() != null))
+            .count();
   }
 
   /**

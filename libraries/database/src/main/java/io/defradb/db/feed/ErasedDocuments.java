@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 final class ErasedDocuments {
   private static final int PAGE = 1_000;
 
+  /** Ends the collection ID in a key, because one ID can be the beginning of another. */
+  private static final String DOC_ID_PREFIX = "bae-";
+
   private final LocalState local;
   private final CollectionVersion collection;
   private final Deque<LocalState.Entry> page = new ArrayDeque<>();
@@ -24,7 +27,7 @@ final class ErasedDocuments {
   ErasedDocuments(LocalState local, CollectionVersion collection, @Nullable DocId after) {
     this.local = local;
     this.collection = collection;
-    this.last = after == null ? "" : after.text();
+    this.last = after == null ? DOC_ID_PREFIX : after.text();
   }
 
   /** Returns the CID by which all nodes report an erasure. It names no block. */
@@ -39,7 +42,7 @@ final class ErasedDocuments {
       page.addAll(
           local.list(
               Space.ERASED,
-              Bytes.utf8(id).toArray(),
+              Bytes.utf8(id + DOC_ID_PREFIX).toArray(),
               Bytes.utf8(id + last + '\0').toArray(),
               PAGE));
     }
