@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.db.Transaction;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.policy.RetentionRecords;
 import io.defradb.db.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
 import io.defradb.replication.DocumentDifference;
+import io.defradb.schema.IndexDescription;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -215,6 +217,55 @@ class EvictionTest extends RetentionNodes {
         .hasMessageContaining("branchable");
     assertThatThrownBy(() -> edge.retention().truncate("Event", Principal.NODE, true))
         .hasMessageContaining("branchable");
+  }
+
+  @Test
+  void givenAPolicyOrEvictedDocuments_thenAUniqueIndexIsRejected() {
+    create(edge, "a");
+    edge.retention().set(READING, evictAfter(1, hub));
+    assertThatThrownBy(() -> addUniqueIndex(edge)).hasMessageContaining("cannot see evicted");
+    run(30);
+    edge.retention().set(READING, null);
+
+    assertThatThrownBy(() -> addUniqueIndex(edge)).hasMessageContaining("cannot see evicted");
+    addUniqueIndex(hub);
+  }
+
+  private static void addUniqueIndex(SimulatedNode node) {
+    try (Transaction transaction = node.replica().database().begin(false)) {
+      var field = new IndexDescription.IndexedField("note", false);
+      transaction
+          .catalog()
+          .createIndex(
+              transaction.catalog().requireByName(READING),
+              new IndexDescription("note", 0, List.of(field), true));
+      transaction.commit();
+    }
+  }
+
+  @Test
+  void givenMarkersOfChangedDocuments_thenTheStatusNamesThemAndWriteOnceReleasesThem() {
+    hub.retention().set(READING, afterKafka(null, 1_000_000, 0));
+    for (int second = 0; second < 70; second++) {
+      for (int i = 0; i < 100; i++) {
+        increment(hub, create(hub, second + "/" + i), 1);
+      }
+      deliver();
+      run(3);
+    }
+    assertThat(hub.retention().status(READING).orElseThrow().problems())
+        .singleElement()
+        .asString()
+        .contains("write-once");
+
+    var options = Set.of(RetentionPolicy.Option.ACCEPT_LIMITS, RetentionPolicy.Option.WRITE_ONCE);
+    hub.retention()
+        .set(
+            READING,
+            new RetentionPolicy(null, "", 1_000_000, 0, null, List.of(), 0, "lake", options));
+    run(1);
+
+    assertThat(hub.retention().status(READING).orElseThrow().problems()).isEmpty();
   }
 
   @Test

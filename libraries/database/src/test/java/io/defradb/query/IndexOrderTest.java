@@ -134,6 +134,29 @@ class IndexOrderTest {
   }
 
   @Test
+  void givenEvictionsBeforeARestart_whenTheyAreCounted_thenTheOrdersShrink() {
+    long before = node.orderBytes();
+    node.remove(
+        removal -> {
+          Transaction transaction = removal.transaction();
+          for (long seq = 2; seq < DOCUMENTS / 2; seq++) {
+            removal.evict(
+                readings(transaction),
+                transaction.log().next(seq - 1).orElseThrow().docId(),
+                new Eviction(Eviction.State.EVICTED, List.of(), List.of(), 0, 0, false, false));
+          }
+        });
+    node.restart();
+    node.updateOrders();
+    assertThat(node.orderBytes()).isGreaterThan(before * 9 / 10);
+
+    node.countRemoved("Reading");
+    node.updateOrders();
+
+    assertThat(node.orderBytes()).isLessThan(before * 6 / 10);
+  }
+
+  @Test
   void givenUpdatesAndDeletes_thenTheStoredSizeFollowsTheDocuments() {
     long first = node.orderBytes();
     for (int level = 5; level < 15; level++) {

@@ -113,6 +113,15 @@ final class OrderedNode implements AutoCloseable {
     open();
   }
 
+  void countRemoved(String collection) {
+    try (Transaction transaction = begin(true)) {
+      maintainer.countRemoved(
+          transaction
+              .catalog()
+              .shortId(transaction.catalog().requireByName(collection).collectionId()));
+    }
+  }
+
   void updateOrders() {
     maintainer.update();
   }

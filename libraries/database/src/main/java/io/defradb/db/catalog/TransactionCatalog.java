@@ -48,6 +48,7 @@ public final class TransactionCatalog implements Catalog {
 
   private final LongSupplier generations;
   private final Consumer<String> onRemoved;
+  private final Consumer<CollectionVersion> beforeUniqueIndex;
   private CatalogState state;
   private boolean isChanged;
 
@@ -56,13 +57,16 @@ public final class TransactionCatalog implements Catalog {
    *
    * @param generations never returns a number twice, even if the first use was never committed
    * @param onRemoved receives the ID of one version of each removed collection
+   * @param beforeUniqueIndex throws if a collection cannot get a unique index
    */
   public TransactionCatalog(
       Overlay overlay,
       CatalogState state,
       IndexBuilder indexes,
       LongSupplier generations,
-      Consumer<String> onRemoved) {
+      Consumer<String> onRemoved,
+      Consumer<CollectionVersion> beforeUniqueIndex) {
+    this.beforeUniqueIndex = beforeUniqueIndex;
     this.onRemoved = onRemoved;
     this.generations = generations;
     this.overlay = overlay;
@@ -397,7 +401,7 @@ public final class TransactionCatalog implements Catalog {
         if (present.stream().anyMatch(other -> other.id() == wanted.id())) {
           index = wanted.withId(nextIndexId(version));
         }
-        indexes.build(overlay, shortId, version, index);
+        build(shortId, version, index);
       }
       built.add(index);
     }
@@ -413,10 +417,17 @@ public final class TransactionCatalog implements Catalog {
     SharedFieldPolicies.check(collection.withIndexes(more));
     atomically(
         () -> {
-          indexes.build(overlay, shortId(collection.collectionId()), collection, numbered);
+          build(shortId(collection.collectionId()), collection, numbered);
           put(List.of(collection.withIndexes(more)));
         });
     return numbered;
+  }
+
+  private void build(int shortId, CollectionVersion collection, IndexDescription index) {
+    if (index.isUnique() && state.shortIds().containsKey(collection.collectionId())) {
+      beforeUniqueIndex.accept(collection);
+    }
+    indexes.build(overlay, shortId, collection, index);
   }
 
   private int nextIndexId(CollectionVersion collection) {

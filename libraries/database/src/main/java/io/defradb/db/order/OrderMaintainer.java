@@ -10,11 +10,14 @@ import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.Snapshot;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +42,9 @@ public final class OrderMaintainer {
   /** The number of documents that were removed since the orders were built, by collection. */
   private final Map<Integer, Long> removed = new ConcurrentHashMap<>();
 
+  /** The collections whose removed documents the next update counts. */
+  private final Set<Integer> uncounted = ConcurrentHashMap.newKeySet();
+
   /**
    * Creates a maintainer, without reading the store.
    *
@@ -60,6 +66,7 @@ public final class OrderMaintainer {
       long now = new LogReader(snapshot).newestSeq();
       if (runs == null
           || isRebuilding
+          || !uncounted.isEmpty()
           || catalog.generation() != generation
           || now - seq >= limits.lagMin()
           || (now != seq && ++delayedCalls >= DELAY_CALLS)) {
@@ -77,13 +84,15 @@ public final class OrderMaintainer {
   private void update(RunStore open, Catalog catalog, Snapshot snapshot, long now) {
     Map<String, OrderDefinition> wanted = OrderDefinition.all(catalog);
     open.retain(wanted.keySet());
+    countRemoved(open, wanted.values(), snapshot);
     Map<Long, List<OrderUpdate>> bySeq = new TreeMap<>();
     List<OrderDefinition> missing = new ArrayList<>();
     for (OrderDefinition definition : wanted.values()) {
       Manifest manifest = open.manifest(definition.id());
       if (manifest == null) {
         removed.remove(definition.collection());
-        if (isLarge(snapshot, definition.collection())) {
+        if (count(snapshot, definition.collection(), limits.documentsMin())
+            == limits.documentsMin()) {
           missing.add(definition);
         }
       } else if (manifest.seq() > now
@@ -125,6 +134,29 @@ public final class OrderMaintainer {
     removed.merge(collection, documents, Long::sum);
   }
 
+  /**
+   * Has the next update count the removed documents of a collection, because {@link #noteRemoved}
+   * does not outlast a restart. Any thread may call it.
+   */
+  public void countRemoved(int collection) {
+    uncounted.add(collection);
+  }
+
+  private void countRemoved(
+      RunStore open, Collection<OrderDefinition> definitions, Snapshot snapshot) {
+    for (int collection : List.copyOf(uncounted)) {
+      long entries =
+          definitions.stream()
+              .filter(definition -> definition.collection() == collection)
+              .flatMap(definition -> Stream.ofNullable(open.manifest(definition.id())))
+              .mapToLong(Manifest::size)
+              .max()
+              .orElse(0);
+      removed.merge(collection, entries - count(snapshot, collection, entries), Math::max);
+      uncounted.remove(collection);
+    }
+  }
+
   private boolean isOutdated(OrderDefinition definition, Manifest manifest) {
     return removed.getOrDefault(definition.collection(), 0L)
         > Math.max(limits.lagMin(), manifest.size() / 4);
@@ -141,14 +173,16 @@ public final class OrderMaintainer {
     return new EntryCollector(snapshot, updates, limits.bufferBytes(), check);
   }
 
-  private boolean isLarge(Snapshot snapshot, int collection) {
-    int count = 0;
+  /** Counts the documents of a collection, up to {@code max}. */
+  private long count(Snapshot snapshot, int collection, long max) {
+    long count = 0;
     try (Cursor keys =
         snapshot.cursor(ColumnFamilies.STATE, DocumentKey.range(collection), false)) {
-      while (count < limits.documentsMin() && keys.next()) {
+      while (count < max && keys.next()) {
+        check.run();
         count++;
       }
     }
-    return count == limits.documentsMin();
+    return count;
   }
 }

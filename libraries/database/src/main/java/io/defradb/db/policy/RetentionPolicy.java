@@ -119,8 +119,7 @@ public record RetentionPolicy(
   /** Returns why a collection cannot have this policy; empty if it can. */
   public Optional<String> misfit(CollectionVersion collection) {
     if (evicts() && collection.indexes().stream().anyMatch(IndexDescription::isUnique)) {
-      return Optional.of(
-          "a unique index cannot see evicted documents: declare a @key instead, or only cut the history");
+      return Optional.of(UniqueIndexRule.REASON);
     }
     return unsupported(collection);
   }

@@ -7,6 +7,8 @@ import io.defradb.db.apply.SizeLimits;
 import io.defradb.db.keeper.Confirmation;
 import io.defradb.db.keeper.ConfirmationRequest;
 import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.db.policy.RetentionRecords;
+import io.defradb.db.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -43,6 +45,7 @@ final class CollectionRetention {
   private volatile long probeRound;
   private volatile boolean isKeeperForgetting;
   private String reason = "";
+  private boolean hasBegun;
 
   private record Request(Selection selection, CompletableFuture<Void> approved) {}
 
@@ -63,6 +66,10 @@ final class CollectionRetention {
               misfit -> {
                 throw new DefraException(ErrorCode.UNSUPPORTED, misfit);
               });
+      if (!hasBegun) {
+        begin(collection, sizes);
+        hasBegun = true;
+      }
       probe(collection, round);
       for (Rule rule : Rule.values()) {
         isMore |= step(rule, collection, sizes, round);
@@ -160,11 +167,30 @@ final class CollectionRetention {
             .addKeyValue("Count", done.evicted.size())
             .log("Dropped unconfirmed documents at the size limit");
       }
-      sizes.add(
-          selection.collection,
-          -new MarkerExpiry(context, selection.collection).run(policy) * Execution.MARKER_BYTES);
+      expireMarkers(selection.collection, sizes, true);
     }
     return done;
+  }
+
+  private void expireMarkers(
+      CollectionVersion collection, CollectionSizes sizes, boolean isCounted) {
+    sizes.add(
+        collection,
+        -new MarkerExpiry(context, collection).run(policy, isCounted) * Execution.MARKER_BYTES);
+  }
+
+  /** Accounts for what was removed before this start, or under another policy. */
+  private void begin(CollectionVersion collection, CollectionSizes sizes) {
+    try (Transaction transaction = context.database().begin(true)) {
+      var records = new RetentionRecords(transaction, collection);
+      if (records.get(Figure.EVICTED_DOCUMENTS) + records.get(Figure.DROPPED_DOCUMENTS) == 0) {
+        return;
+      }
+      context.orders().countRemoved(transaction.catalog().shortId(collection.collectionId()));
+    }
+    if (policy.options().contains(RetentionPolicy.Option.WRITE_ONCE)) {
+      expireMarkers(collection, sizes, false);
+    }
   }
 
   /** Asks from time to time whether the keepers forget, and whether one was restored. */

@@ -30,30 +30,41 @@ record MarkerExpiry(RetentionContext context, CollectionVersion collection) {
   private static final int SUBSCRIBED_FACTOR = 5;
   private static final int PAGE = 10_000;
 
-  /** Deletes a quarter of the markers if there are too many, and returns their number. */
-  long run(RetentionPolicy policy) {
+  /**
+   * Deletes a quarter of the markers if there are too many, and returns their number.
+   *
+   * @param isCounted whether the stored number of markers applies to this policy
+   */
+  long run(RetentionPolicy policy, boolean isCounted) {
     long max;
     int shortId;
     try (Transaction transaction = context.database().begin(true)) {
       max = max(policy.maxBytes(), context.peers().subscribes(transaction, collection));
-      if (new RetentionRecords(transaction, collection).get(Figure.EXPIRING_MARKERS) <= max) {
+      if (isCounted
+          && new RetentionRecords(transaction, collection).get(Figure.EXPIRING_MARKERS) <= max) {
         return 0;
       }
       shortId = transaction.catalog().shortId(collection.collectionId());
     }
     var kept = new PriorityQueue<Long>();
+    var count = new AtomicLong();
     scan(
         shortId,
         (docId, marker) -> {
-          if (canExpire(marker)) {
+          if (canExpire(marker, policy)) {
+            count.incrementAndGet();
             kept.add(marker.seq());
             if (kept.size() > max * 3 / 4) {
               kept.remove();
             }
           }
         });
+    if (count.get() <= max) {
+      return deletePage(List.of(), marker -> false, count.get()); // corrects the stored number
+    }
     long oldestKept = kept.isEmpty() ? 0 : kept.element();
-    return delete(shortId, marker -> canExpire(marker) && marker.seq() < oldestKept, kept.size());
+    return delete(
+        shortId, marker -> canExpire(marker, policy) && marker.seq() < oldestKept, kept.size());
   }
 
   /** A subscriber keeps more markers, because each comparison lists all documents without one. */
@@ -65,8 +76,9 @@ record MarkerExpiry(RetentionContext context, CollectionVersion collection) {
         * Math.min(MARKERS_MAX, (long) (maxBytes * SIZE_SHARE) / Execution.MARKER_BYTES);
   }
 
-  private static boolean canExpire(Eviction marker) {
-    return !marker.isPermanent() && marker.state() == Eviction.State.EVICTED;
+  private static boolean canExpire(Eviction marker, RetentionPolicy policy) {
+    return (!marker.isPermanent() || policy.options().contains(RetentionPolicy.Option.WRITE_ONCE))
+        && marker.state() == Eviction.State.EVICTED;
   }
 
   /**

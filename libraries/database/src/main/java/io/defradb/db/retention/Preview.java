@@ -75,11 +75,13 @@ final class Preview {
 
   private long size() {
     try (Snapshot snapshot = context.store().snapshot()) {
-      return CollectionSizes.withReserve(
-          new StorageScan(context, transaction, snapshot)
-              .measure(List.of(collection))
-              .get(0)
-              .totalBytes());
+      StorageReport.Usage usage =
+          new StorageScan(context, transaction, snapshot).measure(List.of(collection)).get(0);
+      if (CollectionSizes.withReserve(usage.markerBytes()) > policy.maxBytes() / 2) {
+        problems.add(
+            "markers that cannot expire take more than half of the size limit: raise the limit, or choose write-once if no evicted document or key is written again");
+      }
+      return CollectionSizes.withReserve(usage.totalBytes());
     }
   }
 

@@ -33,6 +33,7 @@ import io.defradb.db.marker.Markers;
 import io.defradb.db.merge.StoreMerger;
 import io.defradb.db.migrate.Migrations;
 import io.defradb.db.overlay.Overlay;
+import io.defradb.db.policy.UniqueIndexRule;
 import io.defradb.db.removal.Removal;
 import io.defradb.db.write.StoreWriter;
 import io.defradb.document.DocId;
@@ -88,7 +89,8 @@ final class StoreTransaction implements Transaction {
             state,
             new IndexBuilder(database.settings().indexes()),
             database::nextGeneration,
-            versionId -> noteSchema(versionId, LogEntry.Op.DELETE));
+            versionId -> noteSchema(versionId, LogEntry.Op.DELETE),
+            collection -> UniqueIndexRule.require(this, collection));
     this.reader =
         new StoreCommits(overlay, catalog, commits, database.blockCache(), database.lastSeq());
     this.accessStore = database.accessStore(overlay);
