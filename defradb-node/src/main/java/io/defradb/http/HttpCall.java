@@ -1,6 +1,7 @@
 package io.defradb.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.defradb.acp.NodeAccess;
 import io.defradb.acp.Principal;
 import io.defradb.db.Transaction;
 import io.defradb.error.DefraException;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -255,5 +257,30 @@ public final class HttpCall {
       throw TransactionSession.invalid();
     }
     return session;
+  }
+
+  /**
+   * Guards an operation that bypasses the rights of documents. Without node access control every
+   * caller may administer the node, so only the node's own identity passes then.
+   *
+   * @param isProtected tells whether the operation concerns protected data
+   * @param action the subject of the error message
+   */
+  public void requireGranted(
+      NodeAccess.Permission permission, Predicate<Transaction> isProtected, String action) {
+    if (isWithheld(permission, isProtected)) {
+      throw new DefraException(
+          ErrorCode.FORBIDDEN,
+          action + " needs an administrator under node access control, or the node's own identity");
+    }
+  }
+
+  /** Returns whether {@link #requireGranted} fails. */
+  public boolean isWithheld(NodeAccess.Permission permission, Predicate<Transaction> isProtected) {
+    return transactSeparately(
+        true,
+        transaction ->
+            isProtected.test(transaction)
+                && !transaction.nodeAccess().isGranted(principal(), permission));
   }
 }

@@ -145,10 +145,7 @@ class FieldNonInterferenceTest {
     }
   }
 
-  /**
-   * Lists every operation of the API, except the purge and the administrator's report of disk
-   * space, which counts the bytes of hidden values.
-   */
+  /** Lists every operation of the API, except the purge. */
   private static List<String> operations(StaffNode staff) throws Exception {
     List<String> all = new ArrayList<>();
     JsonNode paths =
@@ -169,7 +166,6 @@ class FieldNonInterferenceTest {
               });
     }
     assertThat(all.remove("POST /purge")).isTrue();
-    assertThat(all.remove("GET /storage")).isTrue();
     return all;
   }
 

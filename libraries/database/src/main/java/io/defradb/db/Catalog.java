@@ -104,4 +104,9 @@ public interface Catalog {
   IndexDescription createIndex(CollectionVersion collection, IndexDescription index);
 
   void dropIndex(CollectionVersion collection, String indexName);
+
+  /** Returns whether any collection protects single fields. */
+  default boolean hasFieldPolicies() {
+    return all().stream().anyMatch(version -> !version.fieldPolicies().isEmpty());
+  }
 }

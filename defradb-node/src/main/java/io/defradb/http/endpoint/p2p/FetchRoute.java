@@ -1,5 +1,6 @@
 package io.defradb.http.endpoint.p2p;
 
+import io.defradb.acp.NodeAccess;
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -62,6 +63,13 @@ final class FetchRoute {
 
   private static Response fetch(Replication replication, HttpCall call) {
     JsonMembers body = call.bodyJson(SHAPE);
+    // The caller becomes the owner of documents that the peer gives to this node's identity.
+    call.requireGranted(
+        NodeAccess.Permission.PEER_CHANGE,
+        transaction ->
+            transaction.catalog().hasFieldPolicies()
+                && transaction.catalog().requireByName(body.text("Collection")).policy() != null,
+        "a fetch of protected documents on a node with protected fields");
     if (body.get("Documents").size() > DOCUMENTS_MAX) {
       throw new DefraException(
           ErrorCode.TOO_LARGE, "too many documents to fetch", "Max", DOCUMENTS_MAX);

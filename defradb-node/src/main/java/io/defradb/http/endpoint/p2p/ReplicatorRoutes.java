@@ -1,6 +1,7 @@
 package io.defradb.http.endpoint.p2p;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.defradb.acp.NodeAccess;
 import io.defradb.document.JsonWriter;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
@@ -65,7 +66,9 @@ final class ReplicatorRoutes {
                 .jsonBody(TARGET + TRUSTED + FILTER + END),
             (replication, call) ->
                 new Response.Async(
-                    replication.setReplicator(target(call)).thenApply(done -> Response.empty()))),
+                    replication
+                        .setReplicator(checkedTarget(call))
+                        .thenApply(done -> Response.empty()))),
         new P2pRoute(
             P2pEndpoints.api(Method.DELETE, PATH, "peer_replicator_delete", "Remove a replicator")
                 .jsonBody(TARGET + END),
@@ -74,6 +77,19 @@ final class ReplicatorRoutes {
                     replication
                         .deleteReplicator(target(call))
                         .thenApply(done -> Response.empty()))));
+  }
+
+  /** A trusted target gets the keys of protected fields, and documents that a chain would deny. */
+  private static ReplicatorTarget checkedTarget(HttpCall call) {
+    ReplicatorTarget target = target(call);
+    if (Boolean.TRUE.equals(target.trusted())) {
+      call.requireGranted(
+          NodeAccess.Permission.PEER_CHANGE,
+          transaction ->
+              transaction.access().isExternal() || transaction.catalog().hasFieldPolicies(),
+          "a trusted replicator on a node with protected fields or SourceHub");
+    }
+    return target;
   }
 
   private static ReplicatorTarget target(HttpCall call) {

@@ -1,6 +1,7 @@
 package io.defradb.http.endpoint.retention;
 
 import io.defradb.acp.NodeAccess.Permission;
+import io.defradb.db.Transaction;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.retention.Retention;
 import io.defradb.document.JsonWriter;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -80,7 +82,7 @@ public final class RetentionEndpoints {
         slow(
             read("/storage", "storage_report", "Show the disk space of each collection")
                 .answers(RetentionJson.STORAGE),
-            call -> RetentionJson.storage(retention.get().storage())),
+            this::storage),
         slow(
             change(
                     Method.POST,
@@ -123,6 +125,11 @@ public final class RetentionEndpoints {
     String only = call.query("collection");
     var json = new JsonWriter().beginArray();
     for (String name : only == null ? retention.get().policies().keySet() : Set.of(only)) {
+      if (only != null) {
+        requireGranted(call, Permission.PEER_READ, name);
+      } else if (call.isWithheld(Permission.PEER_READ, isProtected(name))) {
+        continue;
+      }
       retention.get().status(name).ifPresent(status -> RetentionJson.status(json, status));
     }
     return json.endArray();
@@ -130,6 +137,7 @@ public final class RetentionEndpoints {
 
   private JsonWriter set(HttpCall call) {
     String name = call.pathParameter("name");
+    requireGranted(call, Permission.SCHEMA_CHANGE, name);
     boolean isDryRun = call.queryFlag("dry_run");
     RetentionPolicy policy = PolicyBody.read(call.bodyJson(), replication);
 
@@ -140,8 +148,27 @@ public final class RetentionEndpoints {
   }
 
   private Response delete(HttpCall call) {
+    requireGranted(call, Permission.SCHEMA_CHANGE, call.pathParameter("name"));
     retention.get().set(call.pathParameter("name"), null);
     return Response.empty();
+  }
+
+  /** A policy counts and removes the documents of all owners. */
+  private static void requireGranted(HttpCall call, Permission permission, String collection) {
+    call.requireGranted(permission, isProtected(collection), "retention of a protected collection");
+  }
+
+  private static Predicate<Transaction> isProtected(String collection) {
+    return transaction -> transaction.catalog().requireByName(collection).policy() != null;
+  }
+
+  /** The sizes show the lengths of protected values, and when they change. */
+  private JsonWriter storage(HttpCall call) {
+    call.requireGranted(
+        Permission.PEER_READ,
+        transaction -> transaction.catalog().hasFieldPolicies(),
+        "the storage report of a node with protected fields");
+    return RetentionJson.storage(retention.get().storage());
   }
 
   private JsonWriter truncate(HttpCall call) {

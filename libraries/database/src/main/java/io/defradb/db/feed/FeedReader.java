@@ -16,6 +16,7 @@ import java.util.Deque;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -218,9 +219,22 @@ public final class FeedReader {
     // The cached version lacks the policies of fields that were added since.
     CollectionVersion current =
         transaction.catalog().byVersionId(fields.version().versionId()).orElseThrow();
-    return current.fieldPolicies().isEmpty()
-        ? Set.of()
-        : transaction.fields(principal).hidden(current, docId);
+    if (current.fieldPolicies().isEmpty()) {
+      return Set.of();
+    }
+    if (!principal.isTrusted() && isBeforeDrop(entry, current, transaction)) {
+      // A later document with the same DocID can have another owner.
+      return current.fieldPolicies().keySet().stream()
+          .filter(current::isSecret)
+          .collect(Collectors.toSet());
+    }
+    return transaction.fields(principal).hidden(current, docId);
+  }
+
+  private static boolean isBeforeDrop(
+      LogEntry entry, CollectionVersion version, Transaction transaction) {
+    return entry.seq()
+        <= transaction.catalog().removedUpTo().getOrDefault(version.collectionId(), 0L);
   }
 
   private boolean isVisible(
@@ -246,8 +260,7 @@ public final class FeedReader {
     }
     if (version.policy() != null
         && !principal.isTrusted()
-        && entry.seq()
-            <= transaction.catalog().removedUpTo().getOrDefault(version.collectionId(), 0L)) {
+        && isBeforeDrop(entry, version, transaction)) {
       String owner = transaction.access().owner(version, docId);
       if (owner != null) {
         return owner.equals(principal.did());

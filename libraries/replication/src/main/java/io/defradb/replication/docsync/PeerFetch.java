@@ -126,6 +126,10 @@ final class PeerFetch {
     try (Transaction transaction = database.begin(Origin.LOCAL)) {
       String known = transaction.access().owner(collection, docId);
       if (known == null && transaction.commits().tip(collection, docId).isEmpty()) {
+        if (transaction.commits().collectionOf(docId).isPresent()) { // they can share a resource
+          throw new DefraException(
+              ErrorCode.FORBIDDEN, "the document belongs to another collection", "DocID", docId);
+        }
         transaction.access().registerCreated(owner, collection, docId);
         transaction.commit();
       } else if (known != null && !known.equals(owner.did())) {
