@@ -71,6 +71,7 @@ class SourceHubFaultsTest extends ChainTests {
     assertThat(events.collect(Collectors.joining())).contains("SourceHub").doesNotContain(SECRET);
     assertThat(home.query(NOBODY, "mutation{create_Plain(input:{text:'open'}){text}}"))
         .contains("'open'");
+    assertThat(home.query(NOBODY, "{Plain{_version{height}}}")).contains("'height':1");
     sync.join();
     assertThat(peer.texts(peer.self)).containsExactly("first");
 

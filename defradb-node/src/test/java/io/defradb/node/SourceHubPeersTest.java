@@ -9,6 +9,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -44,13 +46,16 @@ class SourceHubPeersTest extends ChainTests {
     "false,false,replicator",
     "false,false,subscription",
     "false,true,replicator",
+    "false,true,subscription",
     "true,false,subscription" // the Go node sends every change to the target of a replicator
   })
   void
       givenThePolicyOfAPeer_whenDocumentsAreReplicated_thenOnlyReadersGetThemAndRevocationsHoldOnBoth(
           boolean isHomeReference, boolean isPeerReference, String way) throws IOException {
-    ChainNode home = isHomeReference ? reference() : node().start();
-    ChainNode peer = isPeerReference ? reference() : node().start(home.peerAddress());
+    ChainNode first = isHomeReference || isPeerReference ? reference() : node().start();
+    ChainNode second = node().start(first.peerAddress());
+    ChainNode home = isPeerReference ? second : first;
+    ChainNode peer = isPeerReference ? first : second;
     String policyId = peer.addPolicy();
     home.addNotes(policyId, "");
     peer.addNotes(policyId, "");
@@ -81,6 +86,23 @@ class SourceHubPeersTest extends ChainTests {
     assertThat(home.update(ANN, shared, "text:'after the revocation'")).doesNotContain("error");
     awaitDelivery(home, peer, open, "revoked");
     assertThat(peer.texts(ANN)).containsExactlyInAnyOrder("public", "changed");
+  }
+
+  @Test
+  void givenASubscriberWithoutRights_thenNoCommitReachesItByGossip() {
+    ChainNode home = node().start();
+    ChainNode peer = node().start(home.peerAddress());
+    String policyId = home.addPolicy();
+    home.addNotes(policyId, "");
+    peer.addNotes(policyId, "").ok(ANN, "POST", "/p2p/collections", "['Note']");
+    String open = home.create(NOBODY, "public");
+    awaitDelivery(home, peer, open, "connected");
+
+    home.update(ANN, home.create(ANN, "private"), "text:'guessable'");
+    awaitDelivery(home, peer, open, "later");
+
+    var metrics = HttpRequest.newBuilder(URI.create("http://" + home.host() + "/metrics"));
+    assertThat(ChainNode.send(metrics).join().body()).contains("defradb_gossip_sent_total 0.0");
   }
 
   @Test

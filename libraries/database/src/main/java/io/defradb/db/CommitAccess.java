@@ -43,6 +43,9 @@ public final class CommitAccess {
             .isEmpty()) {
       return false;
     }
+    if (transaction.access().isExternal() && isOnlyInOpenCollections(docId)) {
+      return true; // also while the other service fails
+    }
     for (CollectionVersion collection : protectedCollections()) {
       if (!transaction.access().isAllowed(principal, Permission.READ, collection, docId)) {
         return false;
@@ -74,6 +77,15 @@ public final class CommitAccess {
   /** Returns whether the roles of the principal include a collection. */
   public boolean isVisible(CollectionVersion collection) {
     return rights.mayRead(collection.name());
+  }
+
+  private boolean isOnlyInOpenCollections(DocId docId) {
+    return transaction
+        .commits()
+        .collectionOf(docId) // prefers protected collections
+        .flatMap(transaction.catalog()::activeById)
+        .filter(collection -> collection.policy() == null)
+        .isPresent();
   }
 
   private boolean readsEveryCollection() {

@@ -130,8 +130,8 @@ public final class AccessCheckedBlocks implements BlockSource {
     DocId docId = CommitAccess.docId(delta);
     if (docId == null
         || collection.policy() == null
-        || isAllowed(transaction, Principal.ANONYMOUS, collection, docId)
         || ReplicatorTargets.areTrusted(transaction, peer, collection.collectionId(), docId)
+        || isAllowed(transaction, Principal.ANONYMOUS, collection, docId)
         || DocumentSources.contains(transaction.local(), peer, collection.collectionId(), docId)) {
       return Verdict.YES;
     }

@@ -115,8 +115,8 @@ public final class AccessCheckedHeads implements HeadSource {
           continue;
         }
         if (scopes.sharesRights(peer)
-            || access.isVisible(docId)
             || ReplicatorTargets.areTrusted(transaction, peer, heads.collectionId(), docId)
+            || access.isVisible(docId)
             || DocumentSources.contains(transaction.local(), peer, heads.collectionId(), docId)) {
           found.put(docId, shared);
         } else {

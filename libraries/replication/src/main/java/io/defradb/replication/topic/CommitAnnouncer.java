@@ -192,7 +192,7 @@ public final class CommitAnnouncer implements AutoCloseable {
           break;
         }
         seen = entry.seq(); // even if it cannot be announced
-        if (connectedSubscribers.scopes().isEnforced()) {
+        if (connectedSubscribers.scopes().isEnforced() || needsDecision(transaction, entry)) {
           changes.add(
               new DirectAnnouncements.Change(LoggedCollection.id(transaction, entry), entry));
         } else {
@@ -200,6 +200,19 @@ public final class CommitAnnouncer implements AutoCloseable {
         }
       }
     }
+  }
+
+  /**
+   * Returns whether another service decides who may learn of a commit. Gossip reaches every
+   * subscriber, who could confirm guessed values by the links of the commit.
+   */
+  private static boolean needsDecision(Transaction transaction, LogEntry entry) {
+    return transaction.access().isExternal()
+        && transaction
+            .catalog()
+            .byVersionId(entry.schemaVersionId())
+            .filter(version -> version.policy() != null)
+            .isPresent();
   }
 
   private void announce(Transaction transaction, LogEntry entry, List<Announcement> batch) {
