@@ -76,6 +76,7 @@ final class DatabaseServices implements AutoCloseable {
             sessions,
             engine.lenses(),
             config.acp().scope(),
+            config.api().logins().isRequired(),
             backups(config, transfers),
             new NodeCheckpoints(config, engine, clock, random),
             clock);

@@ -76,6 +76,7 @@ record HttpApiFactory(
     TransactionSessions sessions,
     Lenses lenses,
     NodeAccess.Scope guarded,
+    boolean isLoginRequired,
     BackupPaths backups,
     CheckpointSource checkpoints,
     InstantSource clock) {
@@ -124,7 +125,11 @@ record HttpApiFactory(
 
   private void requireAdministrator(Principal principal, NodeAccess.Permission permission) {
     try (Transaction transaction = database.begin(true)) {
-      transaction.nodeAccess().require(principal, permission, guarded);
+      if (isLoginRequired) { // otherwise a caller could bypass its roles by administering the node
+        transaction.nodeAccess().requireEvenIfDisabled(principal, permission, guarded);
+      } else {
+        transaction.nodeAccess().require(principal, permission, guarded);
+      }
     }
   }
 

@@ -147,8 +147,14 @@ class LoginsTest {
 
   @Test
   void givenDisabledNodeAccessControl_thenStrangersStayOutAndNoKeysAreIssued() throws Exception {
+    owner.ok("PUT", "/roles/reader", "{'read':['Book']}");
+    Caller reader = node.login(Kind.API_KEY, "shop", "reader");
     owner.ok("POST", "/acp/node/disable", "");
 
+    assertThat(reader.status("GET", BOOKS, "")).isEqualTo(200);
+    assertThat(reader.call("POST", "/schema", "type Other { a: Int }").body())
+        .contains("not authorized");
+    owner.ok("POST", "/schema", "type Other { a: Int }");
     assertThat(node.login(Kind.TOKEN, "stranger").status("GET", BOOKS, "")).isEqualTo(403);
     assertThat(owner.status("GET", BOOKS, "")).isEqualTo(200);
     assertThat(owner.call("POST", "/api-keys", "{'name':'a'}").body())

@@ -354,7 +354,7 @@ public final class RequestExecution {
     Duration validFor = caller.validFor();
     StreamSource watched =
         source.outlivesToken()
-            ? listing.watch(source, () -> true)
+            ? listing.watch(source, caller.isCurrent())
             : listing.watch(
                 validFor == null ? source : new ExpiringStream(source, admittedNanos, validFor),
                 caller.isCurrent());

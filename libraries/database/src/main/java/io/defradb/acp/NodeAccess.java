@@ -211,6 +211,16 @@ public final class NodeAccess {
     }
   }
 
+  /** Like {@link #require(Principal, Permission, Scope)}, but also while it is disabled. */
+  public void requireEvenIfDisabled(Principal principal, Permission permission, Scope scope) {
+    if (scope.covers(permission)
+        && status() != Status.NOT_CONFIGURED
+        && !holds(principal, permission)) {
+      throw new DefraException(
+          ErrorCode.FORBIDDEN, NOT_AUTHORIZED, "Permission", permission.word());
+    }
+  }
+
   /**
    * Requires a permission. While access control is not enabled, everyone has all permissions except
    * that to enable it again.
@@ -232,7 +242,11 @@ public final class NodeAccess {
   /** Returns whether {@link #require(Principal, Permission)} passes. */
   public boolean isAllowed(Principal principal, Permission permission) {
     boolean isOpen = status() != Status.ENABLED && permission != Permission.NAC_RE_ENABLE;
-    if (isOpen || principal.isTrusted()) {
+    return isOpen || holds(principal, permission);
+  }
+
+  private boolean holds(Principal principal, Permission permission) {
+    if (principal.isTrusted()) {
       return true;
     }
     String owner = relationships.owner(NODE);
