@@ -2,13 +2,16 @@ package io.defradb.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.http.audit.AuditSettings.Level;
 import io.defradb.node.LoginNode.Kind;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -69,6 +72,33 @@ class AuditTrailTest {
       assertThat(lines.get(lines.size() - 1).get("ok").asBoolean())
           .as("the drop of a collection with documents")
           .isFalse();
+    }
+  }
+
+  @Test
+  void givenRequestsThatHideWhatTheyDo_thenTheirLinesShowIt() throws Exception {
+    try (var node = new LoginNode(root, Level.READ)) {
+      node.owner.ok("POST", "/schema", SDL);
+      node.owner.graphql("{commits{delta}}");
+      node.owner.ok("GET", "/changes?include=after", "");
+      node.owner.call(
+          "PATCH", "/collections", "[{'op':'replace','path':'/x/Name','value':'private'}]");
+      node.owner.call("DELETE", "/collections?name=Book", "{'name':'Scratch'}");
+      int padded = node.owner.status("PUT", "/roles/all", "{'read':['*']}" + " ".repeat(1 << 20));
+      assertThatThrownBy(() -> node.withForeignCertificate("ann").status("GET", "/collections", ""))
+          .isInstanceOf(IOException.class);
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> Files.readString(node.auditFile).contains("login-failed"));
+
+      List<JsonNode> lines = node.audit();
+      assertThat(lines.subList(2, 4))
+          .allMatch(line -> line.path("read").toString().equals("[\"*\"]"));
+      assertThat(lines.get(4).get("details").toString())
+          .isEqualTo("{\"operations\":\"replace /x/Name\"}");
+      assertThat(lines.get(5).at("/details/name").asText()).isEqualTo("Book,Scratch");
+      assertThat(padded).isGreaterThanOrEqualTo(400);
+      assertThat(lines.get(7).get("reason").asText()).contains("client certificate");
     }
   }
 

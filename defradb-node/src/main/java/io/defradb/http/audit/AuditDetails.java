@@ -24,6 +24,7 @@ final class AuditDetails {
           "collection",
           "collectionname",
           "collections",
+          "operations",
           "docid",
           "docids",
           "dry_run",
@@ -48,7 +49,7 @@ final class AuditDetails {
           "write");
 
   private static final Pattern TYPE = Pattern.compile("\\btype\\s+(\\w+)\\s*[{@]");
-  private static final int BODY_BYTES_MAX = 1 << 20;
+  static final int BODY_BYTES_MAX = 1 << 20;
   private static final int VALUE_CHARACTERS_MAX = 1024;
 
   private AuditDetails() {}
@@ -59,15 +60,46 @@ final class AuditDetails {
     request.query().forEach((name, values) -> add(details, name, values.get(0)));
     byte[] body = request.body();
     try {
-      if (body.length > 0 && body.length <= BODY_BYTES_MAX) {
-        JsonNode json = JsonTrees.parseFirst(body);
-        json.properties().forEach(field -> add(details, field.getKey(), text(field.getValue())));
-        add(details, "peer", json.path("Info").path("ID").asText());
+      if (body.length > BODY_BYTES_MAX) {
+        details.put("omitted", "the body is too large");
+      } else if (body.length > 0) {
+        addBody(details, JsonTrees.parseFirst(body));
       }
       return details;
     } catch (IOException | DefraException notJson) {
       add(details, "types", types(new String(body, StandardCharsets.UTF_8)));
       return details;
+    }
+  }
+
+  private static void addBody(Map<String, String> details, JsonNode json) {
+    json.properties().forEach(field -> add(details, field.getKey(), text(field.getValue())));
+    add(details, "peer", json.path("Info").path("ID").asText());
+    add(details, "types", types(json.path("SDL").asText()));
+    if (json.isArray() && json.path(0).isTextual()) {
+      add(details, "names", text(json));
+    }
+    JsonNode patch = json.isObject() ? json.path("Patch") : json;
+    add(details, "operations", operations(patch));
+  }
+
+  /**
+   * Returns the operations and paths of a JSON Patch, which may be a string, without its values.
+   */
+  private static String operations(JsonNode patch) {
+    var operations = new StringJoiner(",");
+    try {
+      for (JsonNode operation :
+          patch.isTextual()
+              ? JsonTrees.parseFirst(patch.asText().getBytes(StandardCharsets.UTF_8))
+              : patch) {
+        if (operation.has("op")) {
+          operations.add(operation.path("op").asText() + " " + operation.path("path").asText());
+        }
+      }
+      return operations.toString();
+    } catch (IOException | DefraException malformed) { // the endpoint rejects it
+      return "";
     }
   }
 
@@ -87,11 +119,13 @@ final class AuditDetails {
 
   private static void add(Map<String, String> details, String name, String value) {
     if (NAMES.contains(name.toLowerCase(Locale.ROOT)) && !value.isEmpty()) {
-      details.put(
+      // An endpoint may read either of two arguments with one name, so neither hides the other.
+      details.merge(
           name,
           value.length() <= VALUE_CHARACTERS_MAX
               ? value
-              : value.substring(0, VALUE_CHARACTERS_MAX) + "...");
+              : value.substring(0, VALUE_CHARACTERS_MAX) + "...",
+          (one, other) -> one + "," + other);
     }
   }
 }

@@ -2,6 +2,8 @@ package io.defradb.http.audit;
 
 import io.defradb.acp.CollectionRights;
 import io.defradb.document.JsonWriter;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.http.Auditor;
 import io.defradb.http.Credentials;
 import io.defradb.http.HttpCall;
@@ -64,6 +66,14 @@ final class AuditEntry implements Auditor.Entry {
       log.requireWritable();
     }
     isAdmitted = true;
+    if (AuditEvent.of(operation) == AuditEvent.RIGHTS
+        && received.body().length > AuditDetails.BODY_BYTES_MAX) {
+      throw new DefraException(
+          ErrorCode.TOO_LARGE,
+          "the request is too large for the audit log",
+          "MaxBytes",
+          AuditDetails.BODY_BYTES_MAX);
+    }
     if (AuditEvent.of(operation).level == AuditSettings.Level.ADMIN) {
       details = AuditDetails.of(received);
     }

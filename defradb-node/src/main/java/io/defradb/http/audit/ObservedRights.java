@@ -43,6 +43,16 @@ final class ObservedRights implements CollectionRights {
     rights.requireWrite(collection);
   }
 
+  @Override
+  public void noteReadOfAll() {
+    read.add(EVERY);
+  }
+
+  @Override
+  public void noteDenial() {
+    isDenied = true;
+  }
+
   private void note(Set<String> names, String collection, boolean isAllowed) {
     if (!names.contains(collection)
         && names.size() < NAMES_MAX

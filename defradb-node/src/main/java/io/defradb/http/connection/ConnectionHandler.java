@@ -454,6 +454,9 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<HttpObject> {
         closeGracefully(ctx);
       }
     }
+    if (server.settings().tls() != null) {
+      RejectedCertificates.audit(event, ctx.channel(), server);
+    }
     ctx.fireUserEventTriggered(event);
   }
 

@@ -31,7 +31,7 @@ public final class RequestLog {
     if (LOG.isInfoEnabled()) {
       LOG.atInfo()
           .addKeyValue("Method", method)
-          .addKeyValue("Path", path)
+          .addKeyValue("Path", withoutSecrets(path))
           .addKeyValue("Status", status)
           .addKeyValue("LengthBytes", lengthBytes)
           .addKeyValue("ElapsedTime", duration(elapsed))
@@ -54,10 +54,20 @@ public final class RequestLog {
     LOG.atError()
         .addKeyValue("RequestID", requestId)
         .addKeyValue("Method", method)
-        .addKeyValue("Path", path)
+        .addKeyValue("Path", withoutSecrets(path))
         .addKeyValue("Error", String.valueOf(failure.getMessage()))
         .setCause(isFull ? null : failure)
         .log("Request failed");
+  }
+
+  /**
+   * Removes the query of a CCIP request, and an API key that a client has sent instead of its ID.
+   */
+  static String withoutSecrets(String path) {
+    return path.contains("defra_") || path.contains("/ccip/")
+        ? path.replaceAll("(defra_\\p{XDigit}{16})_[^/]+", "$1")
+            .replaceFirst("(/ccip/[^/]*/).+", "$1...")
+        : path;
   }
 
   /** Formats a duration, such as {@code 49.4µs}, {@code 1.25ms} or {@code 2.5s}. */

@@ -35,4 +35,14 @@ class RequestLogTest {
     assertThat(stats.failures()).isEqualTo(3);
     assertThat(stats.faults()).isEqualTo(1);
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "/api/v0/api-keys/defra_0123456789abcdef_s3-cr_et, /api/v0/api-keys/defra_0123456789abcdef",
+    "/api/v0/ccip/0xab/0x7b55, /api/v0/ccip/0xab/...",
+    "/api/v0/collections/defra_notes, /api/v0/collections/defra_notes"
+  })
+  void givenAPath_whenLogged_thenItHasNoKeyOrQuery(String path, String logged) {
+    assertThat(RequestLog.withoutSecrets(path)).isEqualTo(logged);
+  }
 }

@@ -32,6 +32,17 @@ public interface CollectionRights {
     }
   }
 
+  /**
+   * Tells an observer that the caller reads commits or changes of all collections that it may read.
+   */
+  default void noteReadOfAll() {}
+
+  /**
+   * Tells an observer that a policy has denied something, although the response may have status
+   * 200.
+   */
+  default void noteDenial() {}
+
   private static DefraException missing(String verb, String collection) {
     return new DefraException(
         ErrorCode.MISSING_ROLE,

@@ -43,6 +43,9 @@ public record GraphqlService(GraphqlExecutor executor, Database database, EventB
       if (failure.code() == ErrorCode.BUSY || failure.code().isStoreFailure()) {
         throw failure; // status 5xx: the request is not at fault
       }
+      if (failure.code().category() == ErrorCode.Category.FORBIDDEN) {
+        call.principal().rights().noteDenial();
+      }
       ErrorResponse.write(failure, json);
       return new Outcome.Answered(json);
     }

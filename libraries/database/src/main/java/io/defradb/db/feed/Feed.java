@@ -71,6 +71,9 @@ public final class Feed {
   public FeedReader open(
       @Nullable String feedId, Start start, FeedQuery query, Principal principal) {
     query.collections().forEach(principal.rights()::requireRead);
+    if (query.collections().isEmpty()) {
+      principal.rights().noteReadOfAll();
+    }
     try (Transaction transaction = database.begin(true)) {
       LogReader log = transaction.log();
       requireFeed(feedId, log);

@@ -20,6 +20,7 @@ import io.defradb.query.plan.PlanNode;
 import io.defradb.query.plan.RowCondition;
 import io.defradb.query.plan.SelectPlan;
 import io.defradb.schema.CollectionVersion;
+import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -165,6 +166,11 @@ public final class ExecutionContext {
 
   RelatedDocuments related() {
     return related;
+  }
+
+  Iterator<CommitRow> scanCommits(PlanNode.CommitScan scan) {
+    rights.noteReadOfAll();
+    return commits.scan(scan);
   }
 
   CommitSource commits() {

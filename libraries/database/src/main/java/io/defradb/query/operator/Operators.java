@@ -53,7 +53,7 @@ final class Operators {
       case RELATED -> executionContext.related().open(((PlanNode.Related) node).relation(), above);
       case GROUP_MEMBERS -> rows(above.members().iterator());
       case DEALT -> rows(above.assigned(((PlanNode.GroupSelectionRows) node).slot()).iterator());
-      case COMMIT_SCAN -> rows(executionContext.commits().scan((PlanNode.CommitScan) node));
+      case COMMIT_SCAN -> rows(executionContext.scanCommits((PlanNode.CommitScan) node));
       case DOCUMENT_COMMITS -> rows(executionContext.commits().ofDocument(above));
       case FILTER -> filter((PlanNode.Filter) node, above);
       case SORT -> sort((PlanNode.Sort) node, above);
