@@ -145,7 +145,7 @@ public final class BackupWriter {
     } catch (IOException e) {
       throw new DefraException(
           ErrorCode.UNAVAILABLE,
-          "the node stopped sending the backup, and earlier backups are unchanged",
+          "the node stopped sending the backup, and earlier backups are unchanged: see the node's log",
           e);
     }
   }

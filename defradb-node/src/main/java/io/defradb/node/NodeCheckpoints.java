@@ -118,7 +118,8 @@ final class NodeCheckpoints implements CheckpointSource {
         FormatFile.read(config.store().directory()),
         config.store().isEncrypted() && !keys.isEmpty(),
         BackupKeys.of(keys),
-        SettingsCopy.withoutSecrets(config.rootDirectory().resolve("config.yaml")),
+        SettingsCopy.withoutSecrets(
+            config.rootDirectory().resolve("config.yaml"), config.api().logins().isRequired()),
         checkpoint.parts().stream()
             .map(
                 part ->
@@ -131,6 +132,7 @@ final class NodeCheckpoints implements CheckpointSource {
       implements Copy {
     @Override
     public InputStream open(String name) throws IOException {
+      checkpoint.requireIntact(name); // a damaged backup must not replace the good ones
       return Files.newInputStream(checkpoint.parts().get(0).path().resolveSibling(name));
     }
 

@@ -198,15 +198,22 @@ class CompleteBackupTest {
           .contains("already has a store");
       source.copyKeys("new");
       Files.delete(folder.resolve("new/keys/peer-key"));
+      Files.delete(folder.resolve("new/keys/node-identity-key"));
       assertThat(cli.run("backup restore plain --rootdir new").error())
-          .contains("lacks the node's peer-key");
+          .contains("lacks the node's node-identity-key, peer-key");
       cli.run("backup restore plain --rootdir new --new-identity").ok();
 
       InProcessCli other = BackedUpNode.cli(folder, source.start("new"));
       assertThat(other.run("backup create plain --keep 1").error()).contains("another peer key");
       cli.run("keyring generate --rootdir third").ok();
       assertThat(cli.run("backup restore sealed --rootdir third").error())
-          .contains("the keyring has another peer-key");
+          .contains("the keyring has another encryption-key");
+
+      cli.run("backup restore sealed --rootdir trial --new-identity").ok();
+      assertThat(identity(source.start("trial"))).isNotEqualTo(identity(source.node));
+      source.copyKeys("clone");
+      assertThat(cli.run("backup restore sealed --rootdir clone --new-identity").error())
+          .contains("the original node's peer-key");
     }
   }
 
@@ -232,8 +239,9 @@ class CompleteBackupTest {
       assertThat(source.cli.run(verify + " --backup 1").error()).contains("damaged");
 
       flip(largest(folder.resolve("node/data"), ".sst"));
-      source.cli.run("backup create other").ok();
-      assertThat(source.cli.run("backup verify other --rootdir node").error()).contains("corrupt");
+      assertThat(source.cli.run("backup create target --full --keep 1").error())
+          .contains("the node's log");
+      source.cli.run(verify + " --backup 3").ok();
     }
   }
 
@@ -266,6 +274,23 @@ class CompleteBackupTest {
       for (String root : List.of("before", "during", "empty")) {
         assertThat(ask(source.start(root), "{Item(filter:{n:{_eq:7}}){n}}")).contains("[{'n':7}]");
       }
+    }
+  }
+
+  @Test
+  void givenALoginThatTheFileDoesNotRequire_thenTheRestoredNodeStillRequiresIt() throws Exception {
+    Path file = Files.writeString(folder.resolve("saved.yaml"), "api: {require-auth: false}");
+    try (var source = new BackedUpNode(folder, ITEMS)) {
+      Files.writeString(
+          folder.resolve("node/config.yaml"), SettingsCopy.withoutSecrets(file, true));
+      source.cli.run("backup create target --rootdir node --include-keys").ok();
+      Files.createFile(Files.createDirectory(folder.resolve("open")).resolve("config.yaml"));
+
+      source.cli.run("backup restore target --rootdir new").ok();
+
+      assertThat(folder.resolve("new/config.yaml")).content().contains("require-auth: true");
+      assertThat(source.cli.run("backup restore target --rootdir open").error())
+          .contains("requires logins");
     }
   }
 

@@ -33,7 +33,7 @@ final class LocalKeys {
     Optional<String> passphrase = settings.variable(Settings.BACKUP_PASSPHRASE);
     this.included =
         manifest.keys().areIncluded() && passphrase.isPresent()
-            ? manifest.keys().open(passphrase.get())
+            ? new TreeMap<>(manifest.keys().open(passphrase.get()))
             : new TreeMap<>();
   }
 
@@ -99,8 +99,27 @@ final class LocalKeys {
     return BackupKeys.fingerprint(key).equals(manifest.keys().fingerprints().get(name));
   }
 
+  /** Leaves the node's peer key and identity in the backup. Throws if the keyring has them. */
+  void omitIdentity() {
+    for (String name : List.of(Keyring.PEER_KEY, Keyring.NODE_IDENTITY_KEY)) {
+      included.remove(name);
+      if (stored(settings, name).filter(key -> isRight(name, key)).isPresent()) {
+        throw new CommandException(
+            "the keyring has the original node's " + name + ": move it away for --new-identity");
+      }
+    }
+  }
+
   /** Throws if the keyring cannot take the included keys. A stored key is never replaced. */
   void requireStorable() {
+    String encryption = Keyring.ENCRYPTION_KEY;
+    // A key that has not replaced that of the backup can be an older one, which may have leaked.
+    if (newerEncryption().isPresent()
+        && KeyringGroup.keyring(settings).replaced(encryption).stream()
+            .noneMatch(key -> isRight(encryption, Bytes.wrap(key)))) {
+      throw new CommandException(
+          "the keyring has another " + encryption + ": move it away, or choose another --rootdir");
+    }
     if (!included.isEmpty()) {
       Keyring keyring = KeyringGroup.keyring(settings);
       for (String name : included.keySet()) {

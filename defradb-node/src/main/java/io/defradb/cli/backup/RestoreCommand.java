@@ -39,7 +39,7 @@ final class RestoreCommand {
         .with(
             Flag.text("as-of", "Undo the changes after a sequence number or a time (RFC 3339)"),
             BackupGroup.NUMBER,
-            Flag.on("new-identity", "Continue if the peer key or the identity is missing"));
+            Flag.on("new-identity", "Make a node with another peer key and identity"));
   }
 
   private static void run(Call call) throws IOException {
@@ -57,6 +57,7 @@ final class RestoreCommand {
       var keys = new LocalKeys(settings, manifest);
       Bytes key = keys.encryption();
       requireKeys(call, keys);
+      RestoredConfig.requireAsClosed(settings, manifest.settings());
       repository.extract(manifest, staged.store(), new Transfer(call, "restored", 0));
       result = BackupGroup.describe(new JsonWriter(), backup);
       long seq;
@@ -76,6 +77,9 @@ final class RestoreCommand {
   }
 
   private static void requireKeys(Call call, LocalKeys keys) {
+    if (call.isOn("new-identity")) {
+      keys.omitIdentity();
+    }
     keys.requireStorable();
     List<String> missing = keys.missing();
     if (!missing.isEmpty() && !call.isOn("new-identity")) {

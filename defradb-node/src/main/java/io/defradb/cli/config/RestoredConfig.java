@@ -1,5 +1,6 @@
 package io.defradb.cli.config;
 
+import io.defradb.cli.command.CommandException;
 import io.defradb.file.FileSync;
 import io.defradb.file.PrivateFiles;
 import java.io.IOException;
@@ -21,6 +22,18 @@ public final class RestoredConfig {
           Setting.SECRET_FILE);
 
   private RestoredConfig() {}
+
+  /** Throws if an existing file would open a node that has required logins. */
+  public static void requireAsClosed(Settings settings, String saved) {
+    if (Files.exists(settings.root().resolve("config.yaml"))
+        && "true".equals(ConfigFile.readText(saved).get(Setting.REQUIRE_AUTH.key()))
+        && !settings.isOn(Setting.REQUIRE_AUTH)) {
+      throw new CommandException(
+          "the node of the backup requires logins, and the existing config.yaml does not: set "
+              + Setting.REQUIRE_AUTH.key()
+              + " there, or delete the file");
+    }
+  }
 
   /**
    * Writes the file in one step, unless it exists. Returns whether it was written.

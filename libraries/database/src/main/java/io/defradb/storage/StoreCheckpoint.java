@@ -18,6 +18,9 @@ public interface StoreCheckpoint extends AutoCloseable {
 
   List<Part> parts();
 
+  /** Reads one of the parts, and throws CORRUPT if a checksum is wrong. */
+  void requireIntact(String name);
+
   /** Runs a reader on the entries of the copy. */
   <T> T read(Function<Snapshot, T> reader);
 

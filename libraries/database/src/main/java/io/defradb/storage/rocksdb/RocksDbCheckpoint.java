@@ -1,5 +1,7 @@
 package io.defradb.storage.rocksdb;
 
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.file.FileTrees;
 import io.defradb.multiformats.Sha256;
 import io.defradb.storage.ColumnFamily;
@@ -105,6 +107,22 @@ final class RocksDbCheckpoint implements StoreCheckpoint {
   @Override
   public List<Part> parts() {
     return List.copyOf(parts);
+  }
+
+  @Override
+  public void requireIntact(String name) {
+    if (name.endsWith(".sst")) { // opening the copy checks the other files
+      new TableFile(folder.resolve(name))
+          .check()
+          .ifPresent(
+              damage -> {
+                throw new DefraException(
+                    ErrorCode.CORRUPT,
+                    "the store is damaged: run `defradb repair` before a backup",
+                    "Detail",
+                    damage);
+              });
+    }
   }
 
   @Override
