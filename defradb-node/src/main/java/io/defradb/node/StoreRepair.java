@@ -145,6 +145,7 @@ public final class StoreRepair {
    */
   public Result run() {
     boolean isChanged = store.prepareRepair();
+    store.damagedCopy().ifPresent(this::noteOldFiles); // of a repair that was interrupted
     Set<Finding.Kind> kinds = new HashSet<>();
     store.verify(
         observing(
@@ -176,14 +177,15 @@ public final class StoreRepair {
             }),
         0);
     if (hasLoss) {
-      old.ifPresent(
-          folder ->
-              notes.accept(
-                  "The damaged files are in " + folder + ". Delete them when you are done."));
+      old.ifPresent(this::noteOldFiles);
     } else {
       old.ifPresent(store::deleteOld);
     }
     return left[0] == 0 ? Result.REPAIRED : Result.INCOMPLETE;
+  }
+
+  private void noteOldFiles(Path folder) {
+    notes.accept("The damaged files are in " + folder + ". Delete them when you are done.");
   }
 
   private boolean isAccepted(StoppedStore.Loss loss) {

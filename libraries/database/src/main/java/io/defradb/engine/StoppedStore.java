@@ -136,6 +136,11 @@ public final class StoppedStore {
     new StoreReplacement(directory).delete(folder);
   }
 
+  /** Returns the folder in which an earlier repair has left the old files. */
+  public Optional<Path> damagedCopy() {
+    return new StoreReplacement(directory).damagedCopy();
+  }
+
   private Loss build(StoreLocation next, Observer observer) {
     KeyValueStore files = next.openFiles();
     try (KeyValueStore store = next.unseal(files, key, random);

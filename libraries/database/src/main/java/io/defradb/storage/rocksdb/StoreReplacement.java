@@ -90,7 +90,7 @@ public final class StoreReplacement {
   }
 
   /** Returns the newest folder of {@link #commit} that still exists. */
-  Optional<Path> damagedCopy() {
+  public Optional<Path> damagedCopy() {
     try {
       int number = lastNumber();
       return number == 0 ? Optional.empty() : Optional.of(damaged(number));
