@@ -22,6 +22,7 @@ import java.io.UncheckedIOException;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -269,6 +270,17 @@ final class HttpIngestClient implements IngestClient {
     JsonNode answer = client.ingestPositions(sink);
     answer.path("positions").forEach(position -> positions.add(position(position)));
     return new Positions(answer.path("feedId").asText(), positions);
+  }
+
+  @Override
+  public Set<String> restoredFrom() throws InterruptedException {
+    Set<String> feedIds = new HashSet<>();
+    client
+        .call("GET", "/changes/info", null)
+        .path("restoredFrom")
+        .fieldNames()
+        .forEachRemaining(feedIds::add);
+    return feedIds;
   }
 
   static StoredPosition position(JsonNode position) {

@@ -8,6 +8,7 @@ import io.defradb.connect.sink.mapping.RecordMapper;
 import io.defradb.connect.sink.mapping.UnmappableRecordException;
 import io.defradb.connect.sink.metrics.SinkMetrics;
 import io.defradb.connect.sink.settings.SinkSettings;
+import io.defradb.connect.sink.settings.SinkSettings.NodeChange;
 import io.defradb.connect.sink.write.ForeignRecordException;
 import io.defradb.connect.sink.write.IngestClient;
 import io.defradb.connect.sink.write.KnownPosition;
@@ -60,6 +61,7 @@ final class StartedSink implements AutoCloseable {
   private final Map<String, RecordMapper> topicMappers = new HashMap<>();
   private final Map<TopicPartition, AssignedPartition> assigned = new LinkedHashMap<>();
   private final DuplicateIncrementGuard counted;
+  private final RestoreWatch restores;
   private final RedeliveryFilter failed = new RedeliveryFilter();
   private long waits;
 
@@ -90,6 +92,7 @@ final class StartedSink implements AutoCloseable {
     metrics.showIn(context);
     this.identities = new TopicIdentities(settings.adminClient());
     this.positions = new StoredPositions(settings, route, identities);
+    this.restores = new RestoreWatch(settings.sink(), route);
     this.counted = new DuplicateIncrementGuard(settings, route);
     // The client is created last, because it starts threads that would leak if anything else
     // failed.
@@ -131,6 +134,9 @@ final class StartedSink implements AutoCloseable {
     }
     try {
       Map<TopicPartition, KnownPosition> known = positions.of(List.of(ids(waiting)));
+      if (settings.nodeChange() == NodeChange.FAIL) {
+        known.replaceAll(restores::resumed);
+      }
       counted.open(known);
       for (AssignedPartition partition : waiting) {
         open(partition, known.get(partition.id()));
@@ -160,6 +166,7 @@ final class StartedSink implements AutoCloseable {
       context.requestCommit(); // the commit shows the consumer group's position
     }
     collections.feedId(begun.feedId());
+    restores.opened(partition.id(), begun.feedId());
     writers.open(partition.id(), begun);
     begun.deliveredFrom().ifPresent(offset -> seek(partition.id(), offset));
   }
@@ -195,6 +202,7 @@ final class StartedSink implements AutoCloseable {
     partitions.forEach(writers::close);
     assigned.keySet().removeAll(partitions);
     counted.close(partitions);
+    restores.closed(partitions);
     failed.close(partitions);
   }
 
@@ -219,6 +227,11 @@ final class StartedSink implements AutoCloseable {
     writers.requireHealthy();
     if (settings.node().hasHubs()) {
       watchHubs();
+    } else {
+      context.timeout(RestoreWatch.PAUSE.toMillis());
+      if (records.isEmpty()) {
+        restores.changed().forEach(writers::change);
+      }
     }
     writers.takeChanged().forEach(this::reopen);
     List<AssignedPartition> arrived = all(AssignedPartition::isSeeking);

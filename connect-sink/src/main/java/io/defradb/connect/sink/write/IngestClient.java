@@ -59,6 +59,11 @@ public interface IngestClient extends AutoCloseable {
 
   Positions positions(String sink) throws InterruptedException;
 
+  /** Returns the IDs of the feeds of which the node is a restored backup. */
+  default Set<String> restoredFrom() throws InterruptedException {
+    return Set.of();
+  }
+
   /** Returns the positions at which the task begins to write some partitions. */
   default Positions begin(String sink, Collection<TopicPartition> partitions)
       throws InterruptedException {

@@ -213,6 +213,15 @@ public final class PartitionWriters implements AutoCloseable {
     notifyAll();
   }
 
+  /** Closes a partition because the node has changed, unless a batch is about to show that. */
+  public synchronized void change(TopicPartition partition) {
+    PartitionQueue queue = queues.get(partition);
+    if (queue != null && queue.storedOffset() >= 0 && isIdle(partition)) {
+      close(partition);
+      changed.put(partition, queue.leftOffset());
+    }
+  }
+
   /** Closes all partitions, because another hub takes over. Batches in flight end by themselves. */
   public synchronized void changeAll() {
     for (PartitionQueue queue : List.copyOf(queues.values())) {

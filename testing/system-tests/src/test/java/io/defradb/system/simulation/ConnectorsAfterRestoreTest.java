@@ -17,6 +17,8 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Connectors whose node is replaced by {@code defradb backup restore}. */
 @Tag("slow")
@@ -69,6 +71,39 @@ class ConnectorsAfterRestoreTest {
         sink.stop();
         behind.stop();
         ahead.stop();
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void givenAQuietTopic_whenRestored_thenTheSinkWritesTheLostRecordsAgain(int recordsInBackup)
+      throws Exception {
+    try (var node = new RestartingNode(folder.resolve("node"))) {
+      node.sendRequest(
+          client ->
+              client.addSchema("type Visits { id: String visits: Int @crdt(type: pncounter) }"));
+      var sink = new SinkMember(topic, sinkSettings(node), deadLetters, new Random(1));
+      try {
+        sink.assign(Set.of(0));
+        for (int i = 0; i < 3; i++) {
+          if (i == recordsInBackup) {
+            node.backup("create", folder.resolve("target"));
+          }
+          visit(sink, "a");
+        }
+
+        node.restore(folder.resolve("target"));
+
+        repeatUntil(
+            () -> {
+              sink.turn();
+              return node.sendRequest(client -> client.graphql("{Visits{visits}}", Map.of()))
+                  .findValuesAsText("visits")
+                  .equals(List.of("3"));
+            });
+      } finally {
+        sink.stop();
       }
     }
   }
