@@ -126,6 +126,13 @@ public interface Sharing {
     return false;
   }
 
+  /**
+   * Returns whether a document is pushed that has entered and left a filter since the last push.
+   */
+  default boolean sendsDepartures() {
+    return false;
+  }
+
   default Pacing pacing(PeerId peer, CollectionVersion collection) {
     return Pacing.NONE;
   }

@@ -23,7 +23,8 @@ public interface Sync extends AutoCloseable {
 
   /**
    * Waits until the named peers have all earlier changes of this database, and this database has
-   * all earlier changes of the named and the connected peers. An unavailable peer is dialled at
+   * all earlier changes of the named and the connected peers. A Go node cannot list the documents
+   * that it has created meanwhile, which the status reports. An unavailable peer is dialled at
    * once.
    *
    * @throws io.defradb.error.DefraException with the code {@code PEER_TIMEOUT} and the cause, if

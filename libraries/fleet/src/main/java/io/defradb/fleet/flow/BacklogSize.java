@@ -34,7 +34,7 @@ record BacklogSize(long documents, @Nullable Instant oldest) {
   /** Reads the backlog of a hub; {@code null} = the member has never pushed. */
   static BacklogSize read(
       Transaction transaction, @Nullable PeerId hub, FlowPlan plan, FilterCompiler compiler) {
-    var backlog = Backlog.ofFlows(transaction, hub, plan.pushed(), compiler);
+    var backlog = new Backlog(transaction, hub, plan.pushed(), compiler);
     Set<DocId> found = backlog.find(Long.MAX_VALUE, COUNTED_MAX);
     if (found.isEmpty()) {
       return EMPTY;

@@ -182,7 +182,7 @@ public final class Flows implements AutoCloseable {
    */
   public boolean isPushed(PeerId hub, long lastSeq) {
     try (Transaction transaction = services.database().begin(true)) {
-      return Backlog.ofFlows(transaction, hub, newest.pushed(), services.filters())
+      return new Backlog(transaction, hub, newest.pushed(), services.filters())
           .find(lastSeq, 1)
           .isEmpty();
     }

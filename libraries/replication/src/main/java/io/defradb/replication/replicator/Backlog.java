@@ -31,7 +31,6 @@ public final class Backlog {
   private final Transaction transaction;
   private final @Nullable PeerId peer;
   private final @Nullable ReplicatorState state;
-  private final boolean isOfFlows;
   private final Map<String, Pushed> collections = new HashMap<>();
 
   /**
@@ -44,7 +43,8 @@ public final class Backlog {
       CollectionVersion version, Predicate<DocId> matches, @Nullable String backfill) {}
 
   /**
-   * Prepares the search.
+   * Prepares the search. It includes documents that have entered and left a filter since the last
+   * push.
    *
    * @param peer {@code null} if the peer was never connected
    * @param filters the filters as JSON, by the names of the collections that are to be pushed
@@ -54,28 +54,6 @@ public final class Backlog {
       @Nullable PeerId peer,
       Map<String, String> filters,
       FilterCompiler compiler) {
-    this(transaction, peer, filters, compiler, false);
-  }
-
-  /**
-   * Prepares the search for a fleet's flows, which also send a document that has entered and left a
-   * filter since the last push.
-   */
-  public static Backlog ofFlows(
-      Transaction transaction,
-      @Nullable PeerId hub,
-      Map<String, String> filters,
-      FilterCompiler compiler) {
-    return new Backlog(transaction, hub, filters, compiler, true);
-  }
-
-  private Backlog(
-      Transaction transaction,
-      @Nullable PeerId peer,
-      Map<String, String> filters,
-      FilterCompiler compiler,
-      boolean isOfFlows) {
-    this.isOfFlows = isOfFlows;
     this.transaction = transaction;
     this.peer = peer;
     this.state = peer == null ? null : ReplicatorStore.read(transaction.local(), peer);
@@ -102,9 +80,7 @@ public final class Backlog {
     try {
       DocumentFilter.Test test = compiler.compile(collection, filter, transaction.catalog());
       Scope flow =
-          isOfFlows
-              ? new Scopes(Sharing.ALL, compiler::compile).matching(transaction, collection, filter)
-              : Scope.EMPTY;
+          new Scopes(Sharing.ALL, compiler::compile).matching(transaction, collection, filter);
       String id = collection.collectionId();
       long pushedSeq = state == null || backfill(id, filter) != null ? 0 : state.position(id);
       return docId ->

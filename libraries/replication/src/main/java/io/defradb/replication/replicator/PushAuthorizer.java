@@ -155,11 +155,20 @@ final class PushAuthorizer {
   }
 
   /**
-   * Returns whether a document has left a filter after a log position, if that filter is the flow
-   * to a hub. The hub then gets the changes that were made within the flow.
+   * Returns whether a document has left a filter after a log position, if that filter is that of a
+   * sync, or the flow to a hub. The hub then gets the changes that were made within the flow.
    */
   boolean hasLeftFlow(
       Transaction transaction, String collectionId, String filter, DocId docId, long afterSeq) {
+    if (scopes.sharing().sendsDepartures()) {
+      return transaction
+          .catalog()
+          .activeById(collectionId)
+          .filter(
+              collection ->
+                  scopes.matching(transaction, collection, filter).lastSharedSeq(docId) > afterSeq)
+          .isPresent();
+    }
     Scope scope = scope(transaction, collectionId);
     return scope.filter().equals(filter)
         && scopes.sharing().isAuthority(peer)

@@ -92,6 +92,11 @@ public final class EmbeddedSyncProvider implements SyncProvider {
   /** Shares the collections that the application has named, in their directions. */
   private record NamedCollections(SyncSettings settings) implements Sharing {
     @Override
+    public boolean sendsDepartures() {
+      return true; // otherwise the hub would get an object only if the device was online
+    }
+
+    @Override
     public Optional<String> sentFilter(PeerId peer, CollectionVersion collection) {
       return Optional.ofNullable(settings.pushed().get(collection.name()));
     }
