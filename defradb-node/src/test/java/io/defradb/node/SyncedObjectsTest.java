@@ -7,16 +7,20 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import io.defradb.embedded.EmbeddedDatabase;
 import io.defradb.embedded.sync.Sync;
 import io.defradb.error.DefraException;
 import io.defradb.objects.Conflict;
+import io.defradb.objects.Filters;
 import io.defradb.objects.Id;
 import io.defradb.objects.Query;
 import io.defradb.objects.TypedCollection;
 import io.defradb.objects.Watch;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -74,6 +78,59 @@ class SyncedObjectsTest {
     long saved = writer.join();
     sync(local);
     assertThat(remote.count()).isEqualTo(saved);
+  }
+
+  @Test
+  void givenAnObjectThatEntersAndLeavesTheFilterOffline_thenItIsPushed() throws Exception {
+    Query<Task> open = local.where(Filters.eq(Task::status, "open"));
+    sync(open);
+    local.save(new Task("a", "open", null));
+    Task done = local.save(new Task("a", "done", null));
+    local.save(new Task("never open", "done", null));
+
+    sync(open);
+
+    assertThat(remote.list()).containsExactly(done);
+  }
+
+  enum Level {
+    LOW(1),
+    HIGH(2);
+
+    @JsonValue final int code;
+
+    Level(int code) {
+      this.code = code;
+    }
+  }
+
+  record Tagged(@Id String id, Set<String> tags, Level level, List<Level> levels) {}
+
+  @Test
+  void givenASetAndNumberedEnums_whenReadAndSavedAgain_thenNothingChanges() {
+    TypedCollection<Tagged> all = device.collection(Tagged.class);
+    Tagged saved =
+        all.save(
+            new Tagged(
+                "a", new LinkedHashSet<>(List.of("b", "a")), Level.HIGH, List.of(Level.LOW)));
+    Object commits = device.execute("{commits{cid}}").data();
+
+    assertThat(all.save(all.get("a").orElseThrow())).isEqualTo(saved);
+
+    assertThat(device.execute("{commits{cid}}").data()).isEqualTo(commits);
+  }
+
+  @Test
+  void givenALiveQuery_whenTheCollectionIsTruncated_thenItsResultIsEmpty() {
+    var here = new AtomicReference<List<Task>>();
+    Task saved = local.save(new Task("a", "open", null));
+    try (Watch watch = local.watch(here::set)) {
+      await().atMost(PATIENCE).until(here::get, List.of(saved)::equals);
+
+      device.retention().truncate("Task", true);
+
+      await().atMost(PATIENCE).until(here::get, List::isEmpty);
+    }
   }
 
   @Test

@@ -17,9 +17,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
 
 /** Reads the change feed of an embedded database for a listener of a typed collection. */
 final class EmbeddedChanges implements ChangeReader, OpenResources.Resource {
+  private static final long WAIT_SECONDS_MAX = 5;
+
   private final OpenResources open;
   private final DatabaseIdentity identity;
   private final FeedReader reader;
@@ -70,7 +73,7 @@ final class EmbeddedChanges implements ChangeReader, OpenResources.Resource {
     if (open.use(() -> reader.read(page, Long.MAX_VALUE)) == FeedReader.Stop.END
         && !page.isFull()
         && !isClosed) {
-      wakeUps.take();
+      wakeUps.poll(WAIT_SECONDS_MAX, TimeUnit.SECONDS);
     }
     return page.entries;
   }

@@ -8,6 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs a query again after changes of its collection, and delivers the results that differ. */
 final class QueryWatch<T> extends FeedWatch {
+  private static final Duration RECHECK_PAUSE_MIN = Duration.ofSeconds(5);
+
+  /** The pause before a recheck is this many times as long as the query. */
+  private static final int RECHECK_FACTOR = 200;
+
   private final MappedQuery<T> query;
   private final Consumer<? super List<T>> listener;
 
@@ -16,6 +21,12 @@ final class QueryWatch<T> extends FeedWatch {
 
   /** The delivered results; {@code null} after a failure. */
   private @Nullable List<Row> delivered;
+
+  /**
+   * When the query runs without a change, because retention removes and returns documents without
+   * events.
+   */
+  private long recheckNanos;
 
   /** Runs the query once, so that the caller gets its errors. */
   QueryWatch(
@@ -37,7 +48,7 @@ final class QueryWatch<T> extends FeedWatch {
   void step() throws InterruptedException {
     List<Row> former = delivered;
     delivered = null;
-    if (former != null && nextEntries().isEmpty()) {
+    if (former != null && nextEntries().isEmpty() && System.nanoTime() - recheckNanos < 0) {
       delivered = former;
       return;
     }
@@ -49,6 +60,7 @@ final class QueryWatch<T> extends FeedWatch {
       results = query.results();
     }
     Duration time = Duration.ofNanos(System.nanoTime() - start);
+    recheckNanos = start + Math.max(RECHECK_PAUSE_MIN.toNanos(), RECHECK_FACTOR * time.toNanos());
     delivered = results.stream().map(MappedQuery.Result::row).toList();
     if (!delivered.equals(former)) {
       call(listener, results.stream().map(MappedQuery.Result::object).toList());

@@ -15,11 +15,14 @@ import io.defradb.objects.Property;
 import io.defradb.objects.spi.Row;
 import java.io.IOException;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /** Converts the objects of one class to documents and back. Thread-safe. */
 public final class ClassMapping<T> {
@@ -38,6 +41,10 @@ public final class ClassMapping<T> {
   private final String name;
   private final List<MappedField> fields;
   private final List<MappedField> ids;
+
+  /** The names of the fields whose elements have no order. */
+  private final List<String> sets;
+
   private final Map<String, FieldKind> kinds = new LinkedHashMap<>();
 
   private ClassMapping(Class<T> type, ObjectMapper mapper) {
@@ -46,6 +53,11 @@ public final class ClassMapping<T> {
     this.name = ClassReader.name(type);
     this.fields = ClassReader.fields(type, mapper);
     this.ids = fields.stream().filter(MappedField::isId).toList();
+    this.sets =
+        fields.stream()
+            .filter(field -> field.valueClass() == Set.class || field.valueClass() == HashSet.class)
+            .map(MappedField::name)
+            .toList();
     this.reader = mapper.readerFor(type);
     this.writer = mapper.writer();
     fields.forEach(field -> kinds.put(field.name(), field.kind()));
@@ -116,7 +128,16 @@ public final class ClassMapping<T> {
       throw failure("an object cannot be written", invalid).with("Class", type.getName());
     }
     kinds.keySet().forEach(field -> values.putIfAbsent(field, Value.NULL));
+    sets.forEach(field -> values.computeIfPresent(field, (name, value) -> sorted(value)));
     return values;
+  }
+
+  /** Gives equal sets equal values, so that saving an unchanged set is no change. */
+  private static Value sorted(Value set) {
+    return set instanceof Value.Items items
+        ? new Value.Items(
+            items.values().stream().sorted(Comparator.comparing(Value::toString)).toList())
+        : set;
   }
 
   /** Creates the object of a document. Throws INVALID_VALUE if a value does not fit the class. */

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.jsonFormatVisitors.JsonBooleanFormatVisitor;
 import com.fasterxml.jackson.databind.jsonFormatVisitors.JsonFormatVisitorWrapper;
 import com.fasterxml.jackson.databind.jsonFormatVisitors.JsonIntegerFormatVisitor;
@@ -69,6 +70,11 @@ final class PropertyKinds {
       throws JsonMappingException {
     if (type.hasRawClass(Number.class) || provider.findTypeSerializer(type) != null) {
       return FieldKind.JSON;
+    }
+    AnnotatedMember json =
+        type.isEnumType() ? provider.getConfig().introspect(type).findJsonValueAccessor() : null;
+    if (json != null) { // Jackson describes every enum as a string
+      return scalar(json.getType(), property, provider);
     }
     return scalar(provider.findValueSerializer(type, property), type, provider);
   }
