@@ -235,7 +235,7 @@ final class AggregatePlanner {
             && !(target.page().equals(sibling.page()) && target.order().equals(sibling.order())))) {
       throw new DefraException(
           ErrorCode.INVALID_REQUEST,
-          "an aggregate of aggregates uses the rows of the selection beside it: put the filter,"
+          "an aggregate of aggregates uses the rows of the adjacent selection: put the filter,"
               + " limit and offset there",
           "Selection",
           sibling.responseName());
