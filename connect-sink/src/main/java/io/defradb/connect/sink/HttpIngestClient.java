@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.StreamSupport;
 import org.apache.kafka.common.TopicPartition;
@@ -177,7 +178,7 @@ final class HttpIngestClient implements IngestClient {
     writeIfAny(out, "recordId", recordId);
     ObjectNode key = operation.key();
     if (key == null) {
-      out.writeStringField("docID", operation.docId());
+      writeIfAny(out, "docID", Objects.requireNonNullElse(operation.docId(), ""));
     } else {
       out.writeStringField("match", batch.match());
       out.writeFieldName("key");

@@ -154,6 +154,35 @@ final class NodeCollectionCatalog implements CollectionCatalog {
   }
 
   @Override
+  public CollectionSchema addRelation(String collection, String relation, String target) {
+    String name = collection + "_" + relation;
+    String sdl =
+        "extend type %1$s { %2$s: %3$s @relation(name: \"%4$s\") } extend type %3$s { %4$s: [%1$s] @relation(name: \"%4$s\") }"
+            .formatted(collection, relation, target, name);
+    Optional<DefraException> refused = change(() -> route.addSchema(sdl));
+    CollectionSchema shape = fetch(collection);
+    if (shape != null && shape.kinds().get(relation + "_id") == FieldKind.ID) {
+      return shape; // Another task may have added it.
+    }
+    DefraException refusal =
+        refused.orElseThrow(
+            () -> new ConnectException("The node no longer has the collection " + collection));
+    if (isInvalid(refusal)) {
+      throw new UnmappableRecordException(
+          "the node rejects the relation",
+          Map.of(
+              "Collection",
+              collection,
+              "Relation",
+              relation,
+              "Reason",
+              String.valueOf(refusal.getMessage())),
+          refusal);
+    }
+    throw StartedSink.unreachable(refusal);
+  }
+
+  @Override
   public String feedId() {
     return feedId;
   }
@@ -172,6 +201,7 @@ final class NodeCollectionCatalog implements CollectionCatalog {
   private @Nullable CollectionSchema fetch(String name) {
     Optional<CollectionSchema> shape = call(() -> described(name));
     shapes.put(name, shape);
+    targets.values().removeIf(Optional::isEmpty);
     refreshedAt.put(name, nanoTime.getAsLong());
     return shape.orElse(null);
   }

@@ -114,6 +114,9 @@ final class NodeProbe {
       checkMissing(config, settings, collection);
       return;
     }
+    if (settings.isCreating() && shape.mayBeOnlyReferred(settings.keyFields())) {
+      return; // The first record adds the other fields.
+    }
     for (String field : settings.isEvolving() ? List.<String>of() : settings.keyFields()) {
       if (!shape.kinds().containsKey(field)) {
         ConfigErrors.add(
@@ -134,7 +137,7 @@ final class NodeProbe {
           "names " + version + ", which is not an Int or DateTime field of " + collection);
     }
     for (RelationKey relation : settings.relationKeys()) {
-      if (!shape.kinds().containsKey(relation.relation() + "_id")) {
+      if (!shape.kinds().containsKey(relation.linkField()) && !settings.isCreated(relation)) {
         ConfigErrors.add(
             config,
             DocumentConfigKeys.RELATION_FIELDS,

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * change events in Debezium's envelope (including this product's), and MongoDB's change events,
  * from its own connector or Debezium.
  *
- * @param fields {@code null} = delete
+ * @param fields {@code null} = delete or truncate
  * @param before the fields before the change, if the envelope has them; deletes by value fields
  *     need them
  * @param documentKey the decoded key, if the record's own key only encodes it; {@code null}
@@ -124,6 +124,10 @@ record Change(
     return envelope != null && envelope.op().equals("r");
   }
 
+  boolean isTruncate() {
+    return envelope != null && envelope.op().equals(TRUNCATE);
+  }
+
   boolean isUpdateEvent() {
     return envelope != null && envelope.op().equals("u");
   }
@@ -176,13 +180,7 @@ record Change(
     if (op.equals(MESSAGE)) {
       return null;
     }
-    if (op.equals(TRUNCATE)) {
-      throw new UnmappableRecordException(
-          "a change event truncates a table, which is not supported: its documents stay until they"
-              + " are deleted at the node; skipped.operations=t in Debezium omits such events",
-          Map.of("Op", op));
-    }
-    if (MongoChanges.isInEnvelope(value)) {
+    if (!op.equals(TRUNCATE) && MongoChanges.isInEnvelope(value)) {
       return MongoChanges.ofEnvelope(value, record);
     }
     RecordFields before = RecordFields.of(value.value("before"));
@@ -197,7 +195,7 @@ record Change(
         }
         yield new Change(after, before, null, envelope);
       }
-      case "d" -> new Change(null, before, null, envelope);
+      case "d", TRUNCATE -> new Change(null, before, null, envelope);
       default ->
           throw new UnmappableRecordException(
               "a change event has an operation that is not supported", Map.of("Op", op));

@@ -30,6 +30,14 @@ public interface CollectionCatalog {
   CollectionSchema addFields(CollectionSchema more);
 
   /**
+   * Adds a relation to a collection, and the list of its documents to the target. Returns the
+   * actual schema of the collection.
+   *
+   * @throws UnmappableRecordException if the node rejects the relation
+   */
+  CollectionSchema addRelation(String collection, String relation, String target);
+
+  /**
    * Returns the ID of the node's feed, empty if unknown. The node already has the changes of events
    * from this feed.
    */

@@ -3,6 +3,7 @@ package io.defradb.connect.sink.mapping;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.crdt.CrdtType;
 import io.defradb.document.FieldKind;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -58,8 +59,27 @@ public record CollectionSchema(
     return new CollectionSchema(schema.get("Name").asText(), kinds, counters, generated);
   }
 
+  /** Returns the schema with further fields. */
+  CollectionSchema with(Map<String, FieldKind> more) {
+    Map<String, FieldKind> all = new HashMap<>(kinds);
+    all.putAll(more);
+    return new CollectionSchema(name, all, counters, generated);
+  }
+
   boolean has(String field) {
     return kinds.containsKey(field);
+  }
+
+  /**
+   * Returns whether the collection has only a key, as when it was created as the target of a
+   * relation.
+   *
+   * @param key the fields of the key; empty if they are unknown, so that only a single field counts
+   */
+  public boolean mayBeOnlyReferred(Collection<String> key) {
+    return hasGenerations()
+        && kinds.size() == Math.max(1, key.size()) + 1
+        && kinds.keySet().containsAll(key);
   }
 
   boolean hasGenerations() {

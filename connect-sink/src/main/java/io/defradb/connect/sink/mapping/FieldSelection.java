@@ -73,8 +73,11 @@ final class FieldSelection {
   boolean isWritten(SinkRecord record, String name) {
     return (included.isEmpty() || isListed(included, record, name))
         && !isListed(excluded, record, name)
-        && !relationFields.contains(name)
         && !name.equals(DOC_ID);
+  }
+
+  boolean isForeignKey(String name) {
+    return relationFields.contains(name);
   }
 
   /**

@@ -31,7 +31,7 @@ final class KeptFields {
     Set<String> keptLinks = new TreeSet<>();
     Set<String> changedLinks = new TreeSet<>();
     for (RelationKey key : settings.relationKeys()) {
-      (kept.contains(key.recordField()) ? keptLinks : changedLinks).add(key.relation() + "_id");
+      (kept.contains(key.recordField()) ? keptLinks : changedLinks).add(key.linkField());
     }
     kept.addAll(keptLinks);
     kept.removeAll(changedLinks);

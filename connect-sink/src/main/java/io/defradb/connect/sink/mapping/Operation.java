@@ -1,5 +1,6 @@
 package io.defradb.connect.sink.mapping;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.jspecify.annotations.Nullable;
 
@@ -7,8 +8,9 @@ import org.jspecify.annotations.Nullable;
  * A write to one document (create, update, upsert, delete or increment) that the sink derives from
  * a Kafka record and sends to the DefraDB node. It does not include the record's offset.
  *
- * @param op "create", "update", "upsert", "delete" and "increment"
- * @param docId identifies the document; {@code null} if {@code key} does
+ * @param op "create", "update", "upsert", "delete", "increment" or "truncate"
+ * @param docId identifies the document; {@code null} if {@code key} does. In a truncate, it is the
+ *     last document that is already deleted
  * @param key business key: field values
  * @param document values to write; empty for a delete
  * @param increments amounts to add to counters
@@ -24,6 +26,24 @@ public record Operation(
     ObjectNode increments,
     ObjectNode relations,
     Row row) {
+
+  private static final String TRUNCATE = "truncate";
+
+  /** Returns an operation that deletes all documents of a collection. */
+  static Operation truncate(String collection, Row table) {
+    ObjectNode none = JsonNodeFactory.instance.objectNode();
+    return new Operation(TRUNCATE, collection, null, null, none, none, none, table);
+  }
+
+  /** Returns whether the operation deletes all documents of its collection. */
+  public boolean isTruncate() {
+    return op.equals(TRUNCATE);
+  }
+
+  /** Returns the rest of a truncate that has deleted the documents up to a DocID. */
+  public Operation after(String deleted) {
+    return new Operation(op, collection, deleted, key, document, increments, relations, row);
+  }
 
   /** Returns whether the operation continues the document of another key. */
   public boolean isKeyChanged() {

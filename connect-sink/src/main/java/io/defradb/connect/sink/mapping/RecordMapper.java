@@ -1,21 +1,19 @@
 package io.defradb.connect.sink.mapping;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.connect.sink.mapping.CollectionNames.Target;
 import io.defradb.connect.sink.settings.BinaryText;
-import io.defradb.connect.sink.settings.RelationKey;
 import io.defradb.connect.sink.settings.SinkSettings;
 import io.defradb.connect.sink.settings.SinkSettings.InsertMode;
 import io.defradb.connect.sink.settings.SinkSettings.KeyMode;
-import io.defradb.document.FieldKind;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -57,6 +55,7 @@ public final class RecordMapper {
   private final FieldSelection selection;
   private final UnavailableValue placeholder;
   private final RowReader rows;
+  private final Relations links;
   private final Set<MetadataEvent> loggedKinds = EnumSet.noneOf(MetadataEvent.class);
   private final MappingWarnings warnings;
 
@@ -71,6 +70,7 @@ public final class RecordMapper {
     this.selection = new FieldSelection(settings);
     this.placeholder = new UnavailableValue(settings.placeholderBytes());
     this.rows = new RowReader(settings, keys, selection);
+    this.links = new Relations(settings, collectionCatalog, keys);
     this.warnings = new MappingWarnings(settings);
   }
 
@@ -106,6 +106,9 @@ public final class RecordMapper {
     if (received == null || isIgnoredMetadata(record, received)) {
       return Optional.empty();
     }
+    if (received.isTruncate()) {
+      return truncate(record, received);
+    }
     boolean isErasure = record.headers().lastWithName(ERASED) != null;
     if (isErasure) {
       warnings.erased(record.originalTopic());
@@ -134,7 +137,7 @@ public final class RecordMapper {
     }
     boolean isByDocId = settings.keyMode() == KeyMode.DOCID;
     @Nullable RecordFields keyFields = isByDocId ? null : keys.fields(record, change);
-    @Nullable RecordFields written = written(record, change);
+    @Nullable RecordFields written = written(record, change, collection, keyFields);
     unchanged.removeIf(
         name -> !selection.isWritten(record, name) || keyFields != null && keyFields.has(name));
     Map<String, String> allowed = allowedNames(record, renamed, keyFields, collection);
@@ -156,12 +159,39 @@ public final class RecordMapper {
       SchemalessEvents.requireNoEncodedDecimal(
           parsed, field -> shapes.wouldCreate(collection, field));
     }
+    RecordFields fields = change.fields();
+    List<ForeignKey> foreignKeys =
+        fields == null ? List.of() : ForeignKey.of(settings, fields, keyFields);
     Operation operation =
         shapes.map(
-            collection, parsed.keyFields(), values, shape -> operation(parsed, values, shape));
+            collection,
+            parsed.keyFields(),
+            values,
+            foreignKeys,
+            shape -> operation(parsed, values, foreignKeys, shape));
     requireCountedOnce(record, operation);
     warnings.log(parsed, operation, claims(record));
     return Optional.of(operation);
+  }
+
+  private Optional<Operation> truncate(SinkRecord record, Change change) {
+    if (!settings.isTruncateEnabled()) {
+      throw new UnmappableRecordException(
+          "a change event truncates a table, and its documents stay: truncate.enabled=true deletes"
+              + " them; skipped.operations=t in Debezium omits such events",
+          Map.of("Op", "t"));
+    }
+    Target target = names.of(record);
+    if (target == null || settings.isCreating() && shapes.find(target.collection()) == null) {
+      return Optional.empty();
+    }
+    LOG.warn(
+        "The record at offset {} of {} truncates {}. If the topic has other partitions, their records are not ordered with it",
+        record.originalKafkaOffset(),
+        record.originalTopic(),
+        target.collection());
+    Row table = Row.ofTruncate(target.owner(), change.table(), change.position());
+    return Optional.of(Operation.truncate(target.collection(), table));
   }
 
   /**
@@ -266,7 +296,11 @@ public final class RecordMapper {
         .collect(Collectors.toMap(name -> name, NodeNames::unreserved, (a, b) -> a, HashMap::new));
   }
 
-  private Operation operation(ParsedRecord parsed, RecordFields values, CollectionSchema shape) {
+  private Operation operation(
+      ParsedRecord parsed,
+      RecordFields values,
+      List<ForeignKey> foreignKeys,
+      CollectionSchema shape) {
     SinkRecord record = parsed.record();
     Change change = parsed.change();
     RecordFields keyFields = parsed.keyFields();
@@ -277,7 +311,7 @@ public final class RecordMapper {
     ObjectNode document = JsonNodeFactory.instance.objectNode();
     ObjectNode increments = JsonNodeFactory.instance.objectNode();
     values.entries().forEach((name, entry) -> fill(name, entry, shape, document, increments));
-    ObjectNode relations = relations(change, shape, document);
+    ObjectNode relations = links.toJson(foreignKeys, shape, document);
     if (change.isReplacing()
         || (settings.insertMode() == InsertMode.REPLACE
             && !change.isDelete()
@@ -393,15 +427,23 @@ public final class RecordMapper {
     return claims;
   }
 
-  /** Returns the fields that are selected by the record's own names; {@code null} for a delete. */
-  private @Nullable RecordFields written(SinkRecord record, Change change) {
+  /**
+   * Returns the fields that are selected by the record's own names; {@code null} for a delete. A
+   * foreign key is omitted if it has no field and gets none.
+   */
+  private @Nullable RecordFields written(
+      SinkRecord record, Change change, String collection, @Nullable RecordFields key) {
     if (change.fields() == null) {
       return null;
     }
     Set<String> claims = claims(record);
     return change
         .fields()
-        .filtered(name -> selection.isWritten(record, name) && !claims.contains(name));
+        .filtered(
+            name ->
+                selection.isWritten(record, name)
+                    && !claims.contains(name)
+                    && (!selection.isForeignKey(name) || shapes.wouldHave(collection, key, name)));
   }
 
   /** Returns the record's values that are not part of the key. */
@@ -441,52 +483,5 @@ public final class RecordMapper {
     return settings.isEvolving() || settings.isCreating()
         ? FieldTypes.of(entry) == null
         : entry.schema() == null && entry.value() == null;
-  }
-
-  /** Returns the keys of related documents, without those that have no value. */
-  private ObjectNode relations(Change change, CollectionSchema shape, ObjectNode document) {
-    ObjectNode relations = JsonNodeFactory.instance.objectNode();
-    RecordFields fields = change.fields();
-    if (fields == null) {
-      return relations;
-    }
-    for (RelationKey relation : settings.relationKeys()) {
-      RecordFields.Entry entry = fields.get(relation.recordField());
-      if (entry == null) {
-        continue;
-      }
-      if (shape.kinds().get(relation.relation() + "_id") != FieldKind.ID) {
-        throw new UnmappableRecordException(
-            "the collection has no such relation, and the sink creates none: declare it, or write"
-                + " this topic with a connector that does not name it in relation.fields",
-            Map.of("Collection", shape.name(), "Relation", relation.relation()));
-      }
-      if (entry.value() == null) {
-        document.putNull(relation.relation() + "_id");
-        relations.remove(relation.relation());
-      } else if (!document.has(relation.relation() + "_id")) {
-        ObjectNode key = relations.withObject("/" + relation.relation());
-        JsonNode value = relatedKey(relation, entry, shape);
-        JsonNode other = key.replace(relation.keyField(), value);
-        if (other != null && !other.equals(value)) {
-          throw new UnmappableRecordException(
-              "two fields of the record identify different documents for a relation:"
-                  + " relation.fields names both",
-              Map.of("Relation", relation.relation(), "KeyField", relation.keyField()));
-        }
-      }
-    }
-    return relations;
-  }
-
-  /**
-   * Converts a relation's key to the type of the related document's key, so that both are equal.
-   */
-  private JsonNode relatedKey(
-      RelationKey relation, RecordFields.Entry entry, CollectionSchema shape) {
-    CollectionSchema related = collectionCatalog.related(shape.name(), relation.relation());
-    return related == null || !related.has(relation.keyField())
-        ? ConnectValues.plain(entry.schema(), entry.value())
-        : keys.value(relation.keyField(), entry, related);
   }
 }

@@ -51,4 +51,10 @@ public record Row(
   /** The description for an operation that identifies its document by the DocID. */
   public static final Row UNKNOWN =
       new Row("", "", "", Set.of(), Map.of(), Set.of(), Set.of(), Set.of(), "", KeyChange.NONE);
+
+  /** Describes the table that an event at a position of the source's log truncates. */
+  static Row ofTruncate(String owner, String table, long position) {
+    var change = new KeyChange(null, false, null, position);
+    return new Row("", owner, table, Set.of(), Map.of(), Set.of(), Set.of(), Set.of(), "", change);
+  }
 }

@@ -162,6 +162,6 @@ final class RowReader {
   private boolean isRelationGiven(@Nullable RecordFields fields, String name) {
     return fields != null
         && settings.relationKeys().stream()
-            .anyMatch(key -> name.equals(key.relation() + "_id") && fields.has(key.recordField()));
+            .anyMatch(key -> name.equals(key.linkField()) && fields.has(key.recordField()));
   }
 }

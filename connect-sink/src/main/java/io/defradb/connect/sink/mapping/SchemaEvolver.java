@@ -1,17 +1,20 @@
 package io.defradb.connect.sink.mapping;
 
+import io.defradb.connect.sink.settings.RelationKey;
 import io.defradb.connect.sink.settings.SinkSettings;
 import io.defradb.document.FieldKind;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Performs the Kafka sink's automatic schema evolution: finds a record's DefraDB collection and, if
- * the settings allow, creates it or adds missing fields. Fields are never changed or removed.
+ * the settings allow, creates it or adds missing fields and relations. Fields are never changed or
+ * removed.
  */
 final class SchemaEvolver {
   private final SinkSettings settings;
@@ -45,6 +48,14 @@ final class SchemaEvolver {
     return now == null ? settings.isCreating() : settings.isEvolving() && !now.has(field);
   }
 
+  /** Returns whether the collection has a field, or gets it from a record with this key. */
+  boolean wouldHave(String collection, @Nullable RecordFields key, String field) {
+    CollectionSchema known = collectionCatalog.find(collection);
+    CollectionSchema now =
+        known != null && known.has(field) ? known : collectionCatalog.refresh(collection);
+    return now == null || now.has(field) || isGrowing(now, key) || isOfCreatedRelation(field);
+  }
+
   /**
    * Converts a record for its collection. If the collection must be created or extended, the record
    * is first converted with the future schema, so that a rejected record changes nothing on the
@@ -55,26 +66,97 @@ final class SchemaEvolver {
    * @param mapping converts the record for a schema, or rejects it
    */
   Operation map(
-      String collection, @Nullable RecordFields key, RecordFields values, Mapping mapping) {
+      String collection,
+      @Nullable RecordFields key,
+      RecordFields values,
+      List<ForeignKey> foreignKeys,
+      Mapping mapping) {
     CollectionSchema known = find(collection);
-    if (known != null && hasAll(known, key, values)) {
+    if (known != null && hasAll(known, key, values) && newRelations(known, foreignKeys).isEmpty()) {
       return mapping.apply(known);
     }
     CollectionSchema now = collectionCatalog.refresh(collection);
     if (now == null) {
       if (!settings.isCreating() || key == null) {
-        throw new UnmappableRecordException(
-            "the node has no such collection: create it, or set auto.create=true",
-            Map.of("Name", collection));
+        throw noCollection(collection);
       }
       NodeNames.requireCollection(collection);
       now = new CollectionSchema(collection, Map.of(), Set.of());
-      mapping.apply(future(now, key, values));
+      mapping.apply(withLinks(future(now, key, values), foreignKeys));
       now = collectionCatalog.create(missing(now, key, values));
-    } else if (settings.isEvolving() && !missing(now, key, values).kinds().isEmpty()) {
-      mapping.apply(future(now, key, values));
     }
-    return mapping.apply(settings.isEvolving() ? widened(now, key, values) : now);
+    boolean isGrowing = isGrowing(now, key);
+    RecordFields newKey = isGrowing ? key : null;
+    RecordFields newValues = isGrowing ? values : values.filtered(this::isOfCreatedRelation);
+    List<ForeignKey> newRelations = newRelations(now, foreignKeys);
+    if (!newRelations.isEmpty() || !missing(now, newKey, newValues).kinds().isEmpty()) {
+      mapping.apply(withLinks(future(now, newKey, newValues), foreignKeys));
+      now = widened(now, newKey, newValues);
+      for (ForeignKey foreignKey : newRelations) {
+        now = addRelation(collection, foreignKey);
+      }
+    }
+    return mapping.apply(now);
+  }
+
+  /**
+   * Returns whether the collection gets all fields of a record. Without schema evolution, only a
+   * collection that was created as the target of a relation does.
+   */
+  private boolean isGrowing(CollectionSchema shape, @Nullable RecordFields key) {
+    return settings.isEvolving()
+        || settings.isCreating() && key != null && shape.mayBeOnlyReferred(key.entries().keySet());
+  }
+
+  private boolean isOfCreatedRelation(String field) {
+    return settings.relationKeys().stream()
+        .anyMatch(relation -> relation.recordField().equals(field) && settings.isCreated(relation));
+  }
+
+  /** Returns the foreign keys whose relations the sink adds, as soon as their types are known. */
+  private List<ForeignKey> newRelations(CollectionSchema shape, List<ForeignKey> foreignKeys) {
+    return foreignKeys.isEmpty()
+        ? foreignKeys
+        : foreignKeys.stream()
+            .filter(it -> shape.kinds().get(it.relation().linkField()) != FieldKind.ID)
+            .filter(it -> settings.isCreated(it.relation()) && it.hasTypes(settings))
+            .toList();
+  }
+
+  /** Returns the schema with the links of new relations, if the node can accept them. */
+  private CollectionSchema withLinks(CollectionSchema shape, List<ForeignKey> foreignKeys) {
+    Map<String, FieldKind> links = new HashMap<>();
+    for (ForeignKey foreignKey : newRelations(shape, foreignKeys)) {
+      RelationKey relation = foreignKey.relation();
+      NodeNames.requireField(relation.relation());
+      NodeNames.requireCollection(relation.target());
+      if (shape.has(relation.relation()) || shape.has(relation.linkField())) {
+        throw new UnmappableRecordException(
+            "a field has the name of a new relation or of its link: name the relation differently in relation.fields",
+            Map.of("Collection", shape.name(), "Relation", relation.relation()));
+      }
+      if (!settings.isCreating() && find(relation.target()) == null) {
+        throw noCollection(relation.target());
+      }
+      links.put(relation.linkField(), FieldKind.ID);
+    }
+    return shape.with(links);
+  }
+
+  /** Adds a relation. A missing target is created with its key only. */
+  private CollectionSchema addRelation(String collection, ForeignKey foreignKey) {
+    RelationKey relation = foreignKey.relation();
+    if (find(relation.target()) == null) {
+      var empty = new CollectionSchema(relation.target(), Map.of(), Set.of());
+      collectionCatalog.create(missing(empty, foreignKey.relatedKey(), new RecordFields(Map.of())));
+    }
+    return collectionCatalog.addRelation(collection, relation.relation(), relation.target());
+  }
+
+  private static UnmappableRecordException noCollection(String name) {
+    return new UnmappableRecordException(
+        "the node has no such collection: create it, or set auto.create=true",
+        Map.of("Name", name));
   }
 
   private static boolean hasAll(

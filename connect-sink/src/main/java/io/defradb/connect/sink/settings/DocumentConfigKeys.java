@@ -14,6 +14,7 @@ public final class DocumentConfigKeys {
   public static final String COLLECTION_FORMAT = "collection.name.format";
   static final String INSERT_MODE = "insert.mode";
   static final String DELETE_ENABLED = "delete.enabled";
+  static final String TRUNCATE_ENABLED = "truncate.enabled";
   static final String KEY_MODE = "primary.key.mode";
   public static final String KEY_FIELDS = "primary.key.fields";
   static final String MATCH = "primary.key.match";
@@ -178,7 +179,8 @@ public final class DocumentConfigKeys {
         relations(),
         Importance.MEDIUM,
         "Fields that hold the key of a related document, as field:relation.keyField; several of one"
-            + " relation form its key together. The related document may come later.",
+            + " relation form its key together. The related document may come later. With"
+            + " field:relation->Collection.keyField, auto.create and schema.evolution add the relation.",
         GROUP,
         13,
         Width.LONG,
@@ -265,6 +267,16 @@ public final class DocumentConfigKeys {
         20,
         Width.MEDIUM,
         "Version field");
+    def.define(
+        TRUNCATE_ENABLED,
+        Type.BOOLEAN,
+        false,
+        Importance.LOW,
+        "Whether a truncate event deletes all documents of its collection; otherwise it is rejected.",
+        GROUP,
+        21,
+        Width.SHORT,
+        "Truncates");
   }
 
   static Set<String> names() {

@@ -44,6 +44,7 @@ public record SinkSettings(
     String collectionFormat,
     InsertMode insertMode,
     boolean isDeleteEnabled,
+    boolean isTruncateEnabled,
     KeyMode keyMode,
     List<String> keyFields,
     String match,
@@ -139,6 +140,14 @@ public record SinkSettings(
         config.getList(list).forEach(entry -> adjust(FieldList.field(entry), renamedFields));
       }
     }
+    List<RelationKey> relationKeys =
+        config.getList(DocumentConfigKeys.RELATION_FIELDS).stream()
+            .map(RelationKey::parse)
+            .toList();
+    Map<String, String> displaced = RelationKey.displacedFields(relationKeys);
+    renamedFields.replaceAll((old, name) -> displaced.getOrDefault(name, name));
+    displaced.forEach(renamedFields::putIfAbsent);
+    keyFields.replaceAll(name -> displaced.getOrDefault(name, name));
     Map<String, SinkSettings> topics = new HashMap<>();
     TopicOverrides.byTopic(given).forEach((topic, own) -> topics.put(topic, of(own)));
     return new SinkSettings(
@@ -148,11 +157,12 @@ public record SinkSettings(
         config.getString(DocumentConfigKeys.COLLECTION_FORMAT),
         InsertMode.valueOf(upper(config.getString(DocumentConfigKeys.INSERT_MODE))),
         config.getBoolean(DocumentConfigKeys.DELETE_ENABLED),
+        config.getBoolean(DocumentConfigKeys.TRUNCATE_ENABLED),
         KeyMode.valueOf(upper(config.getString(DocumentConfigKeys.KEY_MODE))),
         List.copyOf(keyFields),
         config.getString(DocumentConfigKeys.MATCH),
         FieldList.of(config.getList(DocumentConfigKeys.FIELDS_INCLUDED), renamedFields),
-        FieldList.of(config.getList(DocumentConfigKeys.FIELDS_EXCLUDED), Map.of()),
+        FieldList.of(config.getList(DocumentConfigKeys.FIELDS_EXCLUDED), displaced),
         renamedFields,
         areNamesAdjusted,
         config.getString(DocumentConfigKeys.UPDATE_FIELDS).equalsIgnoreCase("changed"),
@@ -162,9 +172,7 @@ public record SinkSettings(
         config.getString(DocumentConfigKeys.PLACEHOLDER),
         config.getBoolean(DocumentConfigKeys.SHARED),
         config.getBoolean(DocumentConfigKeys.JSON_NULL),
-        config.getList(DocumentConfigKeys.RELATION_FIELDS).stream()
-            .map(RelationKey::parse)
-            .toList(),
+        relationKeys.stream().map(key -> key.renamed(displaced)).toList(),
         config.getBoolean(SchemaConfigKeys.AUTO_CREATE),
         config.getString(SchemaConfigKeys.EVOLUTION).equalsIgnoreCase("basic"),
         Set.copyOf(config.getList(DocumentConfigKeys.INCREMENT_FIELDS)),
@@ -194,6 +202,11 @@ public record SinkSettings(
   private static String adjust(String field, Map<String, String> renamedFields) {
     String adjusted = FieldNames.adjust(field);
     return adjusted.equals(field) ? field : renamedFields.computeIfAbsent(field, any -> adjusted);
+  }
+
+  /** Returns whether the sink adds this relation to a collection that lacks it. */
+  public boolean isCreated(RelationKey relation) {
+    return !relation.target().isEmpty() && (isCreating || isEvolving);
   }
 
   /** Returns the settings for the records that are read from a topic. */

@@ -63,6 +63,11 @@ public final class SinkValidation {
           WriteConfigKeys.REDUCTION,
           "must be false with several hubs: an older value of another hub could win");
     }
+    if (settings.isTruncateEnabled()) {
+      errors.put(
+          DocumentConfigKeys.TRUNCATE_ENABLED,
+          "must be false with several hubs: a repeated truncate would delete later rows");
+    }
     if (settings.isCreating()) {
       errors.put(
           SchemaConfigKeys.AUTO_CREATE,
@@ -124,6 +129,13 @@ public final class SinkValidation {
           config,
           DocumentConfigKeys.UPDATE_FIELDS,
           "needs insert.mode=upsert or update, and a key instead of a DocID");
+    }
+    if (Boolean.parseBoolean(values.get(DocumentConfigKeys.TRUNCATE_ENABLED))
+        && Boolean.parseBoolean(values.get(DocumentConfigKeys.SHARED))) {
+      ConfigErrors.add(
+          config,
+          DocumentConfigKeys.TRUNCATE_ENABLED,
+          "cannot be true with collection.shared: it would delete the rows of other tables");
     }
     if (!values.getOrDefault(DocumentConfigKeys.VERSION_FIELD, "").isBlank()
         && mode.equals("docid")) {

@@ -1,5 +1,7 @@
 package io.defradb.connect.sink.write;
 
+import static java.util.Objects.requireNonNull;
+
 import io.defradb.client.NodeRefusal;
 import io.defradb.connect.sink.dlq.DeadLetters;
 import io.defradb.connect.sink.mapping.Operation;
@@ -73,14 +75,16 @@ final class BatchWriter {
   void write(Batch batch) throws InterruptedException {
     List<PendingRecord> left = new ArrayList<>(batch.records());
     reportUnmappable(left);
-    if (isReducing && isStoredReduced(batch, left)) {
+    if (isReducing
+        && left.stream().noneMatch(PendingRecord::isTruncate)
+        && isStoredReduced(batch, left)) {
       return;
     }
     int size = adaptiveBatchSize.records();
     long stored = batch.after();
     int deleteWaits = 0;
     while (!left.isEmpty()) {
-      Batch part = batch.part(left.subList(0, Math.min(size, left.size())), stored);
+      Batch part = batch.part(next(left, size), stored);
       try {
         if (isStored(part)) {
           stored = part.upTo();
@@ -97,6 +101,17 @@ final class BatchWriter {
         }
       }
     }
+  }
+
+  /** Returns at most {@code size} records for one request. A truncate is sent alone. */
+  private static List<PendingRecord> next(List<PendingRecord> left, int size) {
+    int end = 1;
+    while (end < Math.min(size, left.size())
+        && !left.get(0).isTruncate()
+        && !left.get(end).isTruncate()) {
+      end++;
+    }
+    return left.subList(0, end);
   }
 
   /**
@@ -186,6 +201,14 @@ final class BatchWriter {
   private void send(Batch batch) throws InterruptedException {
     long begin = System.nanoTime();
     List<OperationResult> results = route.send(batch).results();
+    while (results.size() == 1 && results.get(0).isPartial()) {
+      PendingRecord truncate = batch.records().get(0);
+      Operation rest = requireNonNull(truncate.operation()).after(results.get(0).docId());
+      results =
+          route
+              .send(batch.part(List.of(new PendingRecord(truncate.record(), rest)), batch.after()))
+              .results();
+    }
     peers.await();
     Duration took = Duration.ofNanos(System.nanoTime() - begin);
     int known = (int) results.stream().filter(OperationResult::isDuplicate).count();

@@ -24,6 +24,11 @@ public interface IngestClient extends AutoCloseable {
     boolean isDuplicate() {
       return status.equals("duplicate");
     }
+
+    /** Returns whether a truncate has only deleted the documents up to {@code docId}. */
+    boolean isPartial() {
+      return status.equals("truncating");
+    }
   }
 
   /** All positions of a sink, and the feed of the node that has them. */

@@ -31,6 +31,10 @@ public record PendingRecord(
     return new TopicPartition(record.originalTopic(), record.originalKafkaPartition());
   }
 
+  boolean isTruncate() {
+    return operation != null && operation.isTruncate();
+  }
+
   /** Returns the same record without its operation, so that it only moves the position. */
   PendingRecord withoutOperation() {
     return new PendingRecord(record, null, null);

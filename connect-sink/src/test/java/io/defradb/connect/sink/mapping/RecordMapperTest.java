@@ -736,6 +736,12 @@ class RecordMapperTest {
     }
 
     @Override
+    public CollectionSchema addRelation(String collection, String relation, String target) {
+      return addFields(
+          new CollectionSchema(collection, Map.of(relation + "_id", FieldKind.ID), Set.of()));
+    }
+
+    @Override
     public String feedId() {
       return "feed1";
     }

@@ -43,7 +43,7 @@ final class ApplyBatchEndpoint implements Endpoint {
           "fence":{"type":"object","properties":{"seq":{"type":"integer"},"time":{"type":"string"}}},
           "operations":{"type":"array","maxItems":10000,"items":{"type":"object",
           "required":["op","collection","offset"],"properties":{
-          "op":{"enum":["create","update","upsert","delete","increment"]},
+          "op":{"enum":["create","update","upsert","delete","increment","truncate"]},
           "collection":{"type":"string"},"offset":{"type":"integer"},"key":{"type":"object"},
           "docID":{"type":"string"},"match":{"enum":["key","index"]},
           "document":{"type":"object"},"increments":{"type":"object"},
@@ -66,7 +66,8 @@ final class ApplyBatchEndpoint implements Endpoint {
       {"type":"object","properties":{"feedId":{"type":"string"},"offset":{"type":"integer"},
       "results":{"type":"array","items":{"type":"object","properties":{
       "offset":{"type":"integer"},"docID":{"type":"string"},
-      "status":{"enum":["created","updated","unchanged","deleted","absent","duplicate"]}}}}}}\
+      "status":{"enum":["created","updated","unchanged","deleted","absent","duplicate",
+      "truncating","truncated"]}}}}}}\
       """;
 
   private final Ingest ingest;

@@ -229,7 +229,7 @@ final class BatchParser {
         required(kind, "op"),
         required(collection, "collection"),
         required(offset, "offset"),
-        target(key, docId, isByIndex),
+        kind == Kind.TRUNCATE ? all(key, docId) : target(key, docId, isByIndex),
         document,
         increments,
         relations,
@@ -284,6 +284,13 @@ final class BatchParser {
         unchanged,
         keyChange,
         new UpdateLimits(kept, version));
+  }
+
+  private static Target all(@Nullable Bytes key, @Nullable String afterDocId) {
+    if (key != null) {
+      throw new DefraException(ErrorCode.INVALID_ARGUMENT, "a truncate must not have a key");
+    }
+    return new IngestOperation.All(afterDocId);
   }
 
   private static Target target(@Nullable Bytes key, @Nullable String docId, boolean isByIndex) {

@@ -134,6 +134,10 @@ public final class Ingest {
         throw isOperationsFault(e) ? new IngestException(i, operation.offset(), e) : e;
       }
     }
+    if (!outcomes.isEmpty() && outcomes.get(0).status() == Status.TRUNCATING) {
+      transaction.commit();
+      return new IngestResult(feedId.get(), done, outcomes);
+    }
     long offset = Math.max(done, batch.upTo().orElse(greatest));
     SourcePartition partition =
         stored
@@ -223,6 +227,10 @@ public final class Ingest {
             operation.offset());
       }
       last = operation.offset();
+      if (operation.kind() == IngestOperation.Kind.TRUNCATE && batch.operations().size() > 1) {
+        throw new DefraException(
+            ErrorCode.INVALID_ARGUMENT, "a truncate must be the only operation of its batch");
+      }
     }
     if (batch.digest().length() > IngestBatch.DIGEST_CHARS_MAX) {
       throw new DefraException(

@@ -98,7 +98,8 @@ public record IngestOperation(
     UPDATE,
     UPSERT,
     DELETE,
-    INCREMENT
+    INCREMENT,
+    TRUNCATE
   }
 
   /** Identifies the document to change. */
@@ -114,4 +115,11 @@ public record IngestOperation(
 
   /** An existing document. Not valid for CREATE and UPSERT. */
   public record ByDocId(String docId) implements Target {}
+
+  /**
+   * The documents of a collection in the order of their DocIDs. Only valid for TRUNCATE.
+   *
+   * @param afterDocId the last document that an earlier step has deleted; {@code null}: none
+   */
+  public record All(@Nullable String afterDocId) implements Target {}
 }

@@ -19,6 +19,11 @@ public record IngestResult(String feedId, long offset, List<Outcome> outcomes) {
     UNCHANGED("unchanged"),
     DELETED("deleted"),
     ABSENT("absent"),
+    /**
+     * Documents remain, so the position has not moved. The DocID is that of the last deleted one.
+     */
+    TRUNCATING("truncating"),
+    TRUNCATED("truncated"),
     DUPLICATE("duplicate");
 
     private final String text;
@@ -36,7 +41,7 @@ public record IngestResult(String feedId, long offset, List<Outcome> outcomes) {
   /**
    * The result of one operation.
    *
-   * @param docId {@code null} for a duplicate
+   * @param docId {@code null} for a duplicate and for a completed truncate
    */
   public record Outcome(long offset, Status status, @Nullable DocId docId) {}
 

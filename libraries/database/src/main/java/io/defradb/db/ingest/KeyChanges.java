@@ -26,9 +26,7 @@ final class KeyChanges {
       Map<String, Value> key,
       SourceRow.KeyChange change,
       DocId deleted) {
-    if (change.position() != 0) {
-      entries.write(deleteEntry(collection, deleted), Long.toString(change.position()));
-    }
+    recordPosition(collection, deleted, change.position());
     if (change.nextKey() == null) {
       return;
     }
@@ -36,6 +34,13 @@ final class KeyChanges {
     // A delete that the source repeats may remove the document of a later row.
     if (change.position() == 0 || entries.read(entry).isEmpty()) {
       entries.write(entry, deleted.text());
+    }
+  }
+
+  /** Records the position of a delete in the source's log, unless it is 0. */
+  void recordPosition(IngestCollection collection, DocId deleted, long position) {
+    if (position != 0) {
+      entries.write(deleteEntry(collection, deleted), Long.toString(position));
     }
   }
 

@@ -63,6 +63,12 @@ final class OperationApplier {
     if (operation.target() instanceof ByKey target) {
       return applyByKey(operation, collection, target);
     }
+    if (operation.target() instanceof IngestOperation.All all) {
+      tables.requireOwner(collection, operation.row());
+      tables.requireOnlySource(collection, operation.row());
+      return new Truncation(documents, writer, transaction.markers(), keyChanges)
+          .step(operation, collection, all);
+    }
     return applyByDocId(operation, collection, ((ByDocId) operation.target()).docId());
   }
 

@@ -46,6 +46,21 @@ final class SourceEntries {
         });
   }
 
+  /** Returns the names of the first entries of a type. */
+  List<List<String>> names(IngestCollection collection, char type, int max) {
+    byte[] prefix = entry(collection, type, List.of()).bytes();
+    return transaction.local().list(Space.INGEST_SOURCE, prefix, max).stream()
+        .map(
+            entry ->
+                new String(
+                    entry.key(),
+                    prefix.length,
+                    entry.key().length - prefix.length,
+                    StandardCharsets.UTF_8))
+        .map(names -> List.of(names.split(SEPARATOR, -1)))
+        .toList();
+  }
+
   void write(Entry entry, String value) {
     values.put(entry, value);
     transaction

@@ -21,6 +21,8 @@ import java.util.TreeSet;
  * instance serves one batch.
  */
 final class SourceTables {
+  private static final int SOURCES_MAX = 1000;
+
   private final SourceEntries entries;
   private final DocumentReader documents;
   private final SourcePartition partition;
@@ -45,6 +47,29 @@ final class SourceTables {
           collection.version().name(),
           "Names",
           owner + " and " + row.owner());
+    }
+  }
+
+  /** Rejects the truncate of a table if other topics or tables have written to its collection. */
+  void requireOnlySource(IngestCollection collection, SourceRow row) {
+    Set<String> topics = new TreeSet<>(Set.of(partition.topic()));
+    entries.names(collection, 'k', SOURCES_MAX).forEach(names -> topics.add(names.get(0)));
+    Set<String> tables = new TreeSet<>();
+    if (!row.table().isEmpty()) {
+      tables.add(row.table());
+    }
+    for (List<String> names : entries.names(collection, 'c', SOURCES_MAX)) {
+      topics.add(names.get(1));
+      tables.add(names.get(2));
+    }
+    if ((topics.size() > 1 || tables.size() > 1) && !isEmpty(collection)) {
+      throw new DefraException(
+          ErrorCode.INVALID_ARGUMENT,
+          "a truncate would delete the rows of other topics or tables: delete the table's documents at the node",
+          "Collection",
+          collection.version().name(),
+          "Names",
+          topics.size() > 1 ? topics : tables);
     }
   }
 

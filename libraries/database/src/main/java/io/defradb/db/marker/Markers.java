@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -79,6 +80,18 @@ public final class Markers {
             KeyRange.prefix(cutKey(shortIds.applyAsInt(collectionId), new byte[0])))) {
       return cuts.next();
     }
+  }
+
+  /** Returns whether a collection has evicted documents that other nodes keep. */
+  public boolean hasEvicted(String collectionId) {
+    try (Cursor markers = evictions(collectionId, DocumentKey.docId(new UUID(0, 0)), null)) {
+      while (markers.next()) {
+        if (!Eviction.decode(markers.value()).heads().isEmpty()) { // a truncation leaves no heads
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /**

@@ -93,6 +93,21 @@ class SinkSettingsSystemTest {
   }
 
   @Test
+  @Proves(of = DefraSinkConnector.class, value = "truncate.enabled")
+  void givenATruncateEvent_whenItIsEnabled_thenOnlyLaterRecordsRemain() throws Exception {
+    String collection = collection("name: String");
+    try (Topic topic = topic()) {
+      testCluster.addSink(topic.name(), collection, Map.of("truncate.enabled", "true"));
+      topic.write("{\"id\":\"a\"}", "{\"name\":\"before\"}");
+      topic.write("{}", "{\"op\":\"t\",\"source\":{},\"ts_ms\":1}");
+      topic.write("{\"id\":\"b\"}", "{\"name\":\"after\"}");
+      topic.flush();
+
+      awaitRows(collection, "name", Map.of("b", "after"));
+    }
+  }
+
+  @Test
   @Proves(of = DefraSinkConnector.class, value = "insert.mode")
   void givenInsertMode_whenAKeyComesTwice_thenTheSecondIsADeadLetterWithTheNodesAnswer()
       throws Exception {

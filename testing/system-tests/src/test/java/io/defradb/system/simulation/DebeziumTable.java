@@ -100,6 +100,10 @@ final class DebeziumTable {
     return add("d", new Object[] {key}, null, null);
   }
 
+  DebeziumTable truncate() {
+    return add("t", null, null, null);
+  }
+
   /** Adds the delete event of a key change. */
   DebeziumTable deleteFor(Object key, Object nextKey) {
     return add("d", new Object[] {key}, null, nextKey);
@@ -132,8 +136,8 @@ final class DebeziumTable {
             after == null ? null : struct(image, after),
             struct(SOURCE, "postgresql", "shop", schema, name, position),
             op);
-    Struct key =
-        key(value.getStruct(after == null ? "before" : "after").get(image.fields().get(0)));
+    Struct keyed = value.getStruct(after == null ? "before" : "after");
+    Struct key = keyed == null ? null : key(keyed.get(image.fields().get(0)));
     var headers = new ConnectHeaders();
     if (otherKey != null) {
       headers.add(after == null ? NEW_KEY : OLD_KEY, throughHeaderConverter(key(otherKey)));
@@ -143,7 +147,7 @@ final class DebeziumTable {
         new SinkRecord(
             topic(),
             0,
-            key.schema(),
+            key == null ? null : key.schema(),
             key,
             envelope,
             value,

@@ -3,74 +3,36 @@ package io.defradb.system.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.connect.sink.DefraSinkConnector;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.connect.sink.SinkRecord;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which fields a sink writes to a real node, and under which names. */
-class SinkUpdatesTest {
-  private static final AtomicInteger NUMBERS = new AtomicInteger();
+class SinkUpdatesTest extends SharedNode {
+
   private static final String KEY = "{'id':1}";
-  private static RestartingNode node;
 
-  private final String name = "T" + NUMBERS.incrementAndGet();
   private final List<SinkRecord> records = new ArrayList<>();
-
-  @BeforeAll
-  static void start(@TempDir Path folder) {
-    node = new RestartingNode(folder);
-  }
-
-  @AfterAll
-  static void stop() {
-    node.close();
-  }
 
   private void declare(String fields) {
     node.sendRequest(client -> client.addSchema("type " + name + " { id: Int " + fields + " }"));
   }
 
   private void add(String key, String value) {
-    records.add(
-        new SinkRecord(
-            name, 0, null, key.replace('\'', '"'), null, value.replace('\'', '"'), records.size()));
+    records.add(record(name, key, value, records.size()));
   }
 
   private void addUpdate(String before, String after) {
     add(KEY, "{'op':'u','source':{},'before':" + before + ",'after':" + after + "}");
   }
 
-  private Map<String, String> settings(String more) {
-    Map<String, String> settings =
-        new HashMap<>(Map.of("name", "sink", "topics", name, "defradb.url", node.url()));
-    for (String setting : more.replace("$T", name).split(";", -1)) {
-      settings.put(setting.split("=", 2)[0], setting.split("=", 2)[1]);
-    }
-    return settings;
-  }
-
   /** Writes the new records, and returns the dead letters. */
   private List<String> run(String more) {
     return SinkRun.over(records, settings(more));
-  }
-
-  private String request(String text) {
-    return node.sendRequest(client -> client.graphql(text.replace("$T", name), Map.of()))
-        .elements()
-        .next()
-        .toString()
-        .replace('"', '\'');
   }
 
   @ParameterizedTest
@@ -180,6 +142,9 @@ class SinkUpdatesTest {
           topic.override.other.insert.mode=insert | lacks other
           topic.override.$T.batch.size=1 | is not a setting
           version.field=town | not an Int or DateTime
+          truncate.enabled=true;collection.shared=true | rows of other tables
+          relation.fields=no:shop->Shop.id | not a relation
+          auto.create=true;relation.fields=no:shop->Shop.id | ''
           update.fields=changed;insert.mode=replace | needs insert.mode
           """)
   void givenSettings_whenTheyAreValidated_thenEachTopicIsCheckedWithItsOwn(
