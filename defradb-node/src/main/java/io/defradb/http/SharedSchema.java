@@ -42,6 +42,7 @@ public enum SharedSchema {
        "IsMaterialized":{"type":"boolean"},"IsBranchable":{"type":"boolean"},
        "IsEmbeddedOnly":{"type":"boolean"},"Key":{"type":"array","items":{"type":"string"}},
        "Generated":{"type":"array","items":{"type":"string"}},
+       "Decimals":{"type":"array","items":{"type":"string"}},
        "VectorEmbeddings":{"type":"array","items":{"type":"object"}}}}"""),
   SCHEMA(
       """

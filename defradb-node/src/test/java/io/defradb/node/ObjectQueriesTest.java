@@ -192,8 +192,26 @@ class ObjectQueriesTest extends ObjectStoreTests {
     assertThatThrownBy(() -> entries.where(eq(Entry::day, "MONDAY")))
         .hasMessageContaining("another type");
     assertThatThrownBy(() -> entries.orderBy(Entry::tags)).hasMessageContaining("no order");
-    assertThatThrownBy(() -> entries.where(gt(Entry::cost, BigDecimal.ONE)).selection())
+    assertThat(entries.where(gt(Entry::cost, new BigDecimal("8.75"))).selection().filter())
+        .isEqualTo("{\"cost\":{\"_gt\":8.75}}");
+    assertThatThrownBy(() -> entries.where(gt(Entry::day, DayOfWeek.MONDAY)).selection())
         .hasMessageContaining("runs in Java");
+  }
+
+  record Price(@Id int id, BigDecimal net, String gross) {}
+
+  @Test
+  void givenAStoredType_thenPropertiesKeepTheirOrderWhicheverFieldsAreDecimal()
+      throws InterruptedException {
+    addSchema("type Price { id: Int @key net: String gross: String @decimal }");
+    var prices = store.collection(Price.class);
+    prices.save(new Price(1, new BigDecimal("9"), "9"));
+    prices.save(new Price(2, new BigDecimal("10"), "10"));
+
+    assertThat(prices.orderBy(Price::net).list()).extracting(Price::id).containsExactly(1, 2);
+    assertThat(prices.where(gt(Price::net, new BigDecimal("9.0"))).count()).isEqualTo(1);
+    assertThat(prices.orderBy(Price::gross).list()).extracting(Price::id).containsExactly(2, 1);
+    assertThat(prices.where(eq(Price::gross, "9.0")).count()).isZero();
   }
 
   private static void requireExtremes(Query<Entry> query, List<Entry> results) {

@@ -71,13 +71,23 @@ class ReferenceSyncTest {
         var device = EmbeddedDatabase.builder().open()) {
       MixedFleet.Peer hub = fleet.reference();
       TypedCollection<Task> tasks = device.collection(Task.class);
-      hub.post("/schema", tasks.sdl().replace("@key(fields: [\"id\"])", ""));
+      hub.post(
+          "/schema", tasks.sdl().replace("@key(fields: [\"id\"])", "").replace("@decimal", ""));
       tasks.save(new Task("a", new BigDecimal("1.50"), Instant.EPOCH, List.of("x")));
       device.sync().with(hub.address()).pushAndPull(tasks).start().awaitSynced(PATIENCE);
       assertThat(hub.graphql("query{Task{cost}}").findValuesAsText("cost")).containsExactly("1.50");
 
       hub.graphql("mutation{create_Task(input:{id:\"b\"}){id}}");
       await().atMost(PATIENCE).until(() -> tasks.get("b").isPresent());
+
+      hub.graphql(
+          "mutation{create_Task(input:[{id:\"c\",cost:\"10\"},{id:\"d\",cost:\"unknown\"}]){id}}");
+      await().atMost(PATIENCE).until(() -> tasks.count() == 4);
+      assertThat(device.execute("{Task(order:{cost:DESC},limit:3){cost}}").json())
+          .containsSubsequence("unknown", "10", "1.50");
+      assertThat(device.execute("{_sum(Task:{field:cost})}").json()).contains("not a number");
+      assertThat(device.execute("{_sum(Task:{field:cost,filter:{cost:{_gt:0}}})}").json())
+          .contains("11.50");
     }
   }
 

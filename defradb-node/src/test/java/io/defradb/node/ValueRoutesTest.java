@@ -53,9 +53,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ValueRoutesTest {
   private static final int SAMPLES_PER_KIND = 2;
   private static final String FIELDS =
-      Stream.of(FieldKind.values()).map(ValueSample::field).collect(Collectors.joining(" "));
+      FieldKind.ofSchemas().stream().map(ValueSample::field).collect(Collectors.joining(" "));
   private static final String SDL =
-      Stream.of(FieldKind.values())
+      FieldKind.ofSchemas().stream()
           .map(kind -> ValueSample.field(kind) + ": " + kind.sdl())
           .collect(Collectors.joining(" ", "type T { name: String @index ", " }"));
   private static final String QUERY = "{ T { _docID name " + FIELDS + " } }";
@@ -88,7 +88,7 @@ class ValueRoutesTest {
       throws Exception {
     var random = new Random(seed);
     var samples = new ArrayList<ValueSample>();
-    for (FieldKind kind : FieldKind.values()) {
+    for (FieldKind kind : FieldKind.ofSchemas()) {
       Stream.generate(() -> ValueSample.random(kind, random))
           .limit(SAMPLES_PER_KIND)
           .forEach(samples::add);

@@ -79,7 +79,7 @@ record ValueSample(
         all, FieldKind.JSON, "{\"a\":[1,7e-05,null,{\"b\":9007199254740992}]} [] {} \"{}\" 1e21");
     reject(all, FieldKind.JSON, "{\"id\":1234567890123456789} [[9007199254740993]] [1e309]");
     reject(all, FieldKind.JSON, "{\"a\":[12345678901234567890.12]} [\"\\ud800\"] 1e-400");
-    for (FieldKind kind : FieldKind.values()) {
+    for (FieldKind kind : FieldKind.ofSchemas()) {
       if (kind.isArray()) {
         accept(all, kind, "[]");
         all.add(of(kind, "[null]", kind.hasNillableElements() ? "[null]" : null));

@@ -101,16 +101,24 @@ final class NodeCollectionCatalog implements CollectionCatalog {
   }
 
   private static String sdl(CollectionSchema schema) {
-    var sdl = new StringBuilder("type ").append(schema.name()).append(" {");
-    Map<String, FieldKind> all = new TreeMap<>(schema.kinds());
+    Map<String, FieldKind> all = new HashMap<>(schema.kinds());
     all.putIfAbsent(CollectionSchema.GENERATION, FieldKind.INT);
-    all.forEach(
-        (field, kind) -> {
-          sdl.append(' ').append(field).append(": ").append(kind.sdl());
-          if (schema.counters().contains(field)) {
-            sdl.append(" @crdt(type: ").append(CrdtType.PN_COUNTER.sdl()).append(')');
-          }
-        });
+    return sdl(schema, all);
+  }
+
+  private static String sdl(CollectionSchema schema, Map<String, FieldKind> fields) {
+    var sdl = new StringBuilder("type ").append(schema.name()).append(" {");
+    new TreeMap<>(fields)
+        .forEach(
+            (field, kind) -> {
+              sdl.append(' ').append(field).append(": ").append(kind.sdl());
+              if (schema.decimals().contains(field)) {
+                sdl.append(" @decimal");
+              }
+              if (schema.counters().contains(field)) {
+                sdl.append(" @crdt(type: ").append(CrdtType.PN_COUNTER.sdl()).append(')');
+              }
+            });
     return sdl.append(" }").toString();
   }
 
@@ -132,7 +140,10 @@ final class NodeCollectionCatalog implements CollectionCatalog {
                 value.put("Typ", CrdtType.PN_COUNTER.number());
               }
             });
-    Optional<DefraException> refused = change(() -> route.patchSchema(patch.toString()));
+    Optional<DefraException> refused =
+        more.decimals().isEmpty() // a patch cannot declare decimals
+            ? change(() -> route.patchSchema(patch.toString()))
+            : change(() -> route.addSchema("extend " + sdl(more, more.kinds())));
     CollectionSchema shape = fetch(more.name());
     if (shape == null) {
       throw new ConnectException("The node no longer has the collection " + more.name());

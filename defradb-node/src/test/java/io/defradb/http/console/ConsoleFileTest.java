@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class ConsoleFileTest {
   private static final Pattern LINK =
@@ -43,7 +43,7 @@ class ConsoleFileTest {
   }
 
   @ParameterizedTest
-  @EnumSource(FieldKind.class)
+  @MethodSource("io.defradb.document.FieldKind#ofSchemas")
   void givenAKindOfField_whenItsNumberIsShown_thenItHasItsName(FieldKind kind) {
     assertThat(text(ConsoleFile.answer("collections.js")))
         .contains(" " + kind.number() + ": '" + kind.sdl() + "'");

@@ -41,6 +41,7 @@ record RemoteDocuments(DefraClient client, String transaction) implements Docume
     List<String> key = new ArrayList<>();
     description.at("/version/Key").forEach(field -> key.add(field.asText()));
     var type = StoredType.withKey(key);
+    description.at("/version/Decimals").forEach(field -> type.decimals().add(field.asText()));
     for (JsonNode field : description.at("/schema/Fields")) {
       FieldKind kind = FieldKind.byNumber(field.path("Kind").asInt());
       if (kind != null) {

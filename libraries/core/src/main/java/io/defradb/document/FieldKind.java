@@ -1,6 +1,8 @@
 package io.defradb.document;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -28,13 +30,19 @@ public enum FieldKind {
   NILLABLE_INT_ARRAY(19, "[Int]", INT, true),
   NILLABLE_FLOAT64_ARRAY(20, "[Float64]", FLOAT64, true),
   NILLABLE_STRING_ARRAY(21, "[String]", STRING, true),
-  NILLABLE_FLOAT32_ARRAY(22, "[Float32]", FLOAT32, true);
+  NILLABLE_FLOAT32_ARRAY(22, "[Float32]", FLOAT32, true),
+
+  /**
+   * The values of a String field with {@code @decimal}. Schemas have {@link #STRING} in its place,
+   * so {@link #byNumber} and {@link #bySdl} never return it.
+   */
+  DECIMAL(11, "Decimal", null, false);
 
   private static final Map<Integer, FieldKind> BY_NUMBER = new HashMap<>();
   private static final Map<String, FieldKind> BY_SDL = new HashMap<>();
 
   static {
-    for (FieldKind kind : values()) {
+    for (FieldKind kind : ofSchemas()) {
       BY_NUMBER.put(kind.number, kind);
       BY_SDL.put(kind.sdl, kind);
     }
@@ -53,6 +61,13 @@ public enum FieldKind {
     this.sdl = sdl;
     this.element = element;
     this.hasNillableElements = hasNillableElements;
+  }
+
+  /** Returns the kinds that the fields of a schema can have. */
+  public static List<FieldKind> ofSchemas() {
+    var kinds = new ArrayList<>(List.of(values()));
+    kinds.remove(DECIMAL);
+    return kinds;
   }
 
   /** Returns the number in schema texts and descriptions. */
@@ -80,11 +95,11 @@ public enum FieldKind {
   }
 
   /**
-   * Returns the kind that accepts every stored value of this kind. A Blob from a Go node or from an
-   * earlier release can be any string.
+   * Returns the kind that accepts every stored value of this kind. A Blob or a decimal from a Go
+   * node or from an earlier release can be any string.
    */
   public FieldKind asStored() {
-    return this == BLOB ? STRING : this;
+    return this == BLOB || this == DECIMAL ? STRING : this;
   }
 
   public static @Nullable FieldKind byNumber(int number) {

@@ -4,8 +4,8 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 
 /**
- * Thrown for a value that has the right type, but would be changed by storing it. The message names
- * the cause and the remedy.
+ * Thrown for a value that has the right type, but cannot be stored as it is. The message names the
+ * cause and the remedy.
  */
 public final class InexactValueException extends DefraException {
   private static final long serialVersionUID = 1L;

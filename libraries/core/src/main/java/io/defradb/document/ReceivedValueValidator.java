@@ -44,7 +44,7 @@ public final class ReceivedValueValidator {
       DateTimes.instant(text); // throws if the text is invalid
     }
     return switch (kind) {
-      case ID, STRING, BLOB, DATE_TIME -> true;
+      case ID, STRING, BLOB, DATE_TIME, DECIMAL -> true;
       default -> false;
     };
   }

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts input to field values. Every route uses it: GraphQL, REST, files, backups, ingest and
- * the embedded API. A value is returned equal to its input, or rejected; nothing is converted to
- * another type.
+ * the embedded API. A value is returned equal to its input, or rejected; only a decimal field
+ * converts to another type, from a number to its digits.
  *
  * <p>Input is what JSON can express: null, {@link Boolean}, {@link String}, {@link NumberLiteral},
  * {@link Number}, {@link List}, and {@link Map} with strings as keys.
@@ -104,6 +104,7 @@ public enum ValueConverter {
       case DATE_TIME -> new Value.Text(DateTimes.canonical(text(input)));
       case ID -> new Value.Text(DocIds.parse(text(input)).text());
       case BLOB -> new Value.Text(hex(text(input)));
+      case DECIMAL -> new Value.Text(DecimalStrings.ofInput(isNumber(input) ? input : text(input)));
       default -> new Value.Text(text(input));
     };
   }

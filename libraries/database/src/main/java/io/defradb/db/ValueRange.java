@@ -80,7 +80,8 @@ public record ValueRange(
           case INT -> value instanceof Value.Int;
           case FLOAT64 -> value instanceof Value.Float64 || isIntegerBelow(1L << 53, value);
           case FLOAT32 -> value instanceof Value.Float32 || isIntegerBelow(1L << 24, value);
-          case ID, STRING, BLOB -> value instanceof Value.Text text && isUnicode(text.value());
+          case ID, STRING, BLOB, DECIMAL ->
+              value instanceof Value.Text text && isUnicode(text.value());
           case DATE_TIME -> value instanceof Value.Text text && isTime(text.value());
           default -> false;
         };

@@ -84,12 +84,12 @@ public final class CollectionEditor {
     }
   }
 
-  /** Adds a key or generated fields to a collection, unless it has them. */
+  /** Adds a key, generated fields or decimal fields to a collection, unless it has them. */
   private static void declare(
       Catalog catalog, CollectionVersion collection, DocumentIdentity more) {
     DocumentIdentity all = collection.identity().and(more, collection.name());
     if (!all.equals(collection.identity())) {
-      catalog.put(List.of(collection.withIdentity(all)));
+      put(catalog, List.of(collection.withIdentity(all)));
     }
   }
 

@@ -39,6 +39,7 @@ record EmbeddedDocuments(DatabaseSession session) implements DocumentStore {
 
   private static StoredType describe(CollectionVersion version) {
     var type = StoredType.withKey(version.identity().key());
+    type.decimals().addAll(version.identity().decimals());
     for (CollectionField field : version.fields()) {
       if (field.kind() instanceof SchemaFieldKind.Scalar scalar) {
         type.addField(field.name(), scalar.kind(), field.crdt().isCounter());

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.DecimalNode;
+import com.fasterxml.jackson.databind.node.DoubleNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.ByteArrayOutputStream;
@@ -21,25 +23,50 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JsonTrees {
   private static final JsonFactory TEXTS = new JsonFactory();
-  private static final JsonTrees PLAIN = new JsonTrees(JsonNodeFactory.instance, false);
+  private static final JsonTrees PLAIN = new JsonTrees(JsonNodeFactory.instance, Fractions.DOUBLES);
+  private static final JsonTrees LOSSLESS =
+      new JsonTrees(JsonNodeFactory.instance, Fractions.DOUBLES_IF_EQUAL);
 
-  private final JsonNodeFactory nodes;
-  private final boolean isExact;
-
-  private JsonTrees(JsonNodeFactory nodes, boolean isExact) {
-    this.nodes = nodes;
-    this.isExact = isExact;
+  private enum Fractions {
+    DOUBLES,
+    DOUBLES_IF_EQUAL,
+    DECIMALS
   }
 
-  /** Returns a reader that keeps all digits of fractions, as decimals without trailing zeros. */
+  private final JsonNodeFactory nodes;
+  private final Fractions fractions;
+
+  private JsonTrees(JsonNodeFactory nodes, Fractions fractions) {
+    this.nodes = nodes;
+    this.fractions = fractions;
+  }
+
+  /** Returns a reader that keeps all digits of fractions, as decimals. */
   public static JsonTrees exact(JsonNodeFactory nodes) {
-    return new JsonTrees(nodes, true);
+    return new JsonTrees(nodes, Fractions.DECIMALS);
   }
 
   /** Parses a text that is one value. Fractions become doubles. */
   public static JsonNode parse(byte[] json) throws IOException {
+    return PLAIN.read(json);
+  }
+
+  /** Parses a text that is one value. Fractions become the nodes of {@link #number}. */
+  public static JsonNode parseLossless(byte[] json) throws IOException {
+    return LOSSLESS.read(json);
+  }
+
+  /** Returns a double if that is printed as an equal number, and otherwise the decimal. */
+  public static JsonNode number(BigDecimal number) {
+    double nearest = number.doubleValue();
+    return Double.isFinite(nearest) && BigDecimal.valueOf(nearest).compareTo(number) == 0
+        ? DoubleNode.valueOf(nearest)
+        : DecimalNode.valueOf(number);
+  }
+
+  private JsonNode read(byte[] json) throws IOException {
     try (JsonParser parser = TEXTS.createParser(json)) {
-      JsonNode tree = PLAIN.read(parser);
+      JsonNode tree = read(parser);
       if (tree == null) {
         throw new JsonParseException(parser, "no value");
       }
@@ -124,14 +151,16 @@ public final class JsonTrees {
   }
 
   private JsonNode fraction(JsonParser parser) throws IOException {
-    if (!isExact || parser.isNaN()) {
+    if (fractions == Fractions.DOUBLES || parser.isNaN()) {
       return nodes.numberNode(parser.getDoubleValue());
     }
-    BigDecimal decimal = parser.getDecimalValue();
+    if (fractions == Fractions.DECIMALS) {
+      return nodes.numberNode(parser.getDecimalValue());
+    }
     try {
-      return nodes.numberNode(decimal.stripTrailingZeros());
-    } catch (ArithmeticException exponentTooLarge) {
-      return nodes.numberNode(decimal);
+      return number(parser.getDecimalValue());
+    } catch (NumberFormatException exponentTooLarge) {
+      throw new JsonParseException(parser, "an exponent is too large", exponentTooLarge);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.defradb.schema;
 
+import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -177,6 +178,19 @@ public record CollectionVersion(
     return position < 0 ? Optional.empty() : Optional.of(fields.get(position));
   }
 
+  /**
+   * Returns the kind by which a field's values are read from input and compared. It is that of the
+   * schema, except for a decimal field; a relation has the kind of its key.
+   */
+  public FieldKind valueKind(CollectionField field) {
+    if (!(field.kind() instanceof SchemaFieldKind.Scalar scalar)) {
+      return FieldKind.ID;
+    }
+    return scalar.kind() == FieldKind.STRING && identity.decimals().contains(field.name())
+        ? FieldKind.DECIMAL
+        : scalar.kind();
+  }
+
   /** Returns the policies of fields by name, also of fields that only other versions have. */
   public Map<String, FieldPolicy> fieldPolicies() {
     return policy == null ? Map.of() : policy.fields();
@@ -310,7 +324,7 @@ public record CollectionVersion(
     return with(sources, indexes, isActive, newFieldNumbers, identity);
   }
 
-  /** Returns a copy with another key and other generated fields. */
+  /** Returns a copy with another key, and other generated and decimal fields. */
   public CollectionVersion withIdentity(DocumentIdentity newIdentity) {
     return with(sources, indexes, isActive, fieldNumbers, newIdentity);
   }

@@ -1,23 +1,26 @@
 package io.defradb.schema;
 
+import io.defradb.document.DecimalStrings;
 import io.defradb.document.FieldKind;
+import io.defradb.document.Value;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
- * Declares when two creations are the same document. It belongs to all versions of a collection and
- * is not part of their IDs.
+ * Declares when two creations are the same document, and when two strings are the same number. It
+ * belongs to all versions of a collection and is not part of their IDs.
  *
  * @param key the stored fields from which a DocID is derived; empty if it is derived from all
  *     values
  * @param generated the fields that get a random UUID if a new document has no value for them
+ * @param decimals the String fields whose values are compared and added as numbers
  */
-public record DocumentIdentity(List<String> key, List<String> generated) {
-  public static final DocumentIdentity NONE = new DocumentIdentity(List.of(), List.of());
+public record DocumentIdentity(List<String> key, List<String> generated, List<String> decimals) {
+  public static final DocumentIdentity NONE = new DocumentIdentity(List.of(), List.of(), List.of());
 
   /** The Int field that counts how often a deleted key was created again. */
   public static final String GENERATION = "generation";
@@ -25,6 +28,7 @@ public record DocumentIdentity(List<String> key, List<String> generated) {
   public DocumentIdentity {
     key = List.copyOf(key);
     generated = generated.stream().distinct().toList();
+    decimals = decimals.stream().distinct().sorted().toList();
   }
 
   public boolean hasKey() {
@@ -59,9 +63,10 @@ public record DocumentIdentity(List<String> key, List<String> generated) {
           .with("Key", String.join(",", key))
           .with("Proposed", String.join(",", more.key));
     }
-    var all = new ArrayList<>(generated);
-    all.addAll(more.generated);
-    return new DocumentIdentity(hasKey() ? key : more.key, all);
+    return new DocumentIdentity(
+        hasKey() ? key : more.key,
+        Stream.concat(generated.stream(), more.generated.stream()).toList(),
+        Stream.concat(decimals.stream(), more.decimals.stream()).toList());
   }
 
   /**
@@ -71,16 +76,18 @@ public record DocumentIdentity(List<String> key, List<String> generated) {
    */
   public DocumentIdentity resolve(CollectionVersion type) {
     generated.forEach(name -> require(type, name));
+    decimals.forEach(name -> require(type, name));
     return new DocumentIdentity(
         key.stream()
             .map(name -> require(type, name).isPrimary() ? RelationSides.keyName(name) : name)
             .toList(),
-        generated);
+        generated,
+        decimals);
   }
 
   /** Throws INVALID_SCHEMA unless a version can be active with these declarations. */
   public void check(CollectionVersion type) {
-    if (type.isView() && !equals(NONE)) {
+    if (type.isView() && (hasKey() || !generated.isEmpty())) {
       throw invalid(
           "@key and @generated have no effect in a view: use them in the collection that it reads",
           type.name());
@@ -102,6 +109,24 @@ public record DocumentIdentity(List<String> key, List<String> generated) {
             "a generated field must be a String without a default", type.name() + "." + name);
       }
     }
+    decimals.forEach(name -> type.field(name).ifPresent(field -> checkDecimal(type, field)));
+  }
+
+  private void checkDecimal(CollectionVersion type, CollectionField field) {
+    String place = type.name() + "." + field.name();
+    if (!field.kind().equals(new SchemaFieldKind.Scalar(FieldKind.STRING))
+        || generated.contains(field.name())) {
+      throw invalid("a decimal field must be a String that is not generated", place);
+    }
+    if (key.contains(field.name())) {
+      throw invalid(
+          "a key field cannot be decimal, because 1.5 and 1.50 would get different DocIDs: use @index(unique: true) instead of @key",
+          place);
+    }
+    if (field.defaultValue() instanceof Value.Text text
+        && DecimalStrings.parse(text.value()) == null) {
+      throw invalid("the default of a decimal field must be a number", place);
+    }
   }
 
   private static boolean canBeGenerated(CollectionField field) {
@@ -114,7 +139,7 @@ public record DocumentIdentity(List<String> key, List<String> generated) {
         .orElseThrow(
             () ->
                 invalid(
-                    "@key or @generated names a field that this version of the type does not have",
+                    "@key, @generated or @decimal names a field that this version of the type does not have",
                     type.name() + "." + name));
   }
 

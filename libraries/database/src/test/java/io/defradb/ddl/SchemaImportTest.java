@@ -40,6 +40,7 @@ class SchemaImportTest {
   @ValueSource(
       strings = {
         "type A { k: Int @key n: Int @default(int: 9007199254740993) @index }; extend type A { g: String @generated }",
+        "type A { d: String e: String @decimal }; extend type A { x: Int }; extend type A @decimal(fields: [\"d\"])",
         "type A { j: JSON @default(json: \"{\\\"a\\\":1}\") f: Float32 @default(float32: 0.5) b: Blob @default(blob: \"ff\") }",
         "type A { bs: [B] boss: A } type B { a: A @index }; extend type A { x: Int }; extend type B { y: Int }",
         "type A { b: B @primary @relation(name: \"x\") } type B { a: A @primary @relation(name: \"y\") }; extend type A { x: Int }",
@@ -55,6 +56,18 @@ class SchemaImportTest {
     assertThat(definitions(edge)).containsAll(definitions(hub));
     assertThat(pull(edge, hub, false)).containsOnly(Outcome.UNCHANGED);
     assertThat(pull(hub, edge, false)).containsOnly(Outcome.UNCHANGED);
+  }
+
+  @Test
+  void givenANewerPeerWithDecimals_thenTheOwnIndexesCompareNumbers() {
+    Replica hub = node("type A { d: String @decimal }; extend type A { x: Int }");
+    Replica edge = node("type A { d: String @index(unique: true) }");
+    create(edge, "A", "{'d':'1.5'}");
+
+    pull(edge, hub, false);
+
+    assertThatThrownBy(() -> create(edge, "A", "{'d':'1.50'}"))
+        .hasMessageContaining("unique index");
   }
 
   @Test

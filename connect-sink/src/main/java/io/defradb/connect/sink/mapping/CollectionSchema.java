@@ -16,9 +16,14 @@ import java.util.Set;
  * @param kinds types of the fields
  * @param counters fields that add up written values
  * @param generated fields that the node derives from others, such as embeddings of a text
+ * @param decimals String fields that the node treats as numbers
  */
 public record CollectionSchema(
-    String name, Map<String, FieldKind> kinds, Set<String> counters, Set<String> generated) {
+    String name,
+    Map<String, FieldKind> kinds,
+    Set<String> counters,
+    Set<String> generated,
+    Set<String> decimals) {
   /** The field in which the node counts the generations of a recreated key, if its type is Int. */
   public static final String GENERATION = "generation";
 
@@ -26,6 +31,13 @@ public record CollectionSchema(
     kinds = Map.copyOf(kinds);
     counters = Set.copyOf(counters);
     generated = Set.copyOf(generated);
+    decimals = Set.copyOf(decimals);
+  }
+
+  /** Creates a schema without decimal fields. */
+  public CollectionSchema(
+      String name, Map<String, FieldKind> kinds, Set<String> counters, Set<String> generated) {
+    this(name, kinds, counters, generated, Set.of());
   }
 
   /** Creates a schema without generated fields. */
@@ -56,7 +68,9 @@ public record CollectionSchema(
     for (JsonNode embedding : description.at("/version/VectorEmbeddings")) {
       generated.add(embedding.path("FieldName").asText());
     }
-    return new CollectionSchema(schema.get("Name").asText(), kinds, counters, generated);
+    Set<String> decimals = new HashSet<>();
+    description.at("/version/Decimals").forEach(field -> decimals.add(field.asText()));
+    return new CollectionSchema(schema.get("Name").asText(), kinds, counters, generated, decimals);
   }
 
   /** Returns the schema with further fields. */

@@ -12,18 +12,27 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the DefraDB type of each collection field that the Kafka sink creates automatically for a
- * record's field. A Decimal becomes a String, because no numeric type keeps all digits; structs,
- * maps and lists of them become JSON.
+ * record's field. A Decimal becomes a String with {@code @decimal}; structs, maps and lists of them
+ * become JSON.
  */
 final class FieldTypes {
   private static final String CONNECT = "org.apache.kafka.connect.data.";
   private static final String DEBEZIUM_TIME = "io.debezium.time.";
+
+  private static final String DECIMAL = CONNECT + "Decimal";
+  private static final String VARIABLE_DECIMAL = "io.debezium.data.VariableScaleDecimal";
 
   private FieldTypes() {}
 
   /** Returns the type for a value; {@code null} for a schemaless null, whose type is unknown. */
   static @Nullable FieldKind of(RecordFields.Entry entry) {
     return entry.schema() == null ? ofValue(entry.value()) : ofSchema(entry.schema());
+  }
+
+  /** Returns whether a value has one of the logical types of decimals. */
+  static boolean isDecimal(RecordFields.Entry entry) {
+    String name = entry.schema() == null ? null : entry.schema().name();
+    return DECIMAL.equals(name) || VARIABLE_DECIMAL.equals(name);
   }
 
   /** Returns the type for a counter, which must be numeric; Decimals become Float64. */
@@ -51,7 +60,7 @@ final class FieldTypes {
 
   private static @Nullable FieldKind ofLogicalType(String name) {
     return switch (name) {
-      case CONNECT + "Decimal", "io.debezium.data.VariableScaleDecimal" -> FieldKind.STRING;
+      case DECIMAL, VARIABLE_DECIMAL -> FieldKind.STRING;
       case CONNECT + "Timestamp",
           CONNECT + "Date",
           DEBEZIUM_TIME + "Date",

@@ -224,7 +224,19 @@ final class SchemaEvolver {
     collect(kinds, values, shape);
     Set<String> counters = new HashSet<>(settings.incrementFields());
     counters.retainAll(kinds.keySet());
-    return new CollectionSchema(shape.name(), kinds, counters);
+    Set<String> decimals = new HashSet<>();
+    values
+        .entries()
+        .forEach(
+            (name, entry) -> {
+              // A key stays a plain String, because its digits decide the DocID.
+              if (kinds.get(name) == FieldKind.STRING
+                  && FieldTypes.isDecimal(entry)
+                  && (key == null || !key.has(name))) {
+                decimals.add(name);
+              }
+            });
+    return new CollectionSchema(shape.name(), kinds, counters, Set.of(), decimals);
   }
 
   private void collect(Map<String, FieldKind> kinds, RecordFields record, CollectionSchema shape) {

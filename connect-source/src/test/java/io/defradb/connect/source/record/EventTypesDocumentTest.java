@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.apache.kafka.connect.data.Schema;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares the table of types in the manual with the schemas of events. */
 class EventTypesDocumentTest {
@@ -19,7 +19,7 @@ class EventTypesDocumentTest {
       Path.of(System.getProperty("defradb.home", ".."), "docs", "connect", "events.md");
 
   @ParameterizedTest
-  @EnumSource(FieldKind.class)
+  @MethodSource("io.defradb.document.FieldKind#ofSchemas")
   void givenAKindOfField_whenItsEventsAreLookedAt_thenTheDocumentSaysSo(FieldKind kind)
       throws IOException {
     Schema schema = schema(kind);

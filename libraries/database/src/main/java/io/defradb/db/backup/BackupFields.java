@@ -165,8 +165,8 @@ final class BackupFields implements FieldKinds {
     if (field == null) {
       return null;
     }
-    if (field.kind() instanceof SchemaFieldKind.Scalar scalar) {
-      return field.isStored() ? scalar.kind() : null;
+    if (field.kind() instanceof SchemaFieldKind.Scalar) {
+      return field.isStored() ? collection.valueKind(field) : null;
     }
     if (!field.isPrimary()) {
       throw new DefraException(

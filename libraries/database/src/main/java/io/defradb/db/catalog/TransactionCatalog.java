@@ -164,8 +164,9 @@ public final class TransactionCatalog implements Catalog {
         () -> {
           CatalogState before = state;
           List<CollectionVersion> all = new ArrayList<>(former(versions));
-          SharedFieldPolicies.share(before, all, versions)
-              .forEach(version -> all.add(withBuiltIndexes(version)));
+          var decimals = new AddedDecimals(before, versions);
+          SharedFieldPolicies.share(before, all, decimals.changes())
+              .forEach(version -> all.add(withBuiltIndexes(version, decimals)));
           store(all);
           buildNewOneToOneKeys(before);
           versions.stream()
@@ -173,12 +174,13 @@ public final class TransactionCatalog implements Catalog {
               .distinct()
               .forEach(collectionId -> shareIdentity(collectionId, before));
           versions.forEach(version -> noteChanged(version.versionId()));
+          decimals.forEachOutdated((id, index) -> indexes.drop(overlay, shortId(id), index));
         });
   }
 
   /**
-   * Gives all versions of a collection the key and generated fields that any of them has or had,
-   * and indexes the documents by a new key.
+   * Gives all versions of a collection the key, generated and decimal fields that any of them has
+   * or had, and indexes the documents by a new key.
    */
   private void shareIdentity(String collectionId, CatalogState before) {
     boolean isNew = !before.shortIds().containsKey(collectionId);
@@ -380,12 +382,16 @@ public final class TransactionCatalog implements Catalog {
   /**
    * Builds the missing indexes of a version that becomes active, because writes update only those
    * of the active version. New indexes do not reuse an ID of the previous version, which still
-   * needs its indexes if this fails.
+   * needs its indexes if this fails. An index on a field that becomes decimal is replaced in the
+   * same way.
    */
-  private CollectionVersion withBuiltIndexes(CollectionVersion given) {
+  private CollectionVersion withBuiltIndexes(CollectionVersion given, AddedDecimals decimals) {
+    List<IndexDescription> outdated = decimals.outdatedIndexes(given.collectionId());
     CollectionVersion before = state.versions().get(given.versionId());
     Integer shortId = state.shortIds().get(given.collectionId());
-    if (!given.isActive() || shortId == null || (before != null && before.isActive())) {
+    if (!given.isActive()
+        || shortId == null
+        || (before != null && before.isActive() && outdated.isEmpty())) {
       return given;
     }
     List<IndexDescription> present =
@@ -393,11 +399,12 @@ public final class TransactionCatalog implements Catalog {
             .filter(CollectionVersion::isActive)
             .flatMap(version -> version.indexes().stream())
             .toList();
-    CollectionVersion version = FieldNumbers.assign(given, state.versions().values());
+    CollectionVersion version =
+        FieldNumbers.assign(decimals.declaredIn(given), state.versions().values());
     List<IndexDescription> built = new ArrayList<>();
     for (IndexDescription wanted : version.indexes()) {
       IndexDescription index = wanted;
-      if (!present.contains(wanted)) {
+      if (!present.contains(wanted) || outdated.contains(wanted)) {
         if (present.stream().anyMatch(other -> other.id() == wanted.id())) {
           index = wanted.withId(nextIndexId(version));
         }

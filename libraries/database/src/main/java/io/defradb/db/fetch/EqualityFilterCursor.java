@@ -2,6 +2,8 @@ package io.defradb.db.fetch;
 
 import io.defradb.db.DocumentCursor;
 import io.defradb.db.StoredDocument;
+import io.defradb.document.DecimalStrings;
+import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexDescription;
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EqualityFilterCursor implements DocumentCursor {
   private final DocumentCursor source;
+  private final CollectionVersion collection;
   private final int[] places;
   private final List<Value> values;
 
@@ -24,6 +27,7 @@ final class EqualityFilterCursor implements DocumentCursor {
       IndexDescription index,
       List<Value> values) {
     this.source = source;
+    this.collection = collection;
     this.values = values;
     this.places =
         index.fields().stream()
@@ -43,11 +47,18 @@ final class EqualityFilterCursor implements DocumentCursor {
 
   private boolean isEqual(StoredDocument document) {
     for (int i = 0; i < places.length; i++) {
-      if (!document.value(places[i]).equals(values.get(i))) {
+      if (!indexed(places[i], document.value(places[i]))
+          .equals(indexed(places[i], values.get(i)))) {
         return false;
       }
     }
     return true;
+  }
+
+  private Value indexed(int place, Value value) {
+    return collection.valueKind(collection.fields().get(place)) == FieldKind.DECIMAL
+        ? DecimalStrings.sortKey(value)
+        : value;
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.defradb.db.index;
 
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
-import io.defradb.db.keys.StoredFields;
 import io.defradb.db.order.IndexOrders;
 import io.defradb.db.order.OrderLimits;
 import io.defradb.db.overlay.Overlay;
@@ -271,6 +270,6 @@ public final class DocumentIndexes {
   }
 
   static FieldKind kind(CollectionVersion version, String field) {
-    return version.field(field).map(StoredFields::kind).orElse(FieldKind.ID);
+    return version.field(field).map(version::valueKind).orElse(FieldKind.ID);
   }
 }

@@ -1,5 +1,6 @@
 package io.defradb.db.index;
 
+import io.defradb.document.DecimalStrings;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.document.ValueCbor;
@@ -11,9 +12,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Extracts from a document field the values that get secondary index entries: a scalar itself, each
- * distinct list element, or each JSON leaf with its path. Lists inside JSON contribute their own
- * scalars, but not those of nested lists and objects. An unset JSON field has no entry.
+ * Extracts from a document field the values that get secondary index entries: a scalar itself, the
+ * sort key of a decimal, each distinct list element, or each JSON leaf with its path. Lists inside
+ * JSON contribute their own scalars, but not those of nested lists and objects. An unset JSON field
+ * has no entry.
  */
 final class IndexedValues {
   /** Path element for any position in a list. */
@@ -22,6 +24,9 @@ final class IndexedValues {
   private IndexedValues() {}
 
   static Set<Bytes> of(FieldKind kind, Bytes cbor) {
+    if (kind == FieldKind.DECIMAL) {
+      return Set.of(searched(kind, ValueCbor.decode(kind, cbor)));
+    }
     FieldKind element = kind.element();
     if (kind != FieldKind.JSON && element == null) {
       return Set.of(cbor);
@@ -55,7 +60,8 @@ final class IndexedValues {
     if (kind == FieldKind.JSON) {
       return leaf(List.of(), value);
     }
-    return Bytes.wrap(ValueCbor.encode(element == null ? kind : element, value));
+    Value indexed = kind == FieldKind.DECIMAL ? DecimalStrings.sortKey(value) : value;
+    return Bytes.wrap(ValueCbor.encode(element == null ? kind : element, indexed));
   }
 
   private static void leaves(Value value, List<String> path, Collection<Bytes> values) {

@@ -5,7 +5,6 @@ import io.defradb.crdt.CrdtType;
 import io.defradb.db.Catalog;
 import io.defradb.db.identity.DeclaredKey;
 import io.defradb.db.identity.Generations;
-import io.defradb.db.keys.StoredFields;
 import io.defradb.document.DocumentJson;
 import io.defradb.document.FieldKinds;
 import io.defradb.document.Value;
@@ -43,7 +42,7 @@ final class IngestCollection {
     this.kinds =
         name -> {
           Integer at = positions.get(name);
-          return at == null ? null : StoredFields.kind(version.fields().get(at));
+          return at == null ? null : version.valueKind(version.fields().get(at));
         };
     this.hasGenerations = Generations.areCounted(version);
   }

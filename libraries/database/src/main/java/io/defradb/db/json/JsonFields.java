@@ -24,8 +24,8 @@ public record JsonFields(CollectionVersion collection) implements FieldKinds {
     if (field == null) {
       return null;
     }
-    if (field.kind() instanceof SchemaFieldKind.Scalar scalar) {
-      return scalar.kind();
+    if (field.kind() instanceof SchemaFieldKind.Scalar) {
+      return collection.valueKind(field);
     }
     if (!field.isPrimary()) {
       throw new DefraException(

@@ -2,6 +2,7 @@ package io.defradb.db.order;
 
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.document.DateTimes;
+import io.defradb.document.DecimalStrings;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import java.nio.ByteBuffer;
@@ -46,7 +47,11 @@ final class Entries {
       case FLOAT32 -> real(((Value.Float32) value).value());
       case TEXT -> {
         String text = ((Value.Text) value).value();
-        yield kind == FieldKind.DATE_TIME ? time(DateTimes.instant(text)) : text(text);
+        yield switch (kind) {
+          case DATE_TIME -> time(DateTimes.instant(text));
+          case DECIMAL -> text(DecimalStrings.sortKey(text));
+          default -> text(text);
+        };
       }
       case LIST, MAP -> throw new IllegalArgumentException("not sortable: " + value.type());
     };

@@ -5,7 +5,6 @@ import io.defradb.db.StoredDocument;
 import io.defradb.db.ValueRange;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.RecordView;
-import io.defradb.db.keys.StoredFields;
 import io.defradb.db.log.LogEntry;
 import io.defradb.document.DocId;
 import io.defradb.document.FieldKind;
@@ -45,7 +44,7 @@ final class OrderDefinition {
               declared.name(),
               position,
               version.fieldNumber(position),
-              StoredFields.kind(declared));
+              version.valueKind(declared));
       fields.add(field);
       text.append(' ').append(field.number).append(':').append(field.kind.sdl());
     }

@@ -32,7 +32,7 @@ public final class FilterText {
     String text = filter.strip();
     if (JSON_START.matcher(text).lookingAt()) {
       try {
-        return JsonTrees.parse(text.getBytes(StandardCharsets.UTF_8)).toString();
+        return JsonTrees.parseLossless(text.getBytes(StandardCharsets.UTF_8)).toString();
       } catch (IOException malformed) {
         throw new DefraException(ErrorCode.INVALID_JSON, "the filter is not valid JSON", malformed);
       }

@@ -33,8 +33,8 @@ public record JsonFilters(GraphqlParser graphqlParser) {
       CollectionVersion collection, JsonNode filter, Catalog catalog) {
     var kinds = new HashMap<String, FieldKind>();
     for (CollectionField field : collection.fields()) {
-      if (field.isStored() && field.kind() instanceof SchemaFieldKind.Scalar scalar) {
-        kinds.put(field.name(), scalar.kind());
+      if (field.isStored() && field.kind() instanceof SchemaFieldKind.Scalar) {
+        kinds.put(field.name(), collection.valueKind(field));
       }
     }
     Filter parsed =

@@ -103,8 +103,9 @@ final class MutationParser {
   }
 
   /**
-   * Returns the value to store. Coercion is not enough for three kinds: JSON arguments can contain
-   * large integers, an ID argument is any string, and a variable can put null into any list.
+   * Returns the value to store. Coercion is not enough for four kinds: JSON arguments can contain
+   * large integers, an ID argument is any string, a variable can put null into any list, and the
+   * variable for a decimal can be a String or an Int.
    */
   private static Value stored(String name, @Nullable Member member, Value value) {
     if (!(member instanceof Member.Scalar field)) {
@@ -114,7 +115,7 @@ final class MutationParser {
     // For a damaged DocID, the writer has the error text that clients of the Go node compare.
     boolean isOtherId =
         kind == FieldKind.ID && value instanceof Value.Text id && !id.value().startsWith("bae-");
-    return kind == FieldKind.JSON || kind.isArray() || isOtherId
+    return kind == FieldKind.JSON || kind == FieldKind.DECIMAL || kind.isArray() || isOtherId
         ? ValueConverter.EXACT.field(name, kind, ValueConverter.input(value))
         : value;
   }

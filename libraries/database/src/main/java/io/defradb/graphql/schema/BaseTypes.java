@@ -125,7 +125,7 @@ final class BaseTypes {
   static TypeDef.Directive identityDirective(String name) {
     return new TypeDef.Directive(
         name,
-        "Declares the identity of documents.",
+        "Declares the identity of documents or of numbers.",
         List.of("OBJECT", "FIELD_DEFINITION"),
         inputs(input("fields", "", new TypeRef.ListOf(named("String")))));
   }

@@ -230,7 +230,9 @@ final class CollectionTypes {
     for (Member member : members) {
       own.put(member.name(), "");
       if (member instanceof Member.Scalar scalar
-          && (Members.isNumeric(scalar.kind()) || scalar.kind() == FieldKind.DATE_TIME)) {
+          && (Members.isNumeric(scalar.kind())
+              || scalar.kind() == FieldKind.DATE_TIME
+              || scalar.kind() == FieldKind.DECIMAL)) {
         numeric.put(member.name(), "");
       }
     }

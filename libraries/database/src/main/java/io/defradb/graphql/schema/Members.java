@@ -31,10 +31,11 @@ final class Members {
       }
     }
     for (CollectionField field : collection.fields()) {
-      if (field.kind() instanceof SchemaFieldKind.Scalar scalar
+      if (field.kind() instanceof SchemaFieldKind.Scalar
           && !field.name().equals(CollectionTypes.DOC_ID)) {
         members.putIfAbsent(
-            field.name(), new Member.Scalar(field.name(), scalar.kind(), false, true));
+            field.name(),
+            new Member.Scalar(field.name(), collection.valueKind(field), false, true));
       }
     }
     return members;

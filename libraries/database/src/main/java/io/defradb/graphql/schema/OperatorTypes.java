@@ -44,6 +44,15 @@ final class OperatorTypes {
     return types;
   }
 
+  /** Returns the types that exist once there is a decimal field. */
+  static List<TypeDef> decimals() {
+    return List.of(
+        new TypeDef.ScalarType(
+            FieldKind.DECIMAL.sdl(),
+            "An exact number. It is given as a number or a string, and returned as a string."),
+        block(FieldKind.DECIMAL, "", false));
+  }
+
   /** Returns the filter types for array elements, which exist once there is a collection. */
   static List<TypeDef> elementFilters() {
     var types = new ArrayList<TypeDef>();

@@ -92,6 +92,21 @@ public final class ReservedNames {
       added.forEach(version -> checkName(version.name(), own, isDescribed));
       checkTypes(added, known);
     }
+    checkDecimalTypes(changes, known);
+  }
+
+  /** Reserves the names of the types of decimals, but only on a node that has decimal fields. */
+  private static void checkDecimalTypes(
+      List<CollectionVersion> changes, List<CollectionVersion> known) {
+    var all = new ArrayList<>(changes);
+    known.stream().filter(CollectionVersion::isActive).forEach(all::add);
+    if (TypeSystem.hasDecimals(all)) {
+      for (TypeDef type : OperatorTypes.decimals()) {
+        if (all.stream().anyMatch(it -> it.name().equals(type.name()))) {
+          throw refused("decimal fields need a type of this name", type.name());
+        }
+      }
+    }
   }
 
   private static void check(CollectionVersion version, CollectionField field) {

@@ -44,6 +44,9 @@ public final class TypeSystem {
       byId.put(collection.collectionId(), collection);
     }
     own(!active.isEmpty()).forEach(this::add);
+    if (hasDecimals(active)) {
+      OperatorTypes.decimals().forEach(this::add);
+    }
     BaseTypes.directives().forEach(it -> directives.put(it.name(), it));
     var reader = new Members(byId);
     for (CollectionVersion collection : active) {
@@ -77,6 +80,13 @@ public final class TypeSystem {
             .filter(collection -> !ReservedNames.isOfGraphql(collection.name()))
             .toList(),
         name -> !ReservedNames.isOfGraphql(name));
+  }
+
+  /**
+   * Returns whether the types of decimals are needed. Without them, the types are the Go node's.
+   */
+  static boolean hasDecimals(Collection<CollectionVersion> collections) {
+    return collections.stream().anyMatch(it -> !it.identity().decimals().isEmpty());
   }
 
   /** Returns the types that do not depend on which collections exist. */
@@ -128,14 +138,14 @@ public final class TypeSystem {
   }
 
   /**
-   * Returns a directive that SDL can use. Introspection omits {@code @permission}, {@code @key} and
-   * {@code @generated}, so that its response equals the Go node's.
+   * Returns a directive that SDL can use. Introspection omits {@code @permission}, {@code @key},
+   * {@code @generated} and {@code @decimal}, so that its response equals the Go node's.
    */
   public TypeDef.@Nullable Directive sdlDirective(String name) {
     if (name.equals("permission")) {
       return BaseTypes.permissionDirective();
     }
-    return name.equals("key") || name.equals("generated")
+    return name.equals("key") || name.equals("generated") || name.equals("decimal")
         ? BaseTypes.identityDirective(name)
         : directive(name);
   }

@@ -23,7 +23,15 @@ final class DirectiveCheck {
   /** Directives with one value, so that a repetition would be ignored. */
   private static final Set<String> SINGLE =
       Set.of(
-          "constraints", "crdt", "default", "generated", "key", "permission", "policy", "relation");
+          "constraints",
+          "crdt",
+          "decimal",
+          "default",
+          "generated",
+          "key",
+          "permission",
+          "policy",
+          "relation");
 
   private final TypeSystem own;
 

@@ -10,12 +10,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the directives {@code @key} and {@code @generated} of a type and of its fields. */
+/**
+ * Reads the directives {@code @key}, {@code @generated} and {@code @decimal} of a type and of its
+ * fields.
+ */
 final class IdentityDirectiveReader {
   private IdentityDirectiveReader() {}
 
   static DocumentIdentity read(SdlDocument.Type type) {
-    return new DocumentIdentity(fields(type, "key"), fields(type, "generated"));
+    return new DocumentIdentity(
+        fields(type, "key"), fields(type, "generated"), fields(type, "decimal"));
   }
 
   /** Returns the fields that have the directive, or that the type's directive lists. */
@@ -34,7 +38,7 @@ final class IdentityDirectiveReader {
     if (directive == null) {
       return marked;
     }
-    if (!marked.isEmpty()) {
+    if (!marked.isEmpty() && !name.equals("decimal")) {
       throw invalid(name, "can be on the type or on its fields, but not on both", type.name());
     }
     Literal fields = directive.argument("fields");
@@ -42,7 +46,8 @@ final class IdentityDirectiveReader {
     if (listed.isEmpty()) {
       throw invalid(name, "on a type needs a list such as (fields: [\"id\"])", type.name());
     }
-    return listed;
+    marked.addAll(listed);
+    return marked;
   }
 
   private static Node.@Nullable Directive find(List<Node.Directive> directives, String name) {

@@ -20,7 +20,7 @@ final class TypeExtensions {
    * when a document is created.
    */
   private static final Set<String> ALLOWED_LATER =
-      Set.of("crdt", "generated", "index", "key", "permission", "primary", "relation");
+      Set.of("crdt", "decimal", "generated", "index", "key", "permission", "primary", "relation");
 
   private TypeExtensions() {}
 
@@ -56,7 +56,7 @@ final class TypeExtensions {
   /** Throws INVALID_SCHEMA for additions that an existing type cannot get. */
   static void check(List<SdlDocument.Type> extensions) {
     for (SdlDocument.Type type : extensions) {
-      check(type.directives(), Set.of("generated", "index", "key"), type.name());
+      check(type.directives(), Set.of("decimal", "generated", "index", "key"), type.name());
       for (SdlDocument.Field field : type.fields()) {
         check(field.directives(), ALLOWED_LATER, type.name() + "." + field.name());
       }

@@ -43,6 +43,9 @@ public final class Scalars {
           input instanceof Long || input instanceof Integer || input instanceof BigInteger;
       return converter.value(FieldKind.STRING, isInteger ? String.valueOf(input) : input);
     }
+    if (scalar.equals(FieldKind.DECIMAL.sdl())) {
+      return converter.value(FieldKind.DECIMAL, input);
+    }
     return converter.value(
         Objects.requireNonNullElse(FieldKind.bySdl(scalar), FieldKind.JSON), input);
   }

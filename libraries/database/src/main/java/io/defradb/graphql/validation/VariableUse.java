@@ -1,6 +1,8 @@
 package io.defradb.graphql.validation;
 
 import io.defradb.graphql.syntax.TypeRef;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +12,14 @@ import org.jspecify.annotations.Nullable;
  * @param expected the expected type; null if any type is accepted
  */
 record VariableUse(String name, @Nullable TypeRef expected) {
+
+  /** The other types that fit those of decimals, so that requests survive a declaration. */
+  private static final Map<String, Set<String>> FOR_DECIMALS =
+      Map.of(
+          "Decimal",
+          Set.of("String", "Int"),
+          "DecimalOperatorBlock",
+          Set.of("StringOperatorBlock"));
 
   /** Returns whether a value of type {@code given} is valid where {@code expected} is required. */
   static boolean isFitting(TypeRef given, TypeRef expected) {
@@ -23,6 +33,7 @@ record VariableUse(String name, @Nullable TypeRef expected) {
     if (expected instanceof TypeRef.ListOf list) {
       return given instanceof TypeRef.ListOf own && isFitting(own.element(), list.element());
     }
-    return given.equals(expected);
+    return given.equals(expected)
+        || FOR_DECIMALS.getOrDefault(expected.baseName(), Set.of()).contains(given.toString());
   }
 }

@@ -8,6 +8,7 @@ import io.defradb.graphql.syntax.Document;
 import io.defradb.graphql.syntax.FieldCollector;
 import io.defradb.graphql.syntax.Literal;
 import io.defradb.graphql.syntax.Node;
+import io.defradb.json.JsonTrees;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.List;
@@ -150,8 +151,7 @@ final class QueryJson {
     }
     return switch (literal.kind()) {
       case INT -> integer(new BigInteger(((Literal.Int) literal).digits()));
-      case FLOAT ->
-          JSON.numberNode(new BigDecimal(((Literal.Float) literal).digits()).doubleValue());
+      case FLOAT -> JsonTrees.number(new BigDecimal(((Literal.Float) literal).digits()));
       case TEXT -> JSON.textNode(((Literal.Text) literal).value());
       case BOOL -> JSON.booleanNode(((Literal.Bool) literal).value());
       case WORD -> JSON.textNode(((Literal.EnumValue) literal).name());

@@ -89,7 +89,7 @@ public final class StoredViewQueries implements ViewQueries {
 
   static JsonNode tree(String json) {
     try {
-      return JsonTrees.parse(json.getBytes(StandardCharsets.UTF_8));
+      return JsonTrees.parseLossless(json.getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
       throw new DefraException(ErrorCode.CORRUPT, "a view's stored query is not valid JSON", e);
     }

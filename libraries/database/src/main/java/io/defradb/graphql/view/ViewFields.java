@@ -105,7 +105,12 @@ record ViewFields(Catalog catalog, Consumer<String> errors) {
     return switch (declared) {
       case FLOAT64, FLOAT32 -> returned == FieldKind.INT || isFloat(returned);
       case STRING ->
-          EnumSet.of(FieldKind.STRING, FieldKind.ID, FieldKind.DATE_TIME, FieldKind.BLOB)
+          EnumSet.of(
+                  FieldKind.STRING,
+                  FieldKind.ID,
+                  FieldKind.DATE_TIME,
+                  FieldKind.BLOB,
+                  FieldKind.DECIMAL)
               .contains(returned);
       case ID -> returned == FieldKind.ID || returned == FieldKind.STRING;
       default -> returned == declared;
@@ -121,8 +126,9 @@ record ViewFields(Catalog catalog, Consumer<String> errors) {
       return kind(source, field.name()).orElse(FieldKind.BOOLEAN); // Only _deleted is no field.
     }
     if (selection instanceof Aggregate aggregate) {
-      if (hasTimes(source, aggregate, siblings)) {
-        return FieldKind.DATE_TIME;
+      FieldKind input = inputKind(source, aggregate, siblings);
+      if (input == FieldKind.DATE_TIME || input == FieldKind.DECIMAL) {
+        return input;
       }
       boolean isFraction =
           switch (aggregate.function()) {
@@ -135,8 +141,11 @@ record ViewFields(Catalog catalog, Consumer<String> errors) {
     return selection instanceof Similarity ? FieldKind.FLOAT64 : FieldKind.STRING;
   }
 
-  /** Checks the first target, because the planner rejects times together with numbers. */
-  private boolean hasTimes(
+  /**
+   * Returns the kind of the first target's field. The planner mixes no times or decimals with
+   * others.
+   */
+  private @Nullable FieldKind inputKind(
       CollectionVersion source, Aggregate aggregate, List<Selection> siblings) {
     Aggregate.Target target = aggregate.targets().get(0);
     String field = target.field();
@@ -145,12 +154,12 @@ record ViewFields(Catalog catalog, Consumer<String> errors) {
       if (sibling instanceof Select select && select.name().equals(target.host())) {
         for (Selection selection : select.selections()) {
           if (selection instanceof Aggregate inner && inner.function().equals(field)) {
-            return hasTimes(rows, inner, select.selections());
+            return inputKind(rows, inner, select.selections());
           }
         }
       }
     }
-    return field != null && kind(rows, field).orElse(null) == FieldKind.DATE_TIME;
+    return field == null ? null : kind(rows, field).orElse(null);
   }
 
   private boolean hasFloats(CollectionVersion source, Aggregate.Target target) {
@@ -169,7 +178,7 @@ record ViewFields(Catalog catalog, Consumer<String> errors) {
   private static Optional<FieldKind> kind(CollectionVersion collection, String fieldName) {
     return collection
         .field(fieldName)
-        .map(it -> it.kind() instanceof SchemaFieldKind.Scalar scalar ? scalar.kind() : null);
+        .map(it -> it.kind() instanceof SchemaFieldKind.Scalar ? collection.valueKind(it) : null);
   }
 
   private Optional<CollectionVersion> target(CollectionVersion host, CollectionField field) {

@@ -36,8 +36,10 @@ public final class AggregateFunctions {
     throw new DefraException(ErrorCode.INVALID_REQUEST, "field or alias not found", "Name", name);
   }
 
-  /** Returns whether an aggregate over numbers or times uses a value. */
+  /** Returns whether an aggregate over numbers, decimals or times uses a value. */
   public static boolean isInput(FieldKind kind, Value value) {
-    return kind == FieldKind.DATE_TIME ? value instanceof Value.Text : Numbers.isNumber(value);
+    return kind == FieldKind.DATE_TIME || kind == FieldKind.DECIMAL
+        ? value instanceof Value.Text
+        : Numbers.isNumber(value);
   }
 }

@@ -15,6 +15,9 @@ final class AverageFunction implements AggregateFunction {
 
   @Override
   public Accumulator start(FieldKind kind) {
+    if (kind == FieldKind.DECIMAL) {
+      return DecimalSum.average();
+    }
     var sum = new Sum();
     return new Accumulator() {
       @Override

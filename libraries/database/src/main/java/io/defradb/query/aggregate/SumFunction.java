@@ -15,6 +15,9 @@ final class SumFunction implements AggregateFunction {
 
   @Override
   public Accumulator start(FieldKind kind) {
+    if (kind == FieldKind.DECIMAL) {
+      return DecimalSum.total();
+    }
     var sum = new Sum();
     return new Accumulator() {
       @Override

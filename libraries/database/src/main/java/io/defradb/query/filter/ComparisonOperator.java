@@ -19,7 +19,7 @@ abstract class ComparisonOperator implements FilterOperator {
   @Override
   public boolean isFor(FieldKind kind) {
     return switch (kind) {
-      case INT, FLOAT64, FLOAT32, DATE_TIME, STRING, ID, JSON -> true;
+      case INT, FLOAT64, FLOAT32, DECIMAL, DATE_TIME, STRING, ID, JSON -> true;
       default -> false;
     };
   }

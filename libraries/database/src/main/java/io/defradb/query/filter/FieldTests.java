@@ -56,6 +56,9 @@ public final class FieldTests {
   private static ValueTest comparison(
       FieldKind kind, Condition.Compare compare, ComparisonRules rules) {
     FilterOperator operator = FilterOperators.byName(compare.operator());
+    if (kind == FieldKind.DECIMAL) {
+      return DecimalTests.of(operator, compare.operand(), rules);
+    }
     Value operand = stored(kind, compare);
     if (operator.isComparable(kind, operand)) {
       return operator.prepare(kind, operand);

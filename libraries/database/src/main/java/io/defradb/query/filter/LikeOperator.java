@@ -37,7 +37,10 @@ final class LikeOperator implements FilterOperator {
 
   @Override
   public boolean isFor(FieldKind kind) {
-    return kind == FieldKind.STRING || kind == FieldKind.BLOB || kind == FieldKind.JSON;
+    return kind == FieldKind.STRING
+        || kind == FieldKind.BLOB
+        || kind == FieldKind.JSON
+        || kind == FieldKind.DECIMAL;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.defradb.query.filter;
 
 import io.defradb.document.DateTimes;
+import io.defradb.document.DecimalStrings;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import java.util.Comparator;
@@ -16,21 +17,35 @@ import java.util.Map;
  */
 public final class ValueOrder implements Comparator<Value> {
   /** Compares strings by their UTF-8 bytes. */
-  public static final ValueOrder PLAIN = new ValueOrder(false);
+  public static final ValueOrder PLAIN = new ValueOrder(FieldKind.STRING);
 
   /** Compares strings as DateTimes, by instant. */
-  public static final ValueOrder DATE_TIME = new ValueOrder(true);
+  public static final ValueOrder DATE_TIME = new ValueOrder(FieldKind.DATE_TIME);
+
+  private static final ValueOrder DECIMAL = new ValueOrder(FieldKind.DECIMAL);
 
   private static final int BEFORE = -1;
 
-  private final boolean isDateTime;
+  private final FieldKind textKind;
 
-  private ValueOrder(boolean isDateTime) {
-    this.isDateTime = isDateTime;
+  private ValueOrder(FieldKind textKind) {
+    this.textKind = textKind;
   }
 
   public static ValueOrder of(FieldKind kind) {
-    return kind == FieldKind.DATE_TIME ? DATE_TIME : PLAIN;
+    return kind == FieldKind.DATE_TIME ? DATE_TIME : kind == FieldKind.DECIMAL ? DECIMAL : PLAIN;
+  }
+
+  /**
+   * Returns a form of a value that {@link #ofKeys} compares faster. Equal decimals have equal keys.
+   */
+  public Value key(Value value) {
+    return textKind == FieldKind.DECIMAL ? DecimalStrings.sortKey(value) : value;
+  }
+
+  /** Returns the order of the results of {@link #key}. */
+  public ValueOrder ofKeys() {
+    return textKind == FieldKind.DECIMAL ? PLAIN : this;
   }
 
   @Override
@@ -83,7 +98,10 @@ public final class ValueOrder implements Comparator<Value> {
   }
 
   private int compareTexts(String a, String b) {
-    return isDateTime ? DateTimes.compare(a, b) : compareUtf8(a, b);
+    if (textKind == FieldKind.DECIMAL) {
+      return compareUtf8(DecimalStrings.sortKey(a), DecimalStrings.sortKey(b));
+    }
+    return textKind == FieldKind.DATE_TIME ? DateTimes.compare(a, b) : compareUtf8(a, b);
   }
 
   /** Compares by UTF-8 bytes. This differs from the UTF-16 order only above the surrogates. */

@@ -4,6 +4,7 @@ import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.query.aggregate.Accumulator;
 import io.defradb.query.aggregate.AggregateFunctions;
+import io.defradb.query.filter.ValueOrder;
 import io.defradb.query.plan.Expression;
 import io.defradb.query.plan.PlanNode;
 import java.util.ArrayList;
@@ -158,7 +159,7 @@ final class GroupOperator implements Operator {
     if (key.valueKind() == FieldKind.FLOAT32 && value instanceof Value.Float32 number) {
       return new Value.Float32(number.value() + 0.0f);
     }
-    return value;
+    return ValueOrder.of(key.valueKind()).key(value);
   }
 
   private void reserve(long bytes) {

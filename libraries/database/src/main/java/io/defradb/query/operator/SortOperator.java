@@ -3,6 +3,7 @@ package io.defradb.query.operator;
 import io.defradb.db.Transaction;
 import io.defradb.document.Value;
 import io.defradb.query.filter.ValueOrder;
+import io.defradb.query.plan.Expression;
 import io.defradb.query.plan.PlanNode;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -94,7 +95,8 @@ final class SortOperator implements Operator {
   private Entry entry(Row row, long position) {
     var keys = new Value[plan.keys().size()];
     for (int i = 0; i < keys.length; i++) {
-      keys[i] = evaluator.evaluate(plan.keys().get(i).expression(), row);
+      Expression key = plan.keys().get(i).expression();
+      keys[i] = ValueOrder.of(key.valueKind()).key(evaluator.evaluate(key, row));
     }
     return new Entry(row, keys, position);
   }
@@ -106,7 +108,7 @@ final class SortOperator implements Operator {
       int order =
           areListsOrObjects(a.keys[i], b.keys[i])
               ? 0
-              : ValueOrder.of(key.expression().valueKind()).compare(a.keys[i], b.keys[i]);
+              : ValueOrder.of(key.expression().valueKind()).ofKeys().compare(a.keys[i], b.keys[i]);
       if (order != 0) {
         return key.isDescending() ? -order : order;
       }

@@ -87,8 +87,17 @@ final class AggregatePlanner {
 
   private Expression.Aggregated aggregated(Aggregate aggregate, List<AggregateTarget> targets) {
     int times = 0;
+    int decimals = 0;
     for (AggregateTarget target : targets) {
-      times += target.hasTimes() ? 1 : 0;
+      times += target.valueKind() == FieldKind.DATE_TIME ? 1 : 0;
+      decimals += target.valueKind() == FieldKind.DECIMAL ? 1 : 0;
+    }
+    if (decimals > 0 && decimals < targets.size()) {
+      throw new DefraException(
+          ErrorCode.INVALID_REQUEST,
+          "decimals cannot be aggregated together with other values: use two aggregates",
+          "Name",
+          aggregate.responseName());
     }
     if (times > 0
         && (times < targets.size()

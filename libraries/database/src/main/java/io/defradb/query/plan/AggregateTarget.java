@@ -20,11 +20,13 @@ public sealed interface AggregateTarget {
 
   Kind kind();
 
-  /** Returns whether the aggregated values are DateTimes. */
-  default boolean hasTimes() {
-    return this instanceof Rows rows
-        && rows.value() != null
-        && rows.value().valueKind() == FieldKind.DATE_TIME;
+  /** Returns the kind of the aggregated values: DateTime, decimal, or Float64 for all others. */
+  default FieldKind valueKind() {
+    FieldKind kind =
+        this instanceof Rows rows && rows.value() != null
+            ? rows.value().valueKind()
+            : FieldKind.FLOAT64;
+    return kind == FieldKind.DATE_TIME || kind == FieldKind.DECIMAL ? kind : FieldKind.FLOAT64;
   }
 
   /**

@@ -174,9 +174,7 @@ public sealed interface Expression {
 
     @Override
     public FieldKind valueKind() {
-      return !targets.isEmpty() && targets.get(0).hasTimes()
-          ? FieldKind.DATE_TIME
-          : FieldKind.FLOAT64;
+      return targets.isEmpty() ? FieldKind.FLOAT64 : targets.get(0).valueKind();
     }
   }
 

@@ -42,9 +42,9 @@ public final class FieldResolver {
       return Optional.of(new Expression.RelatedId(keyed.get()));
     }
     int index = collection.indexOf(name);
-    if (index >= 0
-        && collection.fields().get(index).kind() instanceof SchemaFieldKind.Scalar scalar) {
-      return Optional.of(new Expression.Field(index, scalar.kind()));
+    if (index >= 0 && collection.fields().get(index).kind() instanceof SchemaFieldKind.Scalar) {
+      return Optional.of(
+          new Expression.Field(index, collection.valueKind(collection.fields().get(index))));
     }
     return Optional.empty();
   }

@@ -50,12 +50,12 @@ final class IndexEqualityRule implements PlanRule {
   }
 
   /**
-   * Returns whether index entries store the operand as it is. Operands of {@code _alias} are
+   * Returns whether index entries can be searched for the operand. Operands of {@code _alias} are
    * untyped JSON, where 30 is not an Int.
    */
   static boolean isEntry(FieldKind kind, Value operand) {
     return switch (kind) {
-      case ID, STRING, BLOB -> operand instanceof Value.Text;
+      case ID, STRING, BLOB, DECIMAL -> operand instanceof Value.Text;
       case BOOLEAN -> operand instanceof Value.Bool;
       case INT -> operand instanceof Value.Int;
       default -> false;

@@ -63,6 +63,9 @@ public final class CollectionVersionCodec {
       tree.set("key", array(version.identity().key(), JSON::textNode));
       tree.set("generated", array(version.identity().generated(), JSON::textNode));
     }
+    if (!version.identity().decimals().isEmpty()) {
+      tree.set("decimals", array(version.identity().decimals(), JSON::textNode));
+    }
     try {
       return JsonTrees.toBytes(tree);
     } catch (IOException e) {
@@ -103,7 +106,8 @@ public final class CollectionVersionCodec {
           numbers(tree.path("numbers")),
           new DocumentIdentity(
               list(tree.path("key"), JsonNode::asText),
-              list(tree.path("generated"), JsonNode::asText)));
+              list(tree.path("generated"), JsonNode::asText),
+              list(tree.path("decimals"), JsonNode::asText)));
     } catch (IOException | IllegalArgumentException e) {
       throw new DefraException(ErrorCode.CORRUPT, "a stored collection version is damaged", e);
     }

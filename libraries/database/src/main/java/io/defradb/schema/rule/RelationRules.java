@@ -55,6 +55,9 @@ final class RelationRules {
   }
 
   private static String insteadOf(SchemaFieldKind unknown) {
+    if (unknown.equals(new SchemaFieldKind.Named(FieldKind.DECIMAL.sdl(), false))) {
+      return "declare the field as String @decimal";
+    }
     return unknown instanceof SchemaFieldKind.Named named && FieldKind.bySdl(named.name()) != null
         ? "there are no lists of " + named.name() + ", use [String] or JSON"
         : "add that type, or use Boolean, Int, Float, String, DateTime, Blob, JSON or ID";

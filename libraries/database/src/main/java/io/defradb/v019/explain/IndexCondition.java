@@ -1,6 +1,5 @@
 package io.defradb.v019.explain;
 
-import io.defradb.db.keys.StoredFields;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.query.filter.FieldTests;
@@ -85,7 +84,7 @@ record IndexCondition(
   }
 
   static FieldKind kind(CollectionVersion collection, String name) {
-    return collection.field(name).map(StoredFields::kind).orElse(FieldKind.ID);
+    return collection.field(name).map(collection::valueKind).orElse(FieldKind.ID);
   }
 
   private static boolean isMany(FieldKind kind) {

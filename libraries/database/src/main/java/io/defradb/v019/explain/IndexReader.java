@@ -12,6 +12,7 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.query.filter.ValueOrder;
 import io.defradb.query.filter.ValueTest;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.DocumentIdentity;
 import io.defradb.schema.IndexDescription;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -173,6 +174,8 @@ final class IndexReader {
 
   /** Returns the entries of all documents that can be selected, in index order. */
   List<Entry> entries() {
+    // Without the declaration, entries have the values of decimals instead of their sort keys.
+    CollectionVersion plain = collection.withIdentity(DocumentIdentity.NONE);
     List<Entry> entries = new ArrayList<>();
     try (DocumentCursor documents = documents()) {
       for (StoredDocument it = documents.next(); it != null; it = documents.next()) {
@@ -180,7 +183,7 @@ final class IndexReader {
         for (IndexDescription.IndexedField field : index.fields()) {
           values.put(field.name(), it.cbor(collection.indexOf(field.name())));
         }
-        for (List<Bytes> keys : DocumentIndexes.entries(collection, index, values)) {
+        for (List<Bytes> keys : DocumentIndexes.entries(plain, index, values)) {
           context.reserve(2);
           entries.add(new Entry(keys(keys), it.docId()));
         }

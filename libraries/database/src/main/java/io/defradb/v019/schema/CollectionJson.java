@@ -96,6 +96,7 @@ public final class CollectionJson {
         .identity()
         .generated()
         .forEach(name -> tree.withArrayProperty("Generated").add(name));
+    description.identity().decimals().forEach(name -> tree.withArrayProperty("Decimals").add(name));
     return tree;
   }
 
@@ -170,7 +171,8 @@ public final class CollectionJson {
         members.flag("IsBranchable"),
         members.flag("IsEmbeddedOnly"),
         members.list("VectorEmbeddings", CollectionJson::embedding),
-        new DocumentIdentity(members.texts("Key"), members.texts("Generated")));
+        new DocumentIdentity(
+            members.texts("Key"), members.texts("Generated"), members.texts("Decimals")));
   }
 
   private static CollectionVersion.Source source(JsonMembers source) {
@@ -239,7 +241,7 @@ public final class CollectionJson {
 
   private static JsonNode parse(String json) {
     try {
-      return JsonTrees.parse(json.getBytes(StandardCharsets.UTF_8));
+      return JsonTrees.parseLossless(json.getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
       throw new DefraException(ErrorCode.CORRUPT, "a stored source is not valid JSON", e);
     }

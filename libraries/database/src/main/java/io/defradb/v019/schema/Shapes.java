@@ -97,7 +97,8 @@ final class Shapes {
           .flag("IsEmbeddedOnly")
           .objects("VectorEmbeddings", EMBEDDING)
           .texts("Key")
-          .texts("Generated");
+          .texts("Generated")
+          .texts("Decimals");
 
   /** A collection version with its schema; their members are checked when they are read. */
   static final JsonShape DEFINITION =

@@ -99,6 +99,9 @@ final class DefinitionSteps {
     type.identity().generated().stream()
         .filter(it -> !old.identity().generated().contains(it))
         .forEach(it -> steps.add("Generate the values of " + type.name() + "." + it + "."));
+    type.identity().decimals().stream()
+        .filter(it -> !old.identity().decimals().contains(it))
+        .forEach(it -> steps.add("Treat " + type.name() + "." + it + " as a decimal."));
   }
 
   private <T> void compare(String noun, List<T> before, List<T> after, Function<T, String> name) {

@@ -198,7 +198,7 @@ public record Rollout(Database database) {
       new JsonFilters(new GraphqlParser())
           .compileForNode(
               catalog.requireByName(collection),
-              JsonTrees.parse(Bytes.utf8(filter.sample()).unsafeArray()),
+              JsonTrees.parseLossless(Bytes.utf8(filter.sample()).unsafeArray()),
               catalog);
     } catch (DefraException | IOException invalid) {
       throw new DefraException(

@@ -52,6 +52,9 @@ final class TypeRules {
     identity.generated().stream()
         .filter(it -> !wanted.identity().generated().contains(it))
         .forEach(it -> reasons.add("@generated cannot be removed from " + old.name() + "." + it));
+    identity.decimals().stream()
+        .filter(it -> !wanted.identity().decimals().contains(it))
+        .forEach(it -> reasons.add("@decimal cannot be removed from " + old.name() + "." + it));
     if (old.isBranchable() != wanted.isBranchable()) {
       reasons.add("@branchable of " + old.name() + " cannot change");
     }

@@ -63,7 +63,8 @@ final class ViewInstaller {
     CollectionVersion stored = catalog.activeByName(draft.name()).orElse(null);
     if (stored == null
         || !stored.query().equals(Optional.of(query))
-        || stored.isMaterialized() != draft.isMaterialized()) {
+        || stored.isMaterialized() != draft.isMaterialized()
+        || !stored.identity().equals(draft.identity())) {
       return false;
     }
     Map<String, String> names =

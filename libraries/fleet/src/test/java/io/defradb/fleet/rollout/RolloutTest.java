@@ -50,6 +50,7 @@ class RolloutTest {
                     + it.collectionId()
                     + it.versionId()
                     + it.policy()
+                    + (it.isActive() ? it.identity() : "")
                     + it.isActive()
                     + it.indexes().stream()
                         .filter(index -> it.isActive())
@@ -160,6 +161,21 @@ class RolloutTest {
   }
 
   @Test
+  void givenAnIndexedString_whenARolloutMakesItDecimal_thenMembersCompareNumbers() {
+    device.apply(hub.publish(file("type A { x: String @index(unique: true) }")).next());
+    device.create("A", Map.of("x", new Value.Text("1.5")));
+    String yaml = file("type A { x: String @index(unique: true) @decimal }");
+
+    Rollout.Prepared rollout = hub.publish(yaml);
+    device.apply(rollout.next());
+
+    assertThat(rollout.plan().steps()).containsExactly("Treat A.x as a decimal.");
+    assertThat(hub.prepare(yaml).plan().steps()).isEmpty();
+    assertThatThrownBy(() -> device.create("A", Map.of("x", new Value.Text("1.50"))))
+        .hasMessageContaining("unique index");
+  }
+
+  @Test
   void givenANodeOutsideTheFleet_whenItAddsTheSameSdl_thenItHasTheSameIds() {
     String sdl =
         "type A { b: B @relation(name: \"ab\") } type B { a: A @relation(name: \"ba\") cs: [C] }"
@@ -178,6 +194,7 @@ class RolloutTest {
         "type A { x: String }|type A { x: Int }|A.x cannot change from Int to String",
         "type A { x: Int @crdt(type: pncounter) }|type A { x: Int }|@crdt of A.x",
         "type A { x: Int }|type A { x: Int @key }|@key of A",
+        "type A { x: String }|type A { x: String @decimal }|@decimal cannot be removed from A.x",
         "type S { x: Int }|" + PROTECTED + "|policy of S cannot be removed",
         PROTECTED + "|type S { x: Int }|S cannot get a policy"
       })

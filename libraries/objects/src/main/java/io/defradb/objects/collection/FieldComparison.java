@@ -6,6 +6,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.objects.Filter;
 import io.defradb.objects.mapping.MappedField;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -150,6 +151,9 @@ final class FieldComparison {
         || field.isCustomized()) {
       return false;
     }
+    if (kind == FieldKind.DECIMAL) {
+      return Number.class.isAssignableFrom(field.valueClass());
+    }
     return kind != FieldKind.STRING || operands.stream().noneMatch(JavaComparison::hasSeveralForms);
   }
 
@@ -160,6 +164,10 @@ final class FieldComparison {
   }
 
   private List<Object> stored() {
+    if (field.kind() == FieldKind.DECIMAL) {
+      // A peer that does not know the declaration rejects a number, but would compare a string.
+      return operands.stream().<Object>map(operand -> new BigDecimal(operand.toString())).toList();
+    }
     return operands.stream()
         .map(operand -> Objects.requireNonNull(ValueConverter.input(field.encode(operand))))
         .toList();

@@ -210,7 +210,7 @@ class MappedQuery<T> implements Query<T> {
     if (!isFilteredByDatabase() || offset > 0 || limit != UNLIMITED) {
       throw new DefraException(
           ErrorCode.UNSUPPORTED,
-          "a synced query cannot have a limit, an offset, or a condition that runs in Java, such as matching() or a comparison of decimals",
+          "a synced query cannot have a limit, an offset, or a condition that runs in Java, such as matching() or a comparison of dates",
           "Collection",
           mapping.name());
     }

@@ -5,6 +5,7 @@ import io.defradb.objects.ObjectStore;
 import io.defradb.objects.TypedCollection;
 import io.defradb.objects.mapping.ClassMapping;
 import io.defradb.objects.spi.DocumentStore;
+import io.defradb.objects.spi.StoredType;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +22,8 @@ public record MappedStore(DocumentStore store) implements ObjectStore {
   }
 
   private <T> TypedCollection<T> open(ClassMapping<T> mapping) {
-    new TypeSetup(mapping).ensure(store);
-    return new MappedCollection<>(store, mapping);
+    StoredType type = new TypeSetup(mapping).ensure(store);
+    return new MappedCollection<>(store, mapping.withDecimals(type.decimals()));
   }
 
   @Override

@@ -13,25 +13,29 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates or extends the type of a class. A type that fits is only read, so the caller needs no
  * right to change schemas.
  */
 record TypeSetup(ClassMapping<?> mapping) {
-  void ensure(DocumentStore store) {
-    if (!changes(store).isEmpty()) {
-      Retries.transact(
-          store,
-          transaction -> {
-            changes(transaction).forEach(Runnable::run);
-            return true;
-          });
+  /** Returns the type after the changes. */
+  StoredType ensure(DocumentStore store) {
+    StoredType type = store.describe(mapping.name()).orElse(null);
+    if (type != null && changes(store, type).isEmpty()) {
+      return type;
     }
+    return Retries.transact(
+        store,
+        transaction -> {
+          changes(transaction, transaction.describe(mapping.name()).orElse(null))
+              .forEach(Runnable::run);
+          return transaction.describe(mapping.name()).orElseThrow();
+        });
   }
 
-  private List<Runnable> changes(DocumentStore store) {
-    StoredType type = store.describe(mapping.name()).orElse(null);
+  private List<Runnable> changes(DocumentStore store, @Nullable StoredType type) {
     if (type == null) {
       return List.of(() -> store.addSchema(TypeText.type(mapping)));
     }

@@ -48,10 +48,14 @@ public final class ClassMapping<T> {
   private final Map<String, FieldKind> kinds = new LinkedHashMap<>();
 
   private ClassMapping(Class<T> type, ObjectMapper mapper) {
+    this(type, mapper, ClassReader.name(type), ClassReader.fields(type, mapper));
+  }
+
+  private ClassMapping(Class<T> type, ObjectMapper mapper, String name, List<MappedField> fields) {
     this.type = type;
     this.mapper = mapper;
-    this.name = ClassReader.name(type);
-    this.fields = ClassReader.fields(type, mapper);
+    this.name = name;
+    this.fields = fields;
     this.ids = fields.stream().filter(MappedField::isId).toList();
     this.sets =
         fields.stream()
@@ -72,6 +76,17 @@ public final class ClassMapping<T> {
   /** Returns the mapping by the rules of an application's mapper. Throws INVALID_SCHEMA. */
   public static <T> ClassMapping<T> of(Class<T> type, ObjectMapper mapper) {
     return new ClassMapping<>(type, ExactMappers.copyOf(mapper));
+  }
+
+  /** Returns this mapping for a stored type, which decides which fields are decimal. */
+  public ClassMapping<T> withDecimals(Set<String> decimals) {
+    return decimals.isEmpty()
+        ? this
+        : new ClassMapping<>(
+            type,
+            mapper,
+            name,
+            fields.stream().map(it -> decimals.contains(it.name()) ? it.asDecimal() : it).toList());
   }
 
   /** Returns the name of the collection. */

@@ -19,6 +19,7 @@ import io.defradb.objects.Counter;
 import io.defradb.objects.Id;
 import io.defradb.objects.Indexed;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -58,6 +59,17 @@ public final class MappedField {
             || property.isUnwrapping()
             || property.getTypeSerializer() != null
             || outer != null && (outer.isCustomized || outer.property.getType().isReferenceType());
+  }
+
+  /** Returns this property for a field that is declared decimal. */
+  MappedField asDecimal() {
+    return new MappedField(mapper, property, FieldKind.DECIMAL, outer);
+  }
+
+  /** Returns whether a new field for this property is declared decimal. */
+  boolean needsDecimal() {
+    return kind == FieldKind.DECIMAL
+        || kind == FieldKind.STRING && valueClass() == BigDecimal.class && !isCustomized && !isId();
   }
 
   public String name() {

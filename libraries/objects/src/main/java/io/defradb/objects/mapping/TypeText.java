@@ -57,7 +57,7 @@ public final class TypeText {
     Indexed index = field.index();
     return field.name()
         + ": "
-        + field.kind().sdl()
+        + (field.needsDecimal() ? "String @decimal" : field.kind().sdl())
         + (field.isCounter() ? " @crdt(type: pncounter)" : "")
         + (index == null ? "" : " @index(unique: " + index.unique() + ")");
   }

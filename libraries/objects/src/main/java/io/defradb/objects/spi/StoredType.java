@@ -13,17 +13,24 @@ import java.util.Set;
  * @param kinds the kinds of the fields with values
  * @param indexed the fields with an index of their own
  * @param unique those of {@code indexed} whose index is unique
+ * @param decimals the String fields that are declared decimal
  */
 public record StoredType(
     Map<String, FieldKind> kinds,
     Set<String> counters,
     Set<String> key,
     Set<String> indexed,
-    Set<String> unique) {
+    Set<String> unique,
+    Set<String> decimals) {
   /** Returns a type to which fields and indexes are then added. */
   public static StoredType withKey(List<String> key) {
     return new StoredType(
-        new HashMap<>(), new HashSet<>(), Set.copyOf(key), new HashSet<>(), new HashSet<>());
+        new HashMap<>(),
+        new HashSet<>(),
+        Set.copyOf(key),
+        new HashSet<>(),
+        new HashSet<>(),
+        new HashSet<>());
   }
 
   public void addField(String name, FieldKind kind, boolean isCounter) {

@@ -203,6 +203,18 @@ class TableChangesTest {
   }
 
   @Test
+  void givenDecimalColumns_whenCreatedOrAdded_thenTheNodeTreatsThemAsNumbers() {
+    table.columns("id", INT32_SCHEMA).column("net", Decimal.schema(2));
+    table.insert(1, new BigDecimal("8.75")).column("gross", Decimal.schema(1));
+    table.insert(2, new BigDecimal("62.50"), new BigDecimal("70.1"));
+
+    assertThat(run(table)).isEmpty();
+
+    JsonNode sums = query("{ net: _sum(%1$s: {field: net}) gross: _sum(%1$s: {field: gross}) }");
+    assertThat(sums.toString()).isEqualTo("{\"gross\":\"70.1\",\"net\":\"71.25\"}");
+  }
+
+  @Test
   void givenADecimalKey_whenItsScaleChanges_thenTheRowIsNotDuplicated() {
     table.columns("id", Decimal.schema(1), "name").insert(new BigDecimal("1.5"), "a");
     table.columns("id", Decimal.schema(2), "name").update(new BigDecimal("1.50"), "b");
