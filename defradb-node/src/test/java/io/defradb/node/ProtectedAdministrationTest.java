@@ -42,6 +42,20 @@ class ProtectedAdministrationTest {
     }
   }
 
+  @Test
+  void givenAReplicatorThatWasTrustedBeforeAFieldWasProtected_thenNotEverybodyExtendsIt()
+      throws Exception {
+    try (var staff = new StaffNode(TestNodes.networked(root, List.of()))) {
+      staff.addSchema("type Note { text: String }");
+      staff.ok("POST", "/p2p/replicators", "{" + PEER + ",'Collections':['Note'],'Trusted':true}");
+      staff.addSchema(SDL);
+      String extension = "{" + PEER + ",'Collections':['Employee']";
+      assertThat(staff.call(COLLEAGUE, "POST", "/p2p/replicators", extension + "}").body())
+          .contains("needs an administrator");
+      staff.ok("POST", "/p2p/replicators", extension + ",'Trusted':false}");
+    }
+  }
+
   /** A copy without an owner would belong to whoever creates its DocID after the drop. */
   @Test
   void givenADroppedCollection_thenTheFeedHidesItsProtectedValuesFromEveryOwner() throws Exception {

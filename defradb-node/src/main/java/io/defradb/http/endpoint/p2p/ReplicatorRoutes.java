@@ -67,7 +67,7 @@ final class ReplicatorRoutes {
             (replication, call) ->
                 new Response.Async(
                     replication
-                        .setReplicator(checkedTarget(call))
+                        .setReplicator(checkedTarget(replication, call))
                         .thenApply(done -> Response.empty()))),
         new P2pRoute(
             P2pEndpoints.api(Method.DELETE, PATH, "peer_replicator_delete", "Remove a replicator")
@@ -79,15 +79,21 @@ final class ReplicatorRoutes {
                         .thenApply(done -> Response.empty()))));
   }
 
-  /** A trusted target gets the keys of protected fields, and documents that a chain would deny. */
-  private static ReplicatorTarget checkedTarget(HttpCall call) {
+  /**
+   * A trusted target gets the keys of protected fields, and documents that a chain would deny. A
+   * request without {@code Trusted} keeps the stored flag, and can name any peer by an address.
+   */
+  private static ReplicatorTarget checkedTarget(Replication replication, HttpCall call) {
     ReplicatorTarget target = target(call);
-    if (Boolean.TRUE.equals(target.trusted())) {
+    Boolean trusted = target.trusted();
+    if (trusted == null
+        ? replication.replicators().stream().anyMatch(Replicator::isTrusted)
+        : trusted) {
       call.requireGranted(
           NodeAccess.Permission.PEER_CHANGE,
           transaction ->
               transaction.access().isExternal() || transaction.catalog().hasFieldPolicies(),
-          "a trusted replicator on a node with protected fields or SourceHub");
+          "a request that can add or extend a trusted replicator, on a node with protected fields or SourceHub,");
     }
     return target;
   }
