@@ -61,7 +61,8 @@ public record Keeper(Database database, KeyValueStore store, Feed feed) {
               transaction.merger(),
               collection,
               delivered,
-              own != null && connector.equals(ownConnector));
+              own != null && connector.equals(ownConnector),
+              !FieldKeys.of(transaction, collection).missingAfter(null, 1).isEmpty());
       List<Verdict> verdicts = request.claims().stream().map(judge::of).toList();
       if (!request.isPreview() && !verdicts.stream().allMatch(Verdict.MISSING::equals)) {
         store.write(records.keeperMark(), Durability.SYNC);
@@ -109,7 +110,8 @@ public record Keeper(Database database, KeyValueStore store, Feed feed) {
       BlockMerger merger,
       CollectionVersion collection,
       Deliveries.Delivered delivered,
-      boolean isOwnConnector) {
+      boolean isOwnConnector,
+      boolean lacksAnyKey) {
     Verdict of(Claim claim) {
       DocumentMarkers markers = transaction.markers().of(collection.collectionId(), claim.docId());
       Tip tip = transaction.commits().tip(collection, claim.docId()).orElse(null);
@@ -126,7 +128,7 @@ public record Keeper(Database database, KeyValueStore store, Feed feed) {
       HistoryCut cut = markers.cut();
       long seq = tip.heads().equals(claim.heads()) ? tip.seq() : seq(claim, markers, tip);
       boolean lacksKeys =
-          !FieldKeys.of(transaction, collection).missing(claim.docId(), 1).isEmpty();
+          lacksAnyKey && !FieldKeys.of(transaction, collection).missing(claim.docId(), 1).isEmpty();
       if (seq == 0 || lacksKeys || (cut != null && !cut.isDelivered())) {
         return Verdict.MISSING;
       }

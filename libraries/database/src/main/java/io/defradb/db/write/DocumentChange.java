@@ -42,6 +42,9 @@ final class DocumentChange {
   private final List<DagLink> links = new ArrayList<>();
   private final DeltaKeys.@Nullable DeltaKey documentKey;
 
+  /** Whether the document is new and has no encryption, so that there is no key to look up. */
+  private boolean isPlain;
+
   /** The objects needed to create blocks. */
   record Tools(
       BlockFactory blocks,
@@ -71,6 +74,7 @@ final class DocumentChange {
         record == null,
         encryption,
         new DocumentApplier(target, collection, docId, key, record));
+    isPlain = isCreate && encryption.equals(EncryptionChoice.NONE);
   }
 
   private DocumentChange(
@@ -97,8 +101,10 @@ final class DocumentChange {
     if (isCreate && !collection.isBranchable()) {
       applier.coverCreate();
     }
-    return new DocumentChange(
-        tools, target, collection, docId, false, EncryptionChoice.NONE, applier);
+    var next =
+        new DocumentChange(tools, target, collection, docId, false, EncryptionChoice.NONE, applier);
+    next.isPlain = isPlain;
+    return next;
   }
 
   /**
@@ -217,7 +223,11 @@ final class DocumentChange {
       boolean isOwn = encryption.fields().contains(fieldName);
       return isOwn ? tools.keys().create(docId, fieldName) : documentKey;
     }
-    return tools.chainKeys().inherited(heads.heads());
+    return inheritedKey(heads);
+  }
+
+  private DeltaKeys.@Nullable DeltaKey inheritedKey(HeadSet heads) {
+    return isPlain ? null : tools.chainKeys().inherited(heads.heads());
   }
 
   /**
@@ -225,7 +235,7 @@ final class DocumentChange {
    */
   private void finish(long status, CommitStyle style) {
     HeadSet heads = applier.state().heads();
-    DeltaKeys.DeltaKey key = isCreate ? documentKey : tools.chainKeys().inherited(heads.heads());
+    DeltaKeys.DeltaKey key = isCreate ? documentKey : inheritedKey(heads);
     links.sort(Comparator.comparing(DagLink::cid));
     var composite =
         new Block(
