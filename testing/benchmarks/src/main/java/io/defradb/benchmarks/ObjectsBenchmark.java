@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,6 +19,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -25,9 +28,9 @@ import java.util.stream.IntStream;
  * signed.
  */
 public final class ObjectsBenchmark {
-  private static final int ROUNDS = 24;
-  private static final int DOCUMENTS = 2_000;
-  private static final int READS = 10;
+  private static final int ROUNDS = 120;
+  private static final int DOCUMENTS = 400;
+  private static final int READS = 5;
   private static final String FIELDS =
       "id: String at: DateTime cost: String status: String place: JSON tags: [String] photo: Blob";
 
@@ -113,7 +116,7 @@ public final class ObjectsBenchmark {
       DocumentCollection same = database.collection(typed.name());
       DocumentCollection plain = database.collection("Plain");
       List<Api<?, ?>> apis =
-          List.of(
+          Arrays.asList(
               new Api<Inspection, UUID>(
                   "typed", next -> next, next -> typed.save(next).id, typed::get),
               new Api<>("maps, same collection", Inspection::toMap, same::create, same::get),
@@ -121,12 +124,21 @@ public final class ObjectsBenchmark {
       Map<String, List<Double>> rates = new TreeMap<>();
       for (int round = 0; round < ROUNDS; round++) {
         apis.forEach(api -> api.measure(rates));
+        Collections.rotate(apis, 1);
       }
       rates.forEach(
-          (name, all) ->
-              System.out.printf(
-                  "%-32s %,9.0f per second%n",
-                  name, all.stream().skip(ROUNDS / 2).sorted().toList().get(ROUNDS / 4)));
+          (name, all) -> {
+            List<Double> typedRates =
+                Objects.requireNonNull(rates.get(name.replaceAll(",.*", ", typed")));
+            System.out.printf(
+                "%-32s %,9.0f per second, typed: %.2f of it%n",
+                name, median(all::get), median(round -> typedRates.get(round) / all.get(round)));
+          });
     }
+  }
+
+  /** Returns the median of the second half of the rounds. */
+  private static double median(IntToDoubleFunction ofRound) {
+    return IntStream.range(ROUNDS / 2, ROUNDS).mapToDouble(ofRound).sorted().toArray()[ROUNDS / 4];
   }
 }
