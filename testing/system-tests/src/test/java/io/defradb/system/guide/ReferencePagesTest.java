@@ -35,7 +35,10 @@ class ReferencePagesTest {
 
   static List<String> pages() throws IOException {
     try (Stream<Path> files = Files.list(MANUAL.resolve("reference"))) {
-      Stream<String> reference = files.map(file -> "reference/" + file.getFileName());
+      Stream<String> reference =
+          files
+              .filter(file -> !file.endsWith("production.md")) // only a link to the chapter
+              .map(file -> "reference/" + file.getFileName());
       return Stream.concat(CHAPTERS.stream(), reference).sorted().toList();
     }
   }
