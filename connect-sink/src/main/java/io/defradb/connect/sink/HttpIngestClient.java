@@ -119,10 +119,12 @@ final class HttpIngestClient implements IngestClient {
       out.writeEndObject();
       out.writeBooleanField("adopt", batch.isAdopted());
       out.writeArrayFieldStart("operations");
+      boolean isIdempotent =
+          feed != null || settings.forTopic(batch.partition().topic()).areIncrementsIdempotent();
       for (PendingRecord pendingRecord : batch.records()) {
         Operation operation = pendingRecord.operation();
         if (operation != null) {
-          boolean isShared = feed != null && !operation.increments().isEmpty();
+          boolean isShared = isIdempotent && !operation.increments().isEmpty();
           write(
               out,
               nodes,

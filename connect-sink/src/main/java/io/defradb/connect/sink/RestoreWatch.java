@@ -1,5 +1,6 @@
 package io.defradb.connect.sink;
 
+import io.defradb.connect.sink.settings.SinkSettings;
 import io.defradb.connect.sink.write.IngestClient;
 import io.defradb.connect.sink.write.KnownPosition;
 import io.defradb.error.DefraException;
@@ -22,7 +23,7 @@ final class RestoreWatch {
   static final Duration PAUSE = Duration.ofSeconds(5);
   private static final Logger LOG = LoggerFactory.getLogger(RestoreWatch.class);
 
-  private final String sink;
+  private final SinkSettings settings;
   private final IngestClient route;
 
   /** The feed of the node to which each partition was last delivered. */
@@ -30,13 +31,24 @@ final class RestoreWatch {
 
   private long dueNanos = System.nanoTime() + PAUSE.toNanos();
 
-  RestoreWatch(String sink, IngestClient route) {
-    this.sink = sink;
+  RestoreWatch(SinkSettings settings, IngestClient route) {
+    this.settings = settings;
     this.route = route;
   }
 
   void opened(TopicPartition partition, String feedId) {
-    feedIds.put(partition, feedId);
+    String before = feedIds.put(partition, feedId);
+    SinkSettings own = settings.forTopic(partition.topic());
+    if (before != null
+        && !before.equals(feedId)
+        && !settings.node().hasHubs()
+        && !own.incrementFields().isEmpty()
+        && !own.areIncrementsIdempotent()) {
+      LOG.warn(
+          "The node has a new feed. Increments of {} that it has lost count twice if a peer sends"
+              + " them back too. crdt.increment.idempotent=true prevents this for later records",
+          partition);
+    }
   }
 
   void closed(Collection<TopicPartition> partitions) {
@@ -52,7 +64,7 @@ final class RestoreWatch {
       return Set.of();
     }
     try {
-      return changedOn(route.positions(sink));
+      return changedOn(route.positions(settings.sink()));
     } catch (DefraException unavailable) {
       LOG.debug("The node does not return its positions", unavailable);
       return Set.of();

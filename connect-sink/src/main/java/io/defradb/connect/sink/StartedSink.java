@@ -92,7 +92,7 @@ final class StartedSink implements AutoCloseable {
     metrics.showIn(context);
     this.identities = new TopicIdentities(settings.adminClient());
     this.positions = new StoredPositions(settings, route, identities);
-    this.restores = new RestoreWatch(settings.sink(), route);
+    this.restores = new RestoreWatch(settings, route);
     this.counted = new DuplicateIncrementGuard(settings, route);
     // The client is created last, because it starts threads that would leak if anything else
     // failed.

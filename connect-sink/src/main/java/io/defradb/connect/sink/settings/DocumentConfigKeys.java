@@ -23,6 +23,7 @@ public final class DocumentConfigKeys {
   static final String FIELDS_RENAMED = "field.rename";
   public static final String RELATION_FIELDS = "relation.fields";
   public static final String INCREMENT_FIELDS = "crdt.increment.fields";
+  static final String INCREMENT_IDEMPOTENT = "crdt.increment.idempotent";
   static final String BINARY = "binary.handling.mode";
   static final String PLACEHOLDER = "unavailable.value.placeholder";
   static final String SHARED = "collection.shared";
@@ -139,6 +140,17 @@ public final class DocumentConfigKeys {
         9,
         Width.LONG,
         "Increment fields");
+    def.define(
+        INCREMENT_IDEMPOTENT,
+        Type.BOOLEAN,
+        false,
+        Importance.MEDIUM,
+        "Whether a record's increments count once even if a restored node gets them both from a"
+            + " peer and from the topic. They then are unsigned commits, as with several hubs.",
+        GROUP,
+        9,
+        Width.SHORT,
+        "Idempotent increments");
     def.define(
         ENCRYPT,
         Type.BOOLEAN,

@@ -33,6 +33,7 @@ import org.apache.kafka.common.config.AbstractConfig;
  * @param isCreating whether to create missing collections; {@code isEvolving}: whether to add
  *     missing fields
  * @param incrementFields counter fields whose values are amounts to add
+ * @param areIncrementsIdempotent whether a record's increments are the same commit on every node
  * @param encryptedFields fields to encrypt in new documents; {@code isEncrypting}: all of them
  * @param isReducing whether to merge writes of one document within a batch
  * @param peersWaitedFor number of peers that must store a batch before its offsets are committed
@@ -63,6 +64,7 @@ public record SinkSettings(
     boolean isCreating,
     boolean isEvolving,
     Set<String> incrementFields,
+    boolean areIncrementsIdempotent,
     boolean isEncrypting,
     Set<String> encryptedFields,
     int batchSizeMax,
@@ -176,6 +178,7 @@ public record SinkSettings(
         config.getBoolean(SchemaConfigKeys.AUTO_CREATE),
         config.getString(SchemaConfigKeys.EVOLUTION).equalsIgnoreCase("basic"),
         Set.copyOf(config.getList(DocumentConfigKeys.INCREMENT_FIELDS)),
+        config.getBoolean(DocumentConfigKeys.INCREMENT_IDEMPOTENT),
         config.getBoolean(DocumentConfigKeys.ENCRYPT),
         Set.copyOf(config.getList(DocumentConfigKeys.ENCRYPT_FIELDS)),
         config.getInt(WriteConfigKeys.BATCH_SIZE),

@@ -42,7 +42,9 @@ public final class SinkValidation {
     checkTopicsOfFields(config, resolved(given), DocumentConfigKeys.FIELDS_INCLUDED);
     checkTopicsOfFields(config, resolved(given), DocumentConfigKeys.FIELDS_EXCLUDED);
     if (ConfigErrors.isNone(config)) {
-      checkHubs(config, SinkSettings.of(given));
+      SinkSettings settings = SinkSettings.of(given);
+      checkHubs(config, settings);
+      checkIncrements(config, settings);
     }
     return ConfigErrors.isNone(config);
   }
@@ -78,15 +80,26 @@ public final class SinkValidation {
           SchemaConfigKeys.EVOLUTION,
           "must be none with several hubs: the other hubs would lack the fields");
     }
-    boolean isEncrypted = settings.isEncrypting() || !settings.encryptedFields().isEmpty();
-    if (!settings.incrementFields().isEmpty()
-        && (isEncrypted || !settings.match().equalsIgnoreCase("key"))) {
-      errors.put(
-          DocumentConfigKeys.INCREMENT_FIELDS,
-          "needs primary.key.match=key and no encryption with several hubs: otherwise an increment"
-              + " could count twice");
-    }
     errors.forEach((key, clause) -> ConfigErrors.add(config, key, clause));
+  }
+
+  /** Reports settings with which the increments of a record cannot be one commit on all nodes. */
+  private static void checkIncrements(Config config, SinkSettings settings) {
+    boolean hasHubs = settings.node().hasHubs();
+    boolean isEncrypted = settings.isEncrypting() || !settings.encryptedFields().isEmpty();
+    boolean isByKey =
+        settings.match().equalsIgnoreCase("key")
+            && settings.keyMode() != SinkSettings.KeyMode.DOCID;
+    if ((hasHubs || settings.areIncrementsIdempotent())
+        && !settings.incrementFields().isEmpty()
+        && (isEncrypted || !isByKey)) {
+      ConfigErrors.add(
+          config,
+          DocumentConfigKeys.INCREMENT_FIELDS,
+          "needs primary.key.match=key and no encryption with "
+              + (hasHubs ? "several hubs" : DocumentConfigKeys.INCREMENT_IDEMPOTENT + "=true")
+              + ": otherwise an increment could count twice");
+    }
   }
 
   private static void checkTogether(Config config, Map<String, String> values) {

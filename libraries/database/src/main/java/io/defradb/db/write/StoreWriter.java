@@ -454,7 +454,7 @@ public final class StoreWriter implements DocumentWriter {
     if (!isPossible) {
       throw new DefraException(
           ErrorCode.UNSUPPORTED,
-          "the increment could count twice on several hubs",
+          "the increment could count twice on several hubs, or after a restore",
           "Reason",
           reason);
     }

@@ -79,6 +79,37 @@ class SinkSystemTest {
   }
 
   @Test
+  @Proves(of = DefraSinkConnector.class, value = "crdt.increment.idempotent")
+  void givenLostPositions_whenRecordsAreRepeated_thenIdempotentIncrementsCountOnce()
+      throws Exception {
+    String once = collection("visits: Int @crdt(type: pncounter)");
+    String twice = collection("visits: Int @crdt(type: pncounter)");
+    try (Topic topic = Topic.create(testCluster, TestCluster.fresh("records"), 1)) {
+      topic.write("{\"id\":\"a\"}", "{\"visits\":2}");
+      topic.flush();
+      for (String collection : List.of(once, twice)) {
+        String sink =
+            testCluster.addSink(
+                topic.name(),
+                collection,
+                Map.of(
+                    "crdt.increment.fields", "visits",
+                    "crdt.increment.idempotent", String.valueOf(collection.equals(once)),
+                    "defradb.node.change.mode", "replay"));
+        await().atMost(PATIENCE).until(() -> numbers(collection, "visits").containsKey("a"));
+        testCluster.node.forgetIngestPosition(sink, topic.name(), 0);
+      }
+      topic.write("{\"id\":\"b\"}", "{\"visits\":1}");
+      topic.flush();
+      for (String collection : List.of(once, twice)) {
+        await().atMost(PATIENCE).until(() -> numbers(collection, "visits").containsKey("b"));
+      }
+      assertThat(numbers(once, "visits")).isEqualTo(Map.of("a", 2L, "b", 1L));
+      assertThat(numbers(twice, "visits")).isEqualTo(Map.of("a", 4L, "b", 1L));
+    }
+  }
+
+  @Test
   void givenAKeyDeletedAndBack_whenRead_thenOneDocumentLives() throws Exception {
     String collection = collection("name: String generation: Int");
     try (Topic topic = Topic.create(testCluster, TestCluster.fresh("records"), 1)) {

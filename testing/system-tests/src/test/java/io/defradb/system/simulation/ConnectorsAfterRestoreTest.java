@@ -51,11 +51,7 @@ class ConnectorsAfterRestoreTest {
         node.restore(folder.resolve("target"));
         visit(sink, "c");
 
-        assertThat(
-                node.sendRequest(
-                        client -> client.graphql("{Visits(order:{id:ASC}){visits}}", Map.of()))
-                    .findValuesAsText("visits"))
-            .containsExactly("2", "1", "1");
+        assertThat(visits(node)).containsExactly("2", "1", "1");
         assertThat(read(behind, 4)).containsExactly("a=1", "b=1", "a=2", "c=1");
         assertThat(read(ahead, 5)).containsExactly("a=1", "b=1", "a=2", "a=2", "c=1");
         assertThat(headers(behind)).contains("defradb.partial").doesNotContain("defradb.group");
@@ -98,14 +94,58 @@ class ConnectorsAfterRestoreTest {
         repeatUntil(
             () -> {
               sink.turn();
-              return node.sendRequest(client -> client.graphql("{Visits{visits}}", Map.of()))
-                  .findValuesAsText("visits")
-                  .equals(List.of("3"));
+              return visits(node).equals(List.of("3"));
             });
       } finally {
         sink.stop();
       }
     }
+  }
+
+  /** The peer returns the lost increments before or after the sink has written them again. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void givenIdempotentIncrements_whenAPeerReturnsThem_thenEachCountsOnce(boolean isPeerFirst)
+      throws Exception {
+    try (var node = new RestartingNode(folder.resolve("node"), true);
+        var peer = new RestartingNode(folder.resolve("peer"), true)) {
+      String sdl = "type Visits { id: String visits: Int @crdt(type: pncounter) }";
+      List.of(node, peer).forEach(each -> each.sendRequest(client -> client.addSchema(sdl)));
+      Map<String, String> settings = new HashMap<>(sinkSettings(node));
+      settings.put("crdt.increment.idempotent", "true");
+      var sink = new SinkMember(topic, settings, deadLetters, new Random(1));
+      try {
+        sink.assign(Set.of(0));
+        visit(sink, "a");
+        node.backup("create", folder.resolve("target"));
+        node.pushTo(peer);
+        List.of("a", "b", "a").forEach(id -> visit(sink, id));
+        repeatUntil(() -> visits(peer).equals(List.of("3", "1")));
+
+        node.restore(folder.resolve("target"));
+        if (isPeerFirst) {
+          peer.pushTo(node);
+          repeatUntil(() -> visits(node).equals(List.of("3", "1")));
+        }
+        visit(sink, "b");
+        peer.pushTo(node);
+        node.pushTo(peer);
+        repeatUntil(() -> digest(node).equals(digest(peer)));
+        assertThat(visits(node)).containsExactly("3", "2").isEqualTo(visits(peer));
+        assertThat(deadLetters).isEmpty();
+      } finally {
+        sink.stop();
+      }
+    }
+  }
+
+  private static List<String> visits(RestartingNode node) {
+    return node.sendRequest(client -> client.graphql("{Visits(order:{id:ASC}){visits}}", Map.of()))
+        .findValuesAsText("visits");
+  }
+
+  private static String digest(RestartingNode node) {
+    return node.sendRequest(client -> client.call("GET", "/p2p/digest", null)).toString();
   }
 
   private static Map<String, String> sinkSettings(RestartingNode node) {

@@ -3,6 +3,7 @@ package io.defradb.system.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.client.ClientSettings;
 import io.defradb.client.DefraClient;
 import io.defradb.crypto.KeyType;
@@ -14,6 +15,7 @@ import io.defradb.node.DefraNode;
 import io.defradb.node.NodeConfig;
 import io.defradb.testing.FreePorts;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,11 +26,17 @@ import org.assertj.core.util.introspection.FieldSupport;
 /** A node with a store on disk that can be stopped and restarted at the same address. */
 final class RestartingNode implements AutoCloseable {
   private final Path folder;
+  private final boolean hasPeers;
   private final int port = FreePorts.next();
   private DefraNode node;
 
   RestartingNode(Path folder) {
+    this(folder, false);
+  }
+
+  RestartingNode(Path folder, boolean hasPeers) {
     this.folder = folder;
+    this.hasPeers = hasPeers;
     this.node = DefraNode.start(config());
   }
 
@@ -52,6 +60,13 @@ final class RestartingNode implements AutoCloseable {
 
   private static boolean isPassing(Throwable failure) {
     return failure instanceof DefraException e && e.code().category() == ErrorCode.Category.RETRY;
+  }
+
+  /** Pushes all collections to another node. */
+  void pushTo(RestartingNode target) {
+    JsonNode peer = target.sendRequest(client -> client.call("GET", "/p2p/info", null));
+    byte[] body = ("{\"Info\":" + peer + "}").getBytes(StandardCharsets.UTF_8);
+    sendRequest(client -> client.call("POST", "/p2p/replicators", body));
   }
 
   /** Returns the node's engine, for state that no route shows. */
@@ -110,7 +125,13 @@ final class RestartingNode implements AutoCloseable {
         new NodeConfig.Store(false, folder.resolve("data"), false, NodeConfig.Durability.OS),
         new NodeConfig.Keys(null, false, KeyType.SECP256K1),
         new NodeConfig.Net(
-            false, List.of(), List.of(), false, false, false, List.of(Duration.ofSeconds(1))),
+            hasPeers,
+            List.of("/ip4/127.0.0.1/tcp/0"),
+            List.of(),
+            false,
+            false,
+            false,
+            List.of(Duration.ofSeconds(1))),
         new NodeConfig.Acp(false, "none", null),
         5,
         true,
