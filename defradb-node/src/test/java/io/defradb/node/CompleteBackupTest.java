@@ -208,6 +208,9 @@ class CompleteBackupTest {
       cli.run("keyring generate --rootdir third").ok();
       assertThat(cli.run("backup restore sealed --rootdir third").error())
           .contains("the keyring has another encryption-key");
+      cli.run("keyring generate --rootdir fourth --no-encryption").ok();
+      assertThat(cli.run("backup restore sealed --rootdir fourth").error())
+          .containsPattern("the keyring has another (peer|node-identity)-key");
 
       cli.run("backup restore sealed --rootdir trial --new-identity").ok();
       assertThat(identity(source.start("trial"))).isNotEqualTo(identity(source.node));
@@ -305,5 +308,17 @@ class CompleteBackupTest {
     byte[] bytes = Files.readAllBytes(file);
     bytes[bytes.length / 3] ^= 1;
     Files.write(file, bytes, StandardOpenOption.WRITE);
+  }
+
+  @Test
+  void givenTheExportedKeyOfTheNode_thenItIsTheIdentityThatMayGetTheKeys() throws Exception {
+    try (var source = new BackedUpNode(folder, "type Item { n: Int }")) {
+      byte[] out = source.cli.run("keyring export node-identity-key --rootdir node").ok().out();
+      String key = new String(out, StandardCharsets.UTF_8);
+      Files.writeString(folder.resolve("node.key"), key);
+      assertThat(source.cli.run("backup create anonymous --include-keys").error()).isNotEmpty();
+      source.cli.run("backup create by-file --include-keys -i node.key").ok();
+      source.cli.run("backup create by-digits --include-keys -i " + key.strip()).ok();
+    }
   }
 }

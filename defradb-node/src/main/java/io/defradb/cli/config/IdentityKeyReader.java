@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -48,15 +49,15 @@ public final class IdentityKeyReader {
 
   /**
    * Reads a file as printed by {@code identity new}; a missing node if the text does not name a
-   * file.
+   * file and is no exported key.
    */
   private static JsonNode read(Console console, String given) {
     if (!isFile(console, given)) {
-      return JsonNodeFactory.instance.missingNode();
+      return exported(given).orElse(JsonNodeFactory.instance.missingNode());
     }
     String text = console.readFile(given).strip();
     if (DIGITS.matcher(text).matches()) {
-      return JsonNodeFactory.instance.objectNode().put("PrivateKey", text);
+      return exported(text).orElse(JsonNodeFactory.instance.objectNode().put("PrivateKey", text));
     }
     try {
       JsonNode file = JsonTrees.parseFirst(text.getBytes(StandardCharsets.UTF_8));
@@ -68,6 +69,22 @@ public final class IdentityKeyReader {
     }
     throw new CommandException(
         given + " holds no private key: make one with 'defradb identity new'");
+  }
+
+  /** Reads the output of {@code keyring export}, which begins with the type of the key. */
+  private static Optional<JsonNode> exported(String digits) {
+    for (KeyType type : KeyType.values()) {
+      String prefix =
+          HexFormat.of().formatHex((type.word() + ":").getBytes(StandardCharsets.UTF_8));
+      if (digits.startsWith(prefix)) {
+        return Optional.of(
+            JsonNodeFactory.instance
+                .objectNode()
+                .put("KeyType", type.word())
+                .put("PrivateKey", digits.substring(prefix.length())));
+      }
+    }
+    return Optional.empty();
   }
 
   private static boolean isFile(Console console, String given) {
