@@ -203,6 +203,11 @@ public final class HttpCall {
     query.run(transaction, quota(), false, work);
   }
 
+  /** Gives the text by which the log describes this call's queries if they are slow. */
+  public void describeQuery(Supplier<String> textWithoutValues) {
+    query.describe(textWithoutValues);
+  }
+
   /**
    * Runs {@code work}, which writes, under the limits of {@link #query}. If it is aborted in the
    * client's transaction, that transaction is discarded, because it holds a part of the changes.

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param waitingMax requests waiting for a worker; a further one gets status 503
  * @param longQueriesMax long queries that run or wait for their turn; a further one gets status 503
  * @param queryMax time limit of a query; zero = none
+ * @param slowQueryMin time from which a query is logged; zero = never
  * @param connectionsMax open connections; a further one displaces an idle one, or is closed at once
  * @param headMax time limit of a TLS handshake, and from the first byte of a request to the end of
  *     its headers
@@ -37,6 +38,7 @@ public record HttpSettings(
     int waitingMax,
     int longQueriesMax,
     Duration queryMax,
+    Duration slowQueryMin,
     int connectionsMax,
     Duration headMax,
     Duration stallMax,
@@ -67,6 +69,7 @@ public record HttpSettings(
         1024,
         512,
         Duration.ofMinutes(1),
+        Duration.ZERO,
         OpenFileLimits.ofProcess().httpConnections(),
         Duration.ofSeconds(30),
         Duration.ofSeconds(60),
@@ -74,17 +77,17 @@ public record HttpSettings(
         Duration.ofSeconds(10));
   }
 
-  /** Returns a copy with another {@link #queryMax}. */
-  public HttpSettings withQueryMax(Duration max) {
-    return with(workers, max);
+  /** Returns a copy with another {@link #queryMax} and {@link #slowQueryMin}. */
+  public HttpSettings withQueryTimes(Duration max, Duration slowMin) {
+    return with(workers, max, slowMin);
   }
 
   /** Returns a copy with another number of {@link #workers}. */
   public HttpSettings withWorkers(int count) {
-    return with(count, queryMax);
+    return with(count, queryMax, slowQueryMin);
   }
 
-  private HttpSettings with(int newWorkers, Duration newQueryMax) {
+  private HttpSettings with(int newWorkers, Duration newQueryMax, Duration newSlowQueryMin) {
     return new HttpSettings(
         host,
         port,
@@ -96,6 +99,7 @@ public record HttpSettings(
         waitingMax,
         longQueriesMax,
         newQueryMax,
+        newSlowQueryMin,
         connectionsMax,
         headMax,
         stallMax,

@@ -1,6 +1,7 @@
 package io.defradb.http;
 
 import io.defradb.db.Transaction;
+import java.util.function.Supplier;
 
 /** Applies the server's limits to the queries and mutations of one HTTP request. */
 public interface QuerySupervisor {
@@ -12,6 +13,9 @@ public interface QuerySupervisor {
    *     overloaded or stops, UNAVAILABLE if its client has disconnected
    */
   void run(Transaction transaction, CallerQuota quota, boolean isMutation, Runnable work);
+
+  /** Gives the text by which the log of slow queries describes the next work. */
+  default void describe(Supplier<String> textWithoutValues) {}
 
   /** Throws if an administrator has cancelled the request. */
   default void checkCancelled() {}

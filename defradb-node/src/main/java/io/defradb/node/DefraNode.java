@@ -214,7 +214,7 @@ public final class DefraNode implements AutoCloseable {
                 tls == null
                     ? null
                     : new TlsSettings(tls.first(), tls.second(), api.logins().clientAuthorities()))
-            .withQueryMax(api.queryTimeout());
+            .withQueryTimes(api.queryTimeout(), api.slowQuery());
     if (config.store().durability() == NodeConfig.Durability.SYNC || config.acp().usesSourceHub()) {
       settings = settings.withWorkers(WORKERS_THAT_SYNC);
     }

@@ -118,6 +118,7 @@ final class MetricsPage {
     FunctionCounter.builder(MetricNames.QUERIES_ABANDONED, http, HttpStats::abandoned)
         .register(page);
     FunctionCounter.builder(MetricNames.QUERIES_OVERDUE, http, HttpStats::overdue).register(page);
+    FunctionCounter.builder(MetricNames.QUERIES_SLOW, http, HttpStats::slow).register(page);
     Gauge.builder(MetricNames.STORE_BYTES, () -> store.get().sizeBytes()).register(page);
     registerStoreError(page, "full", ErrorCode.STORAGE_FULL);
     registerStoreError(page, "failed", ErrorCode.STORAGE_FAILED);

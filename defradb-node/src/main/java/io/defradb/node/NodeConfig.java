@@ -46,6 +46,7 @@ public record NodeConfig(
    *     = any but the node's own
    * @param tokenAudiences the only audiences ({@code host:port}) that tokens may have; empty = any
    * @param audit {@code null} = no audit log
+   * @param slowQuery time from which a query is logged; zero = never
    */
   public record Api(
       String host,
@@ -58,13 +59,43 @@ public record NodeConfig(
       @Nullable Path backupFolder,
       List<String> tokenAudiences,
       LoginSettings logins,
-      @Nullable AuditSettings audit) {
+      @Nullable AuditSettings audit,
+      Duration slowQuery) {
     public static final Duration QUERY_TIMEOUT = Duration.ofMinutes(1);
+    public static final Duration SLOW_QUERY = Duration.ofSeconds(1);
 
     public Api {
       allowedOrigins = List.copyOf(allowedOrigins);
       allowedHosts = List.copyOf(allowedHosts);
       tokenAudiences = tokenAudiences.stream().map(it -> it.toLowerCase(Locale.ROOT)).toList();
+    }
+
+    /** Creates a configuration that logs queries from {@link #SLOW_QUERY} on. */
+    public Api(
+        String host,
+        int port,
+        List<String> allowedOrigins,
+        @Nullable Tls tls,
+        boolean hasConsole,
+        List<String> allowedHosts,
+        Duration queryTimeout,
+        @Nullable Path backupFolder,
+        List<String> tokenAudiences,
+        LoginSettings logins,
+        @Nullable AuditSettings audit) {
+      this(
+          host,
+          port,
+          allowedOrigins,
+          tls,
+          hasConsole,
+          allowedHosts,
+          queryTimeout,
+          backupFolder,
+          tokenAudiences,
+          logins,
+          audit,
+          SLOW_QUERY);
     }
 
     /** Creates a configuration that serves anonymous callers, without an audit log. */
@@ -105,7 +136,8 @@ public record NodeConfig(
           backupFolder,
           tokenAudiences,
           newLogins,
-          newAudit);
+          newAudit,
+          slowQuery);
     }
 
     /** Creates a configuration that accepts tokens under any host name. */

@@ -21,6 +21,7 @@ public final class MetricNames {
   public static final String QUERIES_LONG = "defradb.queries.long";
   public static final String QUERIES_ABANDONED = "defradb.queries.abandoned";
   public static final String QUERIES_OVERDUE = "defradb.queries.overdue";
+  public static final String QUERIES_SLOW = "defradb.queries.slow";
   public static final String STORE_BYTES = "defradb.store.bytes";
 
   /** Labelled with {@link #REASON}: {@code full}, {@code failed} or {@code corrupt}. */
@@ -126,6 +127,7 @@ public final class MetricNames {
           entry(TLS_RENEWAL_FAILURES, "Failed attempts to renew the certificate by ACME"),
           entry(QUERIES_ABANDONED, "Queries cancelled because the client disconnected"),
           entry(QUERIES_OVERDUE, "Queries cancelled because they exceeded query-timeout"),
+          entry(QUERIES_SLOW, "Queries and mutations that took at least the time of slow-query"),
           entry(STORE_BYTES, "Size of the store in bytes"),
           entry(STORE_ERROR, "Whether the store is full, has failed or is corrupt, 0 or 1"),
           entry(LOG_SEQ, "Latest sequence number of the log"),

@@ -32,6 +32,7 @@ class RunningQueryTest {
         usual.waitingMax(),
         longQueriesMax,
         queryMax,
+        usual.slowQueryMin(),
         usual.connectionsMax(),
         usual.headMax(),
         usual.stallMax(),

@@ -99,6 +99,7 @@ final class TestServer implements AutoCloseable {
         waitingMax,
         0,
         FAR,
+        FAR,
         connectionsMax,
         headMax,
         stallMax,

@@ -70,6 +70,7 @@ class TlsFilesTest {
             usual.waitingMax(),
             usual.longQueriesMax(),
             usual.queryMax(),
+            usual.slowQueryMin(),
             usual.connectionsMax(),
             handshakeMax,
             usual.stallMax(),

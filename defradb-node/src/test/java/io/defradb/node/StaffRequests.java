@@ -67,7 +67,16 @@ record StaffRequests(Random random, List<String> docIds) {
   }
 
   private String query() {
-    return any("query{", "query{", "query{", "query @explain(type:execute){")
+    String start =
+        any(
+            "query{",
+            "query{",
+            "query{",
+            "query @explain(type:execute){",
+            "query @explain(type:analyze){");
+    // The rows of a materialized view are public, so their analysis has times, which always differ.
+    String view = start.contains("analyze") ? "Computed" : any("Computed", "Stored");
+    return start
         + any(
             "Employee(filter:" + filter() + ",order:" + order() + ",limit:4)" + FIELDS,
             "Employee(showDeleted:true,order:"
@@ -84,7 +93,7 @@ record StaffRequests(Random random, List<String> docIds) {
                 + FIELDS
                 + "}",
             "Team{title " + aggregate("members") + "}",
-            any("Computed", "Stored") + "{name salary}",
+            view + "{name salary}",
             "Employee(cid:'" + CID + "')" + FIELDS,
             "commits(docID:'" + docId() + "'){fieldName height delta links{name}}",
             "latestCommits(docID:'" + docId() + "',fieldName:'review'){delta height}")

@@ -139,6 +139,11 @@ public enum Setting {
       "require-auth",
       false,
       "Reject anonymous callers, and restrict the others to their roles"),
+  SLOW_QUERY(
+      "api.slow-query",
+      "slow-query",
+      "1s",
+      "Log queries and mutations that take this long, without their values; 0 = never"),
   TLS("api.tls", "tls", false, "Serve HTTPS with certs/server.crt and certs/server.key"),
   TLS_CLIENT_CA(
       "api.tls-client-ca",

@@ -82,6 +82,7 @@ public final class Settings {
           Setting.NODE_ACP_SCOPE,
           Setting.PORT_MAPPING,
           Setting.QUERY_TIMEOUT,
+          Setting.SLOW_QUERY,
           Setting.RELAYS,
           Setting.RELAY_SERVICE,
           Setting.SIGN_WHOLE_COMMITS,

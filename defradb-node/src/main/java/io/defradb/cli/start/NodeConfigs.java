@@ -97,7 +97,8 @@ public final class NodeConfigs {
         settings.path(Setting.BACKUP_FOLDER),
         names(settings, Setting.TOKEN_AUDIENCES),
         LoginSettingsReader.logins(settings),
-        LoginSettingsReader.audit(settings));
+        LoginSettingsReader.audit(settings),
+        time(settings, Setting.SLOW_QUERY));
   }
 
   private static List<String> names(Settings settings, Setting setting) {

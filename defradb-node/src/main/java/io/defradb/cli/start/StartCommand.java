@@ -79,6 +79,7 @@ public final class StartCommand {
           Setting.PRIVATE_KEY_PATH,
           Setting.PUBLIC_KEY_PATH,
           Setting.QUERY_TIMEOUT,
+          Setting.SLOW_QUERY,
           Setting.RELAYS,
           Setting.RELAY_SERVICE,
           Setting.RETRY_INTERVALS,

@@ -15,6 +15,7 @@ public final class HttpStats {
   final LongAdder nanos = new LongAdder();
   final LongAdder abandoned = new LongAdder();
   final LongAdder overdue = new LongAdder();
+  final LongAdder slow = new LongAdder();
   private final AtomicInteger longQueries = new AtomicInteger();
   private final AtomicInteger connections = new AtomicInteger();
   private final AtomicInteger streams = new AtomicInteger();
@@ -52,6 +53,11 @@ public final class HttpStats {
   /** Queries aborted by the query timeout. */
   public long overdue() {
     return overdue.sum();
+  }
+
+  /** Queries and mutations that were logged as slow. */
+  public long slow() {
+    return slow.sum();
   }
 
   /** Long queries that run or wait for their turn. */

@@ -21,6 +21,7 @@ final class RequestListing {
 
   /** Lists the request, unless it is listed already because it has started on an event loop. */
   void begin(RequestSummary request, String user, long startNanos) {
+    query.slowQueries().begin(request, user);
     if (listed == null) {
       listed = requests.add(request, user, startNanos, this::cancel);
     }

@@ -9,6 +9,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +54,7 @@ public final class RunningQuery implements QuerySupervisor, Runnable {
 
   private final ServerContext server;
   private final ApiDeployment apiDeployment;
+  private final SlowQueryLog slowQueries;
   private volatile boolean isClientDisconnected;
   private volatile boolean isCancelled;
   private volatile boolean hasObeyedCancel;
@@ -72,6 +74,16 @@ public final class RunningQuery implements QuerySupervisor, Runnable {
   RunningQuery(ServerContext server, ApiDeployment apiDeployment) {
     this.server = server;
     this.apiDeployment = apiDeployment;
+    this.slowQueries = new SlowQueryLog(server.settings().slowQueryMin(), server.stats());
+  }
+
+  SlowQueryLog slowQueries() {
+    return slowQueries;
+  }
+
+  @Override
+  public void describe(Supplier<String> textWithoutValues) {
+    slowQueries.describe(textWithoutValues);
   }
 
   /** Cancels the query because its client has disconnected. */
@@ -137,15 +149,20 @@ public final class RunningQuery implements QuerySupervisor, Runnable {
     isRunning = true;
     transaction.onRead(this);
     transaction.onWait(this::pause);
+    boolean isCompleted = false;
     try {
       work.run();
       throwIfEnded(); // the work may have hidden the exception
+      isCompleted = true;
     } finally {
       transaction.onRead(null);
       transaction.onWait(null);
       isRunning = false;
       count();
       leaveTurn();
+      if (end != End.NEEDS_WORKER) { // otherwise the work starts again
+        slowQueries.end(System.nanoTime() - beginNanos, isCompleted);
+      }
     }
   }
 

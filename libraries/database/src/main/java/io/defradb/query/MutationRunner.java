@@ -9,6 +9,7 @@ import io.defradb.document.JsonWriter;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.query.operator.Analysis;
 import io.defradb.query.operator.ExecutionContext;
 import io.defradb.query.operator.QueryLimits;
 import io.defradb.query.plan.PlanNode;
@@ -32,8 +33,18 @@ public final class MutationRunner {
   private final QueryLimits limits;
   private final Transaction transaction;
   private final Principal principal;
+  private final @Nullable Analysis analysis;
 
   public MutationRunner(QueryLimits limits, Transaction transaction, Principal principal) {
+    this(limits, transaction, principal, null);
+  }
+
+  MutationRunner(
+      QueryLimits limits,
+      Transaction transaction,
+      Principal principal,
+      @Nullable Analysis analysis) {
+    this.analysis = analysis;
     this.limits = limits;
     this.transaction = transaction;
     this.principal = principal;
@@ -41,7 +52,10 @@ public final class MutationRunner {
 
   void run(RootPlan.Change change, JsonWriter out) {
     Mutation mutation = change.mutation();
-    DocIdList changed = apply(change);
+    DocIdList changed =
+        analysis == null
+            ? apply(change)
+            : analysis.runWrite(change.collection(), () -> apply(change));
     if (!principal.rights().mayRead(change.collection().name())) {
       out.beginArray().endArray(); // the caller may only create documents
       return;
@@ -151,6 +165,6 @@ public final class MutationRunner {
 
   /** Creates a new context for every read, because it caches values that a write makes stale. */
   private ExecutionContext newContext() {
-    return new ExecutionContext(transaction, principal, limits);
+    return new ExecutionContext(transaction, principal, limits).analyzedBy(analysis);
   }
 }

@@ -9,6 +9,7 @@ import io.defradb.document.DocId;
 import io.defradb.document.JsonWriter;
 import io.defradb.multiformats.Cid;
 import io.defradb.query.filter.ValueOrder;
+import io.defradb.query.operator.Analysis;
 import io.defradb.query.operator.ExecutionContext;
 import io.defradb.query.operator.QueryLimits;
 import io.defradb.query.plan.Planner;
@@ -55,15 +56,19 @@ public final class RequestRunner {
 
   /**
    * Runs the operation and writes the value of {@code data}, with keys in the order of their UTF-8
-   * bytes. An explain request is only explained, except in {@code execute} mode, which also runs
-   * it. Fields run in the order written, in one transaction, which stays open: the caller commits
-   * or discards it. Plans are cached by request identity, so pass the same {@code request} object
-   * again.
+   * bytes. An explain request is only explained, except in the modes {@code execute} and {@code
+   * analyze}, which also run it. Fields run in the order written, in one transaction, which stays
+   * open: the caller commits or discards it. Plans are cached by request identity, so pass the same
+   * {@code request} object again.
    *
    * @throws io.defradb.error.DefraException when any field fails; discard the output so far and,
    *     after a mutation, the transaction
    */
   public void run(Request request, Transaction transaction, Principal principal, JsonWriter out) {
+    if (request.explain() == Request.Explain.ANALYZE) {
+      analyze(request, transaction, principal, out);
+      return;
+    }
     if (request.explain() != null) {
       out.beginObject().name("explain");
       out.value(explainer.explain(request, transaction, principal));
@@ -99,11 +104,27 @@ public final class RequestRunner {
     return run(transaction, principal).docIds(change.matching());
   }
 
+  /** Runs a request as usual, and writes what its operators did instead of its data. */
+  private void analyze(
+      Request request, Transaction transaction, Principal principal, JsonWriter out) {
+    var analysis = new Analysis(transaction.catalog(), principal);
+    long bytes = 0;
+    for (RootPlan root : plans.plan(request, transaction.catalog())) {
+      JsonWriter data = out.newPart();
+      analysis.runField(root.name(), () -> write(root, transaction, principal, analysis, data));
+      bytes += data.length();
+      limits.checkResponseSize(bytes);
+    }
+    out.beginObject().name("explain");
+    analysis.write(bytes, out);
+    out.endObject();
+  }
+
   private void print(
       List<RootPlan> roots, Transaction transaction, Principal principal, JsonWriter out) {
     if (roots.size() == 1) {
       out.beginObject().name(roots.get(0).name());
-      write(roots.get(0), transaction, principal, out);
+      write(roots.get(0), transaction, principal, null, out);
       out.endObject();
       return;
     }
@@ -112,7 +133,7 @@ public final class RequestRunner {
     long bytes = 0;
     for (RootPlan root : roots) {
       JsonWriter answer = out.newPart();
-      write(root, transaction, principal, answer);
+      write(root, transaction, principal, null, answer);
       bytes += answer.length();
       limits.checkResponseSize(bytes);
       answers.put(root.name(), answer);
@@ -177,18 +198,27 @@ public final class RequestRunner {
     run(transaction, Principal.ANONYMOUS).refresh(planner.plan(view, transaction.catalog()));
   }
 
-  private void write(RootPlan root, Transaction transaction, Principal principal, JsonWriter out) {
+  private void write(
+      RootPlan root,
+      Transaction transaction,
+      Principal principal,
+      @Nullable Analysis analysis,
+      JsonWriter out) {
     switch (root.kind()) {
       case ROWS -> {
         var rows = (RootPlan.Rows) root;
         new ExecutionContext(transaction, principal, limits, rows.isDeletedShown())
+            .analyzedBy(analysis)
             .write(rows.select(), out);
       }
       case AGGREGATE ->
-          run(transaction, principal).write(((RootPlan.TopAggregate) root).aggregate(), out);
+          run(transaction, principal)
+              .analyzedBy(analysis)
+              .write(((RootPlan.TopAggregate) root).aggregate(), out);
       case TEXT -> out.string(((RootPlan.FixedText) root).text());
       case MUTATION ->
-          new MutationRunner(limits, transaction, principal).run((RootPlan.Change) root, out);
+          new MutationRunner(limits, transaction, principal, analysis)
+              .run((RootPlan.Change) root, out);
     }
   }
 

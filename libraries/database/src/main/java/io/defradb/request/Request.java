@@ -20,7 +20,10 @@ public record Request(Operation operation, List<RootField> fields, @Nullable Exp
   public enum Explain {
     SIMPLE,
     EXECUTE,
-    DEBUG
+    DEBUG,
+
+    /** Runs the request with its usual plan, and reports the operators. */
+    ANALYZE
   }
 
   public Request {

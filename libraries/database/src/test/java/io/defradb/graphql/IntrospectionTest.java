@@ -197,10 +197,11 @@ class IntrospectionTest {
     return data;
   }
 
-  /** Removes the comparisons of strings and IDs, and times as fields of aggregates. */
+  /** Removes the comparisons of strings and IDs, times as fields of aggregates, and analyses. */
   private static void removeAdditions(JsonNode types) {
     Map<String, JsonNode> byName = new HashMap<>();
     types.forEach(type -> byName.put(type.get("name").asText(), type));
+    remove(byName.get("ExplainType").get("enumValues"), "analyze");
     byName.forEach(
         (name, type) -> {
           if (name.matches("(ID|String|NotNullString)(OperatorBlock|FilterArg)")) {

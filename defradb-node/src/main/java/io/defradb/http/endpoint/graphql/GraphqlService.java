@@ -9,6 +9,7 @@ import io.defradb.event.EventBus;
 import io.defradb.graphql.execution.ErrorResponse;
 import io.defradb.graphql.execution.GraphqlExecutor;
 import io.defradb.graphql.execution.GraphqlRequest;
+import io.defradb.graphql.execution.RequestShape;
 import io.defradb.graphql.execution.Supervisor;
 import io.defradb.http.HttpCall;
 import io.defradb.http.StreamSource;
@@ -35,6 +36,7 @@ public record GraphqlService(GraphqlExecutor executor, Database database, EventB
     if (request.canWrite()) {
       call.requireChanging();
     }
+    call.describeQuery(() -> RequestShape.of(request));
     var json = new JsonWriter();
     try {
       return call.transact(

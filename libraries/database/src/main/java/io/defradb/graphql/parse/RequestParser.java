@@ -138,6 +138,7 @@ public final class RequestParser {
       case "simple" -> Request.Explain.SIMPLE;
       case "execute" -> Request.Explain.EXECUTE;
       case "debug" -> Request.Explain.DEBUG;
+      case "analyze" -> Request.Explain.ANALYZE;
       default -> throw RequestErrors.of("invalid / unknown explain type");
     };
   }

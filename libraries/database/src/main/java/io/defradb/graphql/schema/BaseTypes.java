@@ -58,7 +58,9 @@ final class BaseTypes {
             "execute",
             "The plan after it ran, with counts.",
             "debug",
-            "The plan in full, without attributes."));
+            "The plan in full, without attributes.",
+            "analyze",
+            "The operators that really ran, with rows, indexes and times."));
     types.add(
         inputObject(
             "IndexField",

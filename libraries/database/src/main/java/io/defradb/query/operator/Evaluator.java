@@ -12,6 +12,7 @@ import io.defradb.query.plan.Expression;
 import io.defradb.query.plan.PlanNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Computes the value of a query plan expression, such as a field, a related document's field or an
@@ -147,14 +148,23 @@ final class Evaluator {
     if (known != null) {
       return known;
     }
+    Analysis analysis = executionContext.analysis();
+    Value result =
+        analysis == null
+            ? compute(expression, row)
+            : analysis.run(
+                expression, () -> AnalyzedSteps.of(expression), () -> compute(expression, row));
+    row.fill(expression.slot(), result);
+    return result;
+  }
+
+  private Value compute(Expression.Aggregated expression, Row row) {
     Accumulator accumulator =
         AggregateFunctions.byName(expression.function()).start(expression.valueKind());
     for (AggregateTarget target : expression.targets()) {
       add(target, row, accumulator);
     }
-    Value result = accumulator.result();
-    row.fill(expression.slot(), result);
-    return result;
+    return accumulator.result();
   }
 
   private void add(AggregateTarget target, Row row, Accumulator accumulator) {
@@ -176,9 +186,11 @@ final class Evaluator {
   }
 
   private void addCollection(AggregateTarget.WholeCollection target, Accumulator accumulator) {
-    long count =
-        Math.max(
-            executionContext.documents().count(target.collection(), false) - target.offset(), 0);
+    Supplier<Long> all = () -> executionContext.documents().count(target.collection(), false);
+    Analysis analysis = executionContext.analysis();
+    long stored =
+        analysis == null ? all.get() : analysis.run(target, () -> AnalyzedSteps.of(target), all);
+    long count = Math.max(stored - target.offset(), 0);
     accumulator.addMembers(Math.min(count, target.limit()));
   }
 

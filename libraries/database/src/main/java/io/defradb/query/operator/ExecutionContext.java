@@ -43,6 +43,7 @@ public final class ExecutionContext {
   private final Conditions conditions = new Conditions(this);
   private final Operators operators = new Operators(this);
   private final RowWriter writer = new RowWriter(this);
+  private @Nullable Analysis analysis;
 
   /** Creates a context in which relations ignore deleted documents. */
   public ExecutionContext(Transaction transaction, Principal principal, QueryLimits limits) {
@@ -78,6 +79,13 @@ public final class ExecutionContext {
             transaction.catalog(),
             new CommitAccess(transaction, principal),
             budget);
+  }
+
+  /** Records the operators that run from now on, unless {@code recorder} is null. */
+  public ExecutionContext analyzedBy(@Nullable Analysis recorder) {
+    this.analysis = recorder;
+    related.analyzeBy(recorder);
+    return this;
   }
 
   /** Writes the rows of a plan as a list. */
@@ -140,6 +148,10 @@ public final class ExecutionContext {
     return new MaterializedViewRows(transaction, view);
   }
 
+  @Nullable Analysis analysis() {
+    return analysis;
+  }
+
   Transaction transaction() {
     return transaction;
   }
@@ -158,6 +170,13 @@ public final class ExecutionContext {
 
   @Nullable RangeReader range(ValueRange range) {
     return documents.range(range, budget::take);
+  }
+
+  /** Notes for an analysis that the current operator reads a range. */
+  void noteRange(ValueRange range) {
+    if (analysis != null) {
+      analysis.noteRange(range);
+    }
   }
 
   MemoryBudget budget() {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A factory that turns the nodes of a query plan into executable pull-based operators, such as
@@ -30,6 +31,22 @@ final class Operators {
    * @param above the enclosing row, to which related documents and group members belong
    */
   Operator open(PlanNode node, Row above) {
+    Analysis analysis = executionContext.analysis();
+    return analysis == null || node instanceof PlanNode.Related // a join records itself
+        ? create(node, above)
+        : analysis.open(node, () -> AnalyzedSteps.of(node, analysis), () -> create(node, above));
+  }
+
+  /** Opens the plan that replaces a range. */
+  Operator fallBack(PlanNode node, Row above, SkippedRange reason) {
+    Analysis analysis = executionContext.analysis();
+    if (analysis != null) {
+      analysis.noteFallback(reason.text());
+    }
+    return open(node, above);
+  }
+
+  private Operator create(PlanNode node, Row above) {
     return switch (node.kind()) {
       case SCAN -> scan((PlanNode.Scan) node);
       case DOC_ID_LOOKUP ->
@@ -73,7 +90,7 @@ final class Operators {
 
   private Operator ordered(PlanNode.OrderedRange node, Row above) {
     return node.sort().source() instanceof PlanNode.Filter filter && isSmallLookup(filter.source())
-        ? sort(node.sort(), above)
+        ? fallBack(node.sort(), above, SkippedRange.FEW_DOCUMENTS)
         : OrderedRangeOperator.open(node, executionContext);
   }
 
@@ -89,23 +106,25 @@ final class Operators {
 
   private Operator range(PlanNode.IndexRange node, Row above) {
     if (isSmallLookup(node)) {
-      return open(node.fallback(), above);
+      return fallBack(node.fallback(), above, SkippedRange.FEW_DOCUMENTS);
     }
-    List<RangeReader> readers = new ArrayList<>();
+    List<Map.Entry<ValueRange, RangeReader>> readers = new ArrayList<>();
     for (ValueRange range : node.ranges()) {
       RangeReader reader = executionContext.range(range);
       if (reader != null) {
-        readers.add(reader);
+        readers.add(Map.entry(range, reader));
       }
     }
-    readers.sort(Comparator.comparingLong(RangeReader::size));
-    for (RangeReader reader : readers) {
-      DocumentCursor documents = reader.byDocId();
+    readers.sort(Comparator.comparingLong(it -> it.getValue().size()));
+    for (Map.Entry<ValueRange, RangeReader> reader : readers) {
+      DocumentCursor documents = reader.getValue().byDocId();
       if (documents != null) {
+        executionContext.noteRange(reader.getKey());
         return new DocumentOperator(documents);
       }
     }
-    return open(node.fallback(), above);
+    return fallBack(
+        node.fallback(), above, readers.isEmpty() ? SkippedRange.NOT_SORTED : SkippedRange.SLOWER);
   }
 
   private Operator asOf(PlanNode.AsOf node) {

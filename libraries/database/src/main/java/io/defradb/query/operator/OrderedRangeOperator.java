@@ -45,22 +45,25 @@ final class OrderedRangeOperator implements Operator {
   static Operator open(PlanNode.OrderedRange plan, ExecutionContext executionContext) {
     RangeReader reader = executionContext.range(plan.range());
     if (reader == null) {
-      return sort(plan, executionContext);
+      return skip(plan, executionContext, SkippedRange.NOT_SORTED);
     }
     long wasteMax = reader.collectionSize() / SCAN_PART;
     for (ValueRange range : plan.alternatives()) {
       RangeReader other = executionContext.range(range);
       if (other == null || isFaster(other, reader, plan.sort().rowsWanted())) {
-        return sort(plan, executionContext);
+        return skip(
+            plan, executionContext, other == null ? SkippedRange.NOT_SORTED : SkippedRange.SLOWER);
       }
       wasteMax = Math.min(wasteMax, other.size());
     }
     RangeReader.Groups groups = reader.inOrder(plan.descending());
+    if (groups == null) {
+      return skip(plan, executionContext, SkippedRange.SLOWER);
+    }
+    executionContext.noteRange(plan.range());
     boolean isSmall = reader.size() <= 2 * wasteMax;
-    return groups == null
-        ? sort(plan, executionContext)
-        : new OrderedRangeOperator(
-            plan, executionContext, groups, isSmall ? Long.MAX_VALUE : wasteMax);
+    return new OrderedRangeOperator(
+        plan, executionContext, groups, isSmall ? Long.MAX_VALUE : wasteMax);
   }
 
   /**
@@ -72,8 +75,9 @@ final class OrderedRangeOperator implements Operator {
     return other.size() < partRead * Math.min(ordered.size(), other.collectionSize());
   }
 
-  private static Operator sort(PlanNode.OrderedRange plan, ExecutionContext executionContext) {
-    return executionContext.operators().open(plan.sort(), new RootRow());
+  private static Operator skip(
+      PlanNode.OrderedRange plan, ExecutionContext executionContext, SkippedRange reason) {
+    return executionContext.operators().fallBack(plan.sort(), new RootRow(), reason);
   }
 
   @Override
@@ -91,7 +95,10 @@ final class OrderedRangeOperator implements Operator {
       isAbandoned = groups.lookups() - returned * LOOKUPS_PER_ROW > wasteMax;
       rows =
           isAbandoned
-              ? new LimitOperator(sort(plan, executionContext), returned, Long.MAX_VALUE)
+              ? new LimitOperator(
+                  executionContext.operators().open(plan.sort(), new RootRow()),
+                  returned,
+                  Long.MAX_VALUE)
               : group();
     }
   }
@@ -102,6 +109,10 @@ final class OrderedRangeOperator implements Operator {
           @Override
           public @Nullable Row next() {
             StoredDocument document = groups.next();
+            Analysis analysis = executionContext.analysis();
+            if (analysis != null && document != null) {
+              analysis.count("documentsRead", 1);
+            }
             return document == null ? null : new DocumentRow(document);
           }
 

@@ -43,6 +43,7 @@ final class RelatedDocuments {
   private final boolean isDeletedShown;
   private final Map<Relation, Remembered> remembered = new IdentityHashMap<>();
   private final Map<Relation, HashedSide> hashed = new IdentityHashMap<>();
+  private @Nullable Analysis analysis;
 
   RelatedDocuments(
       Transaction transaction,
@@ -55,8 +56,21 @@ final class RelatedDocuments {
     this.budget = budget;
   }
 
+  void analyzeBy(@Nullable Analysis recorder) {
+    this.analysis = recorder;
+  }
+
   /** Opens the documents related to {@code row}, by DocID. The caller closes the operator. */
   Operator open(Relation relation, Row row) {
+    return analysis == null
+        ? join(relation, row)
+        : analysis.open(
+            relation,
+            () -> AnalyzedSteps.of(relation, keyIndex(relation)),
+            () -> join(relation, row));
+  }
+
+  private Operator join(Relation relation, Row row) {
     if (relation.isEmbedded()) {
       return new RowsOperator(row.embedded(relation).iterator(), transaction);
     }
