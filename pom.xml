@@ -66,6 +66,7 @@
     <chicory.version>1.7.5</chicory.version>
     <dbus-java.version>5.2.2</dbus-java.version>
     <duckdb.version>2.0.0.1</duckdb.version>
+    <fastcsv.version>4.4.0</fastcsv.version>
     <graphiql.version>2.4.7</graphiql.version>
     <graphql-java.version>26.0</graphql-java.version>
     <grpc.version>1.86.0</grpc.version>
@@ -386,6 +387,11 @@
         <groupId>com.github.davidmoten</groupId>
         <artifactId>aws-lightweight-client-java</artifactId>
         <version>${aws-lightweight-client.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>de.siegmar</groupId>
+        <artifactId>fastcsv</artifactId>
+        <version>${fastcsv.version}</version>
       </dependency>
       <dependency>
         <groupId>com.nimbusds</groupId>

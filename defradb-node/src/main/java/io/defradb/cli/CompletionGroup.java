@@ -15,20 +15,48 @@ import java.util.function.Supplier;
 /**
  * The CLI commands {@code defradb completion}, which print tab-completion scripts for bash, zsh,
  * fish and PowerShell. Every script contains one table, from the words typed so far to the words
- * that may follow.
+ * that may follow. After a flag that names a collection, it asks the node for the names.
  */
 final class CompletionGroup {
+  /** Matches the words of a command, followed by a flag that takes the name of a collection. */
+  private static final String COLLECTION_FLAG =
+      "^defradb client(( .*)? (--collections?|-c)| (collection|schema|view)( .*)? --name)$";
+
   private static final String BASH =
       """
       # bash completion for defradb
       _defradb() {
-        local cur=${COMP_WORDS[COMP_CWORD]} path=defradb word next
+        local cur=${COMP_WORDS[COMP_CWORD]} typed=defradb word next
         for ((i = 1; i < COMP_CWORD; i++)); do
           word=${COMP_WORDS[i]}
-          next=$(_defradb_next "$path $word")
-          [[ $word == -* || -z $next ]] || path="$path $word"
+          next=$(_defradb_next "$typed $word")
+          [[ $word == -* || -z $next ]] || typed="$typed $word"
         done
-        COMPREPLY=($(compgen -W "$(_defradb_next "$path")" -- "$cur"))
+        local last=${COMP_WORDS[COMP_CWORD-1]}
+        [[ $last == = ]] && last=${COMP_WORDS[COMP_CWORD-2]}
+        [[ $cur == = ]] && cur=
+        if [[ "$typed $last" =~ $_defradb_collection_flag ]]; then
+          next=$(_defradb_collections)
+        else
+          next=$(_defradb_next "$typed")
+        fi
+        COMPREPLY=($(compgen -W "$next" -- "$cur"))
+      }
+      _defradb_collection_flag='%s'
+      _defradb_collections() {
+        local word flag= flags=()
+        for word in $COMP_LINE; do
+          word=${word//[\\"\\']/}
+          if [[ -n $flag ]]; then
+            flags+=("$flag=${word/#\\~/$HOME}")
+            flag=
+          elif [[ $word == --url || $word == --rootdir || $word == --identity ]]; then
+            flag=$word
+          elif [[ $word == --url=* || $word == --rootdir=* || $word == --identity=* ]]; then
+            flags+=("$word")
+          fi
+        done
+        "${COMP_WORDS[0]}" client collection list --names "${flags[@]}" 2>/dev/null </dev/null
       }
       _defradb_next() {
         case $1 in
@@ -41,6 +69,16 @@ final class CompletionGroup {
   private static final String FISH_LINE =
       "complete -c defradb -n 'string match -q \"%s\" (string match -v -- \"-*\" (commandline -opc)"
           + " | string join \" \")' -a '%s'%n";
+  private static final String FISH_COLLECTIONS =
+      """
+      function __defradb_collections
+        set -l words (commandline -opc)
+        string match -qr -- '%s' "defradb $words[2..-1]"; or return
+        set -l flags (string match -ra -- '(?:--url|--rootdir|--identity)[ =]\\S+' "$words" | string replace ' ' =)
+        $words[1] client collection list --names $flags 2>/dev/null
+      end
+      complete -c defradb -a '(__defradb_collections)'
+      """;
   private static final String POWERSHELL =
       """
       # PowerShell completion for defradb
@@ -52,7 +90,13 @@ final class CompletionGroup {
         foreach ($element in $ast.CommandElements | Select-Object -Skip 1) {
           if ($table.ContainsKey("$path $element")) { $path = "$path $element" }
         }
-        $table[$path] -split ' ' | Where-Object { $_ -like "$word*" }
+        $words = @($ast.CommandElements | Where-Object { $_.Extent.EndOffset -lt $cursor } | ForEach-Object { "$_" })
+        $next = $table[$path] -split ' '
+        if ("$path $($words[-1])" -match '%s') {
+          $flags = @([regex]::Matches("$ast", '(--url|--rootdir|--identity)[ =]\\S+') | ForEach-Object { $_.Value -replace ' ', '=' })
+          $next = & $words[0] client collection list --names @flags 2>$null
+        }
+        $next | Where-Object { $_ -like "$word*" }
       }
       """;
 
@@ -81,11 +125,12 @@ final class CompletionGroup {
     var table = new StringBuilder();
     table(root)
         .forEach((path, next) -> table.append("    '%s') echo '%s' ;;%n".formatted(path, next)));
-    return BASH.formatted(table);
+    return BASH.formatted(COLLECTION_FLAG, table);
   }
 
   private static String fish(Group root) {
     var script = new StringBuilder("# fish completion for defradb\n");
+    script.append(FISH_COLLECTIONS.formatted(COLLECTION_FLAG));
     table(root).forEach((path, next) -> script.append(FISH_LINE.formatted(path, next)));
     return script.toString();
   }
@@ -93,7 +138,7 @@ final class CompletionGroup {
   private static String powershell(Group root) {
     var table = new StringBuilder();
     table(root).forEach((path, next) -> table.append("    '%s' = '%s'%n".formatted(path, next)));
-    return POWERSHELL.formatted(table);
+    return POWERSHELL.formatted(table, COLLECTION_FLAG);
   }
 
   private static Map<String, String> table(Group root) {

@@ -185,6 +185,18 @@ class CommandTreeTest {
     assertThat(completed(script, "defradb", "start", "--no-c")).isEqualTo("--no-console");
   }
 
+  @Test
+  void givenTheBashScript_whenACollectionIsCompleted_thenTheCommandsNodeIsAsked() throws Exception {
+    String script =
+        run(List.of("completion", "bash")).out()
+            + "defradb() { [[ $* == 'client collection list --names --url=a:1' ]]"
+            + " && printf '%s\\n' Book Bus Car; }; COMP_LINE='defradb client --url a:1 x'; ";
+    assertThat(completed(script, "defradb", "client", "export", "-c", "B")).isEqualTo("Book Bus");
+    assertThat(completed(script, "defradb", "client", "collection", "get", "--name", "=", "C"))
+        .isEqualTo("Car");
+    assertThat(completed(script, "defradb", "client", "index", "drop", "--name", "B")).isEmpty();
+  }
+
   private static String completed(String script, String... words) throws Exception {
     String commandLine =
         script

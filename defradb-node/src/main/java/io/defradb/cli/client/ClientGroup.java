@@ -24,7 +24,10 @@ public final class ClientGroup {
     return new Group(
         "client",
         "Query and manage a running DefraDB node",
-        List.of(IDENTITY, Flag.text("tx", "ID of the transaction to run in")),
+        List.of(
+            IDENTITY,
+            Flag.text("output", "Form of results: json or table").withDefault("\"json\""),
+            Flag.text("tx", "ID of the transaction to run in")),
         ClientGroup::entries);
   }
 
@@ -43,6 +46,8 @@ public final class ClientGroup {
         new Group(
             "encryption", "Rotate the key that encrypts the store", EncryptionCommands::entries),
         ErasureCommands.group(),
+        ExportCommand.command(),
+        ImportCommand.command(),
         new Group("index", "Secondary indexes of a collection", IndexCommands::entries),
         new Group("lens", "Migrations between collection versions", LensCommands::entries),
         BlockCommands.nodeIdentity(),

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 
 /**
  * The CLI commands {@code defradb client collection}, which create, read, update and delete
@@ -83,6 +84,7 @@ final class CollectionCommands {
         Command.named("get", "Show a document", CollectionCommands::get)
             .taking(Arguments.exactly(1, "<docID>"))
             .with(Flag.on("show-deleted", "A deleted document too")),
+        CollectionList.command(),
         Command.named("patch", "Change collections by a JSON patch", CollectionCommands::patch)
             .taking(Arguments.between(0, 1, "[patch | -]"))
             .with(Flag.text("patch-file", "File that holds the patch").withShorthand('p')),
@@ -177,10 +179,16 @@ final class CollectionCommands {
     try (OneShotClient.Opened opened = node.openResult("GET", path, Map.of(), null);
         var lines =
             new BufferedReader(new InputStreamReader(opened.body(), StandardCharsets.UTF_8))) {
+      var table = new StringJoiner(",", "[", "]");
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        if (line.startsWith(EVENT)) {
+        if (line.startsWith(EVENT) && node.printsTables()) {
+          table.add(line.substring(EVENT.length()));
+        } else if (line.startsWith(EVENT)) {
           node.print(JsonBody.utf8(line.substring(EVENT.length())));
         }
+      }
+      if (node.printsTables()) {
+        node.print(JsonBody.utf8(table.toString()));
       }
     }
   }

@@ -2,15 +2,12 @@ package io.defradb.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.cli.command.CommandException;
-import io.defradb.client.NodeAnswer;
 import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -23,21 +20,14 @@ final class DocumentUpload {
   private static final int BATCH_BYTES_MAX = 1 << 20;
   private static final long LINE_NANOS = 10_000_000_000L;
 
-  /** Statuses of a node that is busy, and of proxies in front of one that restarts. */
-  private static final Set<Integer> TEMPORARY = Set.of(502, 503, 504);
-
-  private static final int REPETITIONS_MAX = 6;
-
   /** Matches the position of a rejected document in the node's error message. */
   private static final Pattern PLACE = Pattern.compile("\\bDocument: (\\d+) of \\d+");
 
   private static final Pattern LINE = Pattern.compile("(, Line: | in line )(\\d{1,9})\\b");
 
   private final NodeCall node;
-  private final String path;
-  private final Map<String, String> parameters;
+  private final RepeatedRequest request;
   private final PrintStream out;
-  private final Duration firstPause;
 
   private long shownNanos = System.nanoTime();
   private long stored;
@@ -56,13 +46,12 @@ final class DocumentUpload {
       PrintStream out,
       Duration firstPause) {
     this.node = node;
-    this.path = path;
-    this.parameters = new LinkedHashMap<>(parameters);
     this.out = out;
-    this.firstPause = firstPause;
+    Map<String, String> all = new LinkedHashMap<>(parameters);
     if (!node.hasTransaction()) { // a transaction stores nothing before its commit
-      this.parameters.put("skipExisting", "true");
+      all.put("skipExisting", "true");
     }
+    this.request = new RepeatedRequest(node, path, all, out, firstPause);
   }
 
   void send(DocumentArguments documents) throws IOException, InterruptedException {
@@ -101,7 +90,7 @@ final class DocumentUpload {
   private void sendBatch(DocumentBatch batch) throws IOException, InterruptedException {
     byte[] answer;
     try {
-      answer = post(batch.finish());
+      answer = NodeCall.result(request.post(batch.finish()));
     } catch (CommandException rejected) {
       throw new CommandException(
           withPlaceInAll(String.valueOf(rejected.getMessage()), batch.firstLine() - 1));
@@ -114,34 +103,6 @@ final class DocumentUpload {
     if (System.nanoTime() - shownNanos > LINE_NANOS) {
       show();
       shownNanos = System.nanoTime();
-    }
-  }
-
-  /**
-   * Sends a request, and repeats it for a minute if the node is busy or restarts: a program that
-   * writes the documents into a pipe could not repeat them. A request in a transaction is sent
-   * once, since the node may have run it.
-   */
-  private byte[] post(byte[] body) throws InterruptedException {
-    Duration pause = firstPause;
-    for (int repetition = 0; ; repetition++) {
-      boolean isLast = repetition == REPETITIONS_MAX || node.hasTransaction();
-      String reason;
-      try {
-        NodeAnswer answer = node.answer("POST", path, parameters, body);
-        if (isLast || !TEMPORARY.contains(answer.status())) {
-          return NodeCall.result(answer);
-        }
-        reason = NodeCall.errorText(answer);
-      } catch (DefraException failure) {
-        if (isLast || failure.code() != ErrorCode.UNAVAILABLE) {
-          throw failure;
-        }
-        reason = failure.getMessage();
-      }
-      out.println("Trying again in " + pause.toSeconds() + " s: " + reason);
-      Thread.sleep(pause.toMillis());
-      pause = pause.multipliedBy(2);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.defradb.cli.client;
 
+import io.defradb.cli.cell.JsonInput;
 import io.defradb.cli.command.CommandException;
 import io.defradb.error.ErrorCode;
 import io.defradb.json.JsonDecoder;
@@ -67,25 +68,7 @@ final class JsonBody {
   }
 
   static String quoted(String value) {
-    var text = new StringBuilder(value.length() + 16).append('"');
-    for (int i = 0; i < value.length(); i++) {
-      char c = value.charAt(i);
-      switch (c) {
-        case '"' -> text.append("\\\"");
-        case '\\' -> text.append("\\\\");
-        case '\n' -> text.append("\\n");
-        case '\r' -> text.append("\\r");
-        case '\t' -> text.append("\\t");
-        default -> {
-          if (c < ' ') {
-            text.append(String.format("\\u%04x", (int) c));
-          } else {
-            text.append(c);
-          }
-        }
-      }
-    }
-    return text.append('"').toString();
+    return JsonInput.quoted(value);
   }
 
   /** Returns {@code text} if it is a JSON object or null; otherwise throws INVALID_JSON. */

@@ -19,6 +19,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -64,6 +65,9 @@ final class NodeCall {
   }
 
   private static NodeCall of(Call call, InstantSource clock, @Nullable Identity caller) {
+    if (!List.of("json", "table").contains(call.word("output").orElse("json"))) {
+      throw new CommandException("--output must be json or table");
+    }
     Settings settings = Settings.of(call);
     NodeUrl node = OneShotClient.parse(settings.text(Setting.ADDRESS));
     Optional<String> given = caller == null ? settings.token() : Optional.empty();
@@ -183,7 +187,16 @@ final class NodeCall {
 
   /** Prints a response as the command's result. */
   void print(byte[] json) throws IOException {
-    JsonIndent.write(json, call.console().out());
+    if (printsTables()) {
+      new ResultTable(call.console()).print(json);
+    } else {
+      JsonIndent.write(json, call.console().out());
+    }
+  }
+
+  /** Returns whether the command has {@code --output table}. */
+  boolean printsTables() {
+    return call.word("output").equals(Optional.of("table"));
   }
 
   static JsonNode parse(byte[] json) throws IOException {

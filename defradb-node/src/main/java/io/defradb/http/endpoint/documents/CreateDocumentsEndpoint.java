@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 record CreateDocumentsEndpoint() implements Endpoint {
   private static final String SKIP_EXISTING = "skipExisting";
+  private static final String SKIP_EQUAL = "skipEqual";
   private static final String UPSERT = "upsert";
   private static final int PARSED_TOGETHER_BYTES_MAX = 1 << 20;
 
@@ -45,6 +46,10 @@ record CreateDocumentsEndpoint() implements Endpoint {
         .query(
             "encryptFields", "Names of the fields to encrypt, separated by commas", Operations.TEXT)
         .query(SKIP_EXISTING, "Skip existing documents", Operations.FLAG)
+        .query(
+            SKIP_EQUAL,
+            "Skip existing documents, unless they are deleted or their key has other values",
+            Operations.FLAG)
         .query(
             UPSERT, "Update the documents whose key exists; counters are totals", Operations.FLAG)
         .jsonBody(
@@ -134,6 +139,7 @@ record CreateDocumentsEndpoint() implements Endpoint {
     private final EncryptionChoice encryption;
     private final boolean isRepeatable;
     private final @Nullable JsonDocuments upserted;
+    private final @Nullable JsonDocuments compared;
     private long created;
     private long existing;
 
@@ -141,14 +147,19 @@ record CreateDocumentsEndpoint() implements Endpoint {
       this.writer = transaction.writer(call.principal());
       this.collection = collection;
       this.encryption = encryption(call);
-      this.isRepeatable = call.queryFlag(SKIP_EXISTING);
+      this.isRepeatable = call.queryFlag(SKIP_EXISTING) || call.queryFlag(SKIP_EQUAL);
+      this.compared =
+          call.queryFlag(SKIP_EQUAL)
+              ? new JsonDocuments(transaction, call.principal(), collection)
+              : null;
       this.upserted =
           call.queryFlag(UPSERT)
               ? new JsonDocuments(transaction, call.principal(), collection)
               : null;
       if (isRepeatable && upserted != null) {
+        String skip = compared == null ? SKIP_EXISTING : SKIP_EQUAL;
         throw new DefraException(
-            ErrorCode.INVALID_ARGUMENT, "give either upsert or skipExisting, not both");
+            ErrorCode.INVALID_ARGUMENT, "give either upsert or " + skip + ", not both");
       }
     }
 
@@ -163,6 +174,9 @@ record CreateDocumentsEndpoint() implements Endpoint {
       } catch (DefraException refused) {
         if (!isRepeatable || refused.code() != ErrorCode.DOCUMENT_EXISTS) {
           throw refused;
+        }
+        if (compared != null) {
+          compared.requireStored(document, refused);
         }
         existing++;
       }

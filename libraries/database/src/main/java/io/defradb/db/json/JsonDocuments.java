@@ -20,6 +20,7 @@ import io.defradb.schema.CollectionVersion;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +60,37 @@ public record JsonDocuments(
     return transaction
         .writer(principal)
         .upsert(collection, initial, encryption, stored -> differences(stored, document));
+  }
+
+  /**
+   * Throws unless the document that a create has found can stand for the given values. It must be
+   * readable and not deleted. If a key identifies it, it must also have these values now.
+   *
+   * @param exists the create's error DOCUMENT_EXISTS
+   */
+  public void requireStored(Map<String, Value> document, DefraException exists) {
+    StoredDocument stored =
+        exists.context().get("DocID") instanceof DocId docId
+            ? transaction.documents(principal).get(collection, docId, false).orElse(null)
+            : null;
+    if (stored == null) {
+      throw exists;
+    }
+    if (!collection.identity().hasKey()) {
+      return;
+    }
+    var different = new TreeSet<String>();
+    document.forEach(
+        (name, value) -> {
+          boolean isRelation = !collection.field(name).orElseThrow().isStored();
+          int at = collection.indexOf(isRelation ? name + "_id" : name);
+          if (stored.isHidden(at) || !value.equals(stored.value(at))) {
+            different.add(name);
+          }
+        });
+    if (!different.isEmpty()) {
+      throw exists.with("Different", String.join(",", different));
+    }
   }
 
   /** Returns the document that has the key among these values, like {@link #get}. */

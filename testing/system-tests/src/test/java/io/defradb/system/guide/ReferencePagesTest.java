@@ -24,6 +24,7 @@ class ReferencePagesTest {
           "access-control.md",
           "concepts.md",
           "erasure.md",
+          "files.md",
           "guide.md",
           "logins.md",
           "production.md",

@@ -216,6 +216,7 @@ class ArchitectureTest {
         "io.defradb.libp2p.transport.websocket..",
         "io.defradb.replication.rpc..");
     onlyIn("org.springframework..", "io.defradb.spring..");
+    onlyIn("de.siegmar..", "io.defradb.cli.rows");
     onlyIn("com.dylibso..", "io.defradb.lens..");
     onlyIn("com.sun.jna..", "io.defradb.node..", "io.defradb.keyring");
     onlyIn("org.freedesktop..", "io.defradb.keyring");

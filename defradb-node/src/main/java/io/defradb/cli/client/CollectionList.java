@@ -1,0 +1,81 @@
+package io.defradb.cli.client;
+
+import static io.defradb.cli.cell.JsonInput.get;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.defradb.cli.cell.JsonInput;
+import io.defradb.cli.command.Arguments;
+import io.defradb.cli.command.Call;
+import io.defradb.cli.command.Command;
+import io.defradb.cli.command.CommandException;
+import io.defradb.cli.command.Flag;
+import io.defradb.cli.load.FieldNames;
+import io.defradb.cli.load.Target;
+import io.defradb.document.JsonText;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The CLI command {@code defradb client collection list}, which counts the documents that the
+ * caller may read. Shell completion gets the names of collections from it.
+ */
+final class CollectionList {
+  private CollectionList() {}
+
+  static Command command() {
+    return Command.named("list", "List collections and count their documents", CollectionList::list)
+        .taking(Arguments.none())
+        .with(Flag.on("names", "Only the names, one per line"));
+  }
+
+  /** Returns the active version of a collection; {@code null} = the node has none. */
+  static @Nullable Target find(NodeCall node, String name) {
+    return JsonInput.items(JsonText.parse(node.get("/collections", Map.of("name", name)))).stream()
+        .findFirst()
+        .map(Target::of)
+        .orElse(null);
+  }
+
+  private static void list(Call call) throws IOException {
+    NodeCall node = NodeCall.of(call);
+    List<String> names =
+        JsonInput.items(JsonText.parse(CollectionCommands.described(call, node))).stream()
+            .map(description -> get(description, "version"))
+            .filter(version -> Boolean.TRUE.equals(get(version, "IsActive")))
+            .filter(version -> !Boolean.TRUE.equals(get(version, "IsEmbeddedOnly")))
+            .map(version -> String.valueOf(get(version, "Name")))
+            .filter(FieldNames::isValid) // shells expand the words that they complete
+            .sorted()
+            .toList();
+    if (call.isOn("names")) {
+      names.forEach(call.console().out()::println);
+      return;
+    }
+    var list = new StringJoiner(",", "[", "]");
+    for (String name : names) {
+      String count = count(call, node, name);
+      list.add(JsonBody.object().text("name", name).json("documents", count).toString());
+    }
+    node.print(JsonBody.utf8(list.toString()));
+  }
+
+  /** Returns the number of documents as JSON: null, after a warning, if the node rejects it. */
+  private static String count(Call call, NodeCall node, String name) throws IOException {
+    JsonBody query = JsonBody.object().text("query", "{ _count(" + name + ": {}) }");
+    String reason;
+    try {
+      JsonNode response = NodeCall.parse(node.post("/graphql", query));
+      if (response.path("data").path("_count").isNumber()) {
+        return response.path("data").path("_count").asText();
+      }
+      reason = response.path("errors").path(0).path("message").asText();
+    } catch (CommandException rejected) {
+      reason = rejected.getMessage();
+    }
+    call.console().err().println("Warning: " + name + " is not counted: " + reason);
+    return "null";
+  }
+}

@@ -1,0 +1,171 @@
+package io.defradb.cli.client;
+
+import io.defradb.cli.cell.ExtendedJsonWriter;
+import io.defradb.cli.cell.Field;
+import io.defradb.cli.cell.JsonInput;
+import io.defradb.cli.command.Arguments;
+import io.defradb.cli.command.Call;
+import io.defradb.cli.command.Command;
+import io.defradb.cli.command.CommandException;
+import io.defradb.cli.command.Flag;
+import io.defradb.cli.load.Target;
+import io.defradb.cli.rows.CsvSink;
+import io.defradb.cli.rows.JsonSink;
+import io.defradb.cli.rows.Notes;
+import io.defradb.cli.rows.OutputFile;
+import io.defradb.cli.rows.RowSink;
+import io.defradb.client.oneshot.OneShotClient;
+import io.defradb.document.FieldKind;
+import io.defradb.document.JsonText;
+import io.defradb.error.DefraException;
+import io.defradb.error.FileReason;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The CLI command {@code defradb client export}, which writes the documents of a collection to a
+ * CSV or JSON file. The node streams them from one snapshot.
+ */
+final class ExportCommand {
+  private final Call call;
+  private final FileFlags flags;
+  private final Notes notes;
+  private long count;
+
+  private ExportCommand(Call call) {
+    this.call = call;
+    this.flags = new FileFlags(call);
+    this.notes = new Notes(call.console().err());
+  }
+
+  static Command command() {
+    return Command.named(
+            "export",
+            "Write the documents of a collection as CSV, NDJSON or for mongoimport",
+            call -> new ExportCommand(call).run())
+        .taking(Arguments.between(0, 1, "[file | -]"))
+        .with(
+            FileFlags.COLLECTION,
+            Flag.on("array", "Write one JSON array instead of lines"),
+            Flag.on("bom", "Begin CSV with a byte-order mark, which Excel needs for UTF-8"),
+            Flag.on("canonical", "Write canonical instead of relaxed JSON, with --format mongo"),
+            Flag.text("decimal", "Decimal mark of CSV: a point or a comma"),
+            Flag.text("delimiter", "Character between the cells of CSV, or tab"),
+            Flag.list("fields", "Fields in their order, also _docID; default: all but _docID"),
+            Flag.text("filter", "A filter in JSON"),
+            Flag.text("format", "csv, ndjson or mongo; default: by the file's name, or ndjson"),
+            Flag.on("gzip", "Compress the output; default for a name that ends with .gz"))
+        .requiring("collection");
+  }
+
+  private void run() throws IOException {
+    String name = flags.collection();
+    boolean isGzip = call.isOn("gzip") || flags.file().toLowerCase(Locale.ROOT).endsWith(".gz");
+    if (isGzip && flags.file().equals("-") && call.console().isOutputTerminal()) {
+      throw new CommandException("compressed data is not written to a terminal: redirect it");
+    }
+    NodeCall node = NodeCall.of(call);
+    Target target = CollectionList.find(node, name);
+    if (target == null) {
+      throw new CommandException("no such collection: " + name);
+    }
+    List<Field> fields = fields(target);
+    Map<String, String> parameters = new HashMap<>(Map.of("collections", name));
+    if (call.text("filter").isPresent()) {
+      String filter = JsonBody.checkedObject(call.text("filter").get());
+      parameters.put("filter", JsonBody.object().json(name, filter).toString());
+    }
+    try (OneShotClient.Opened snapshot =
+        node.openResult("GET", "/changes/snapshot", parameters, null)) {
+      var lines =
+          new BufferedReader(new InputStreamReader(snapshot.body(), StandardCharsets.UTF_8));
+      OutputFile.write(
+          call.console(), flags.file(), isGzip, out -> copy(lines, fields, sink(out, fields)));
+    } catch (IOException e) {
+      throw new CommandException("write " + flags.file() + ": " + FileReason.of(e), e);
+    }
+    notes.print(count + " documents are exported");
+  }
+
+  private List<Field> fields(Target target) {
+    List<Field> fields = new ArrayList<>();
+    for (String name : call.list("fields").stream().distinct().toList()) {
+      Field field =
+          name.equals(Target.DOC_ID) ? new Field(name, FieldKind.ID, null) : target.field(name);
+      if (field == null) {
+        throw new CommandException(
+            "%s has no field %s. Its fields are: %s"
+                .formatted(target.name(), Notes.excerpt(name), target.fieldNames()));
+      }
+      fields.add(field);
+    }
+    return fields.isEmpty() ? target.fields() : fields;
+  }
+
+  private RowSink sink(Writer out, List<Field> fields) throws IOException {
+    String extension = flags.extension();
+    String format = flags.format().orElse(extension.matches("[ct]sv") ? "csv" : "ndjson");
+    if (!format.equals("mongo")) {
+      flags.requireAbsent(format, "canonical");
+    }
+    if (!format.equals("csv")) {
+      flags.requireAbsent(format, "bom", "decimal", "delimiter");
+      var extended = format.equals("mongo") ? new ExtendedJsonWriter(call.isOn("canonical")) : null;
+      return new JsonSink(out, fields, extended, call.isOn("array"));
+    }
+    flags.requireAbsent(format, "array");
+    char mark = Objects.requireNonNullElse(flags.decimalMark(), '.');
+    char usual = extension.equals("tsv") ? '\t' : mark == ',' ? ';' : ',';
+    out.write(call.isOn("bom") ? CsvSink.BYTE_ORDER_MARK : "");
+    return new CsvSink(
+        out, fields, Objects.requireNonNullElse(flags.delimiter(), usual), mark, notes);
+  }
+
+  private void copy(BufferedReader lines, List<Field> fields, RowSink sink) throws IOException {
+    for (Object line = next(lines); JsonInput.get(line, "end") == null; line = next(lines)) {
+      Object document = JsonInput.get(line, "document");
+      if (document == null) {
+        continue;
+      }
+      List<@Nullable Object> values = new ArrayList<>(fields.size());
+      for (Field field : fields) {
+        boolean isId = field.name().equals(Target.DOC_ID);
+        values.add(isId ? JsonInput.get(line, "docID") : JsonInput.get(document, field.name()));
+      }
+      sink.write(values);
+      count++;
+      if (notes.isProgressDue()) {
+        notes.print(count + " documents are written");
+      }
+    }
+    sink.finish();
+  }
+
+  /** Returns the next line as JSON; {@code null} for a heartbeat. Throws if the stream is cut. */
+  private @Nullable Object next(BufferedReader lines) {
+    Exception cause = null;
+    try {
+      String line = lines.readLine();
+      if (line != null) {
+        return line.isEmpty() ? null : JsonText.parse(line);
+      }
+    } catch (IOException | DefraException cut) {
+      cause = cut;
+    }
+    throw new CommandException(
+        "the export is incomplete after "
+            + count
+            + " documents: the node has stopped or closed the connection, or the token has expired",
+        cause);
+  }
+}

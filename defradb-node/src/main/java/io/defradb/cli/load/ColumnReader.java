@@ -1,0 +1,111 @@
+package io.defradb.cli.load;
+
+import io.defradb.cli.cell.Cell;
+import io.defradb.cli.cell.DateReader;
+import io.defradb.cli.cell.ExtendedJson;
+import io.defradb.cli.cell.Field;
+import io.defradb.cli.cell.NumberText;
+import io.defradb.cli.command.CommandException;
+import io.defradb.cli.rows.Notes;
+import io.defradb.document.FieldKind;
+import io.defradb.document.JsonText;
+import io.defradb.document.NumberLiteral;
+import io.defradb.document.Value;
+import io.defradb.document.ValueConverter;
+import io.defradb.error.DefraException;
+import java.math.BigDecimal;
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Converts the values of one column for its field, by the node's own rules. */
+record ColumnReader(Field field, char decimalMark, DateReader dates) {
+  private static final Set<String> TRUE = Set.of("true", "t", "yes", "y", "1", "wahr", "vrai");
+  private static final Set<String> FALSE = Set.of("false", "f", "no", "n", "0", "falsch", "faux");
+
+  /** Spreadsheets abbreviate integers from this many digits on. */
+  private static final int ABBREVIATED_DIGITS = 12;
+
+  /** Converts a value. Throws a {@link DefraException} that names the field and the value. */
+  Value read(@Nullable Object value) {
+    Object given = value;
+    if (value instanceof ExtendedJson extended) {
+      given = field.kind() == FieldKind.JSON ? extended.nested() : extended.plain();
+    }
+    Object input;
+    try {
+      input = given instanceof Cell cell ? ofText(cell.text()) : ofJson(given);
+    } catch (DefraException wrong) {
+      String text = given instanceof Cell cell ? cell.text() : String.valueOf(given);
+      throw new CommandException(
+          field.name() + ": " + Notes.excerpt(text) + " " + wrong.getMessage(), wrong);
+    }
+    return ValueConverter.EXACT.field(field.name(), field.kind(), input);
+  }
+
+  private @Nullable Object ofJson(@Nullable Object value) {
+    if (!(value instanceof String || value instanceof NumberLiteral)) {
+      return value;
+    }
+    if (field.kind() == FieldKind.DATE_TIME) {
+      return dates.read(value.toString());
+    }
+    return field.kind() == FieldKind.STRING ? value.toString() : value;
+  }
+
+  private @Nullable Object ofText(String text) {
+    FieldKind kind = field.kind();
+    if (kind == FieldKind.STRING || kind == FieldKind.BLOB) {
+      return text;
+    }
+    String cell = text.strip();
+    if (cell.isEmpty()) {
+      return null;
+    }
+    if (field.isNumber()) {
+      return number(cell);
+    }
+    return switch (kind) {
+      case BOOLEAN -> bool(cell.toLowerCase(Locale.ROOT));
+      case DATE_TIME -> dates.read(cell);
+      case ID -> cell;
+      default -> json(cell);
+    };
+  }
+
+  private Object number(String text) {
+    NumberText number = NumberText.parse(text, decimalMark);
+    if (number == null) {
+      throw new CommandException(
+          "is not a number with a decimal %s; --null names texts that mean no value"
+              .formatted(decimalMark == ',' ? "comma" : "point"));
+    }
+    String digits = number.digits();
+    if (field.kind() == FieldKind.INT && !digits.chars().allMatch(Character::isDigit)) {
+      var exact = new BigDecimal(digits);
+      if (exact.stripTrailingZeros().scale() > 0) {
+        throw new CommandException("is not an integer");
+      }
+      if (exact.scale() < 0 && exact.precision() - exact.scale() >= ABBREVIATED_DIGITS) {
+        throw new CommandException(
+            "has lost digits in a spreadsheet: format the column as text, and save it again");
+      }
+    }
+    return field.isDecimal() ? digits : new NumberLiteral(digits);
+  }
+
+  private static Boolean bool(String word) {
+    if (!TRUE.contains(word) && !FALSE.contains(word)) {
+      throw new CommandException("is neither true nor false");
+    }
+    return TRUE.contains(word);
+  }
+
+  private static @Nullable Object json(String text) {
+    try {
+      return JsonText.parse(text);
+    } catch (DefraException malformed) {
+      throw new CommandException("is not JSON, such as [\"a\",\"b\"]", malformed);
+    }
+  }
+}

@@ -1,0 +1,218 @@
+package io.defradb.cli.load;
+
+import io.defradb.cli.cell.Cell;
+import io.defradb.cli.cell.DateReader;
+import io.defradb.cli.cell.DateStyle;
+import io.defradb.cli.cell.DateText;
+import io.defradb.cli.cell.Field;
+import io.defradb.cli.cell.NumberText;
+import io.defradb.cli.command.CommandException;
+import io.defradb.cli.rows.Notes;
+import io.defradb.document.FieldKind;
+import java.time.ZoneOffset;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Looks at all values of one column, and then decides how its numbers and dates are read. The
+ * column's own values decide first, then those of the other columns. It never guesses.
+ */
+final class ColumnSurvey {
+  private final String name;
+  private final Spelling spelling;
+  private final @Nullable Field declared;
+  private final TypeGuess withPoint = new TypeGuess('.');
+  private final TypeGuess withComma = new TypeGuess(',');
+
+  /** The first reading has a decimal point, the second a decimal comma. */
+  private final Evidence numbers = new Evidence();
+
+  /** The first reading begins with the day, the second with the month. */
+  private final Evidence dates = new Evidence();
+
+  private @Nullable Sample shortYear;
+  private boolean hasLocalDates;
+  private boolean hasCommas;
+
+  /**
+   * Begins a survey.
+   *
+   * @param name the name of the field
+   * @param declared the field; {@code null} = its type is inferred
+   */
+  ColumnSurvey(String name, @Nullable Field declared, Spelling spelling) {
+    this.name = name;
+    this.declared = declared;
+    this.spelling = spelling;
+  }
+
+  void add(long line, @Nullable Object value) {
+    if (declared == null) {
+      withPoint.add(line, value);
+      withComma.add(line, value);
+    }
+    if (value instanceof Cell cell && (declared == null || declared.isNumber())) {
+      NumberText point = NumberText.parse(cell.text(), '.');
+      NumberText comma = NumberText.parse(cell.text(), ',');
+      hasCommas |= comma != null && cell.text().contains(",");
+      numbers.add(
+          new Sample(line, cell.text()),
+          point == null ? null : point.digits(),
+          comma == null ? null : comma.digits());
+    }
+    String text = value instanceof Cell cell ? cell.text() : value instanceof String it ? it : null;
+    if (text != null && (declared == null || declared.kind() == FieldKind.DATE_TIME)) {
+      addDate(new Sample(line, text));
+    }
+  }
+
+  private void addDate(Sample value) {
+    DateText date = DateText.parse(value.text());
+    if (date != null) {
+      dates.add(value, date.day(DateStyle.DMY, 2000), date.day(DateStyle.MDY, 2000));
+      hasLocalDates |= date.offset().isEmpty();
+      shortYear = shortYear == null && !date.hasCentury() ? value : shortYear;
+    }
+  }
+
+  /** Adds the evidence of this column to that of the file, if it has numbers or dates. */
+  void report(Evidence allNumbers, Evidence allDates) {
+    if (hasNumbers()) {
+      allNumbers.addCertain(numbers);
+    }
+    if (field('.').kind() == FieldKind.DATE_TIME) {
+      allDates.addCertain(dates);
+    }
+  }
+
+  private boolean hasNumbers() {
+    return field('.').isNumber() || field(',').isNumber();
+  }
+
+  private Field field(char decimalMark) {
+    return declared != null
+        ? declared
+        : Objects.requireNonNull(Field.of(name, guess(decimalMark).type()));
+  }
+
+  private TypeGuess guess(char decimalMark) {
+    return decimalMark == ',' ? withComma : withPoint;
+  }
+
+  /**
+   * Returns the reader of the column. Throws if its values are ambiguous or contradict each other.
+   *
+   * @param impliesPoint whether a number that nothing else explains has a decimal point
+   */
+  ColumnReader decide(Evidence allNumbers, Evidence allDates, boolean impliesPoint, Notes notes) {
+    Character given = spelling.decimalMark();
+    char mark = given != null ? given : hasNumbers() ? mark(allNumbers, impliesPoint, notes) : '.';
+    Field field = field(mark);
+    if (declared == null) {
+      explain(guess(mark), notes);
+    }
+    boolean isDate = field.kind() == FieldKind.DATE_TIME;
+    if (isDate && hasLocalDates && spelling.zone() == null && notes.isNew("zone")) {
+      notes.print("Dates without a time zone are read as UTC; --time-zone changes that.");
+    }
+    return new ColumnReader(
+        field,
+        mark,
+        new DateReader(
+            isDate ? style(allDates, notes) : DateStyle.DMY,
+            Objects.requireNonNullElse(spelling.firstYear(), 2000),
+            Objects.requireNonNullElse(spelling.zone(), ZoneOffset.UTC)));
+  }
+
+  /** Reports what could be wrong with an inferred type. Throws for a probable row of units. */
+  private void explain(TypeGuess guess, Notes notes) {
+    if (guess.unit() != null) {
+      throw undecided(
+          "begins with " + guess.unit() + ", which could be a unit or a second header",
+          "remove that row, or give --null with a text that means no value");
+    }
+    if (guess.obstacle() != null) {
+      notes.print(
+          "%s is a String because of %s; --types or --null changes that."
+              .formatted(name, guess.obstacle()));
+    }
+    if (guess.couldBeDays()) {
+      notes.print(
+          "%s has numbers; if they are a spreadsheet's dates, give --types %s:DateTime --dates excel."
+              .formatted(name, name));
+    }
+  }
+
+  private char mark(Evidence all, boolean impliesPoint, Notes notes) {
+    String remedy = "give --decimal . or --decimal ,";
+    Evidence decisive = decisive(numbers, all);
+    if (numbers.forFirst() != null && numbers.forSecond() != null) {
+      throw undecided(
+          "has a decimal point (%s) and a decimal comma (%s)"
+              .formatted(numbers.forFirst(), numbers.forSecond()),
+          remedy);
+    }
+    if (decisive != null && decisive.forSecond() != null) {
+      if (impliesPoint && numbers.ambiguous() != null) { // one mistyped cell must not decide
+        throw undecided(
+            "has %s, which is unclear because of the decimal comma of %s"
+                .formatted(numbers.ambiguous(), decisive.forSecond()),
+            remedy);
+      }
+      if (notes.isNew("comma")) {
+        notes.print("Numbers have a decimal comma, as " + decisive.forSecond() + " shows.");
+      }
+      return ',';
+    }
+    Sample open = numbers.ambiguous();
+    boolean isImplied = impliesPoint && all.forSecond() == null && !hasCommas;
+    if (decisive == null && open != null && !isImplied) {
+      throw undecided("has " + open + ", which could be a fraction or thousands", remedy);
+    }
+    return '.';
+  }
+
+  private DateStyle style(Evidence all, Notes notes) {
+    DateStyle given = spelling.dates();
+    if (shortYear != null && (given == null || spelling.firstYear() == null)) {
+      throw undecided(
+          "has " + shortYear + ", whose year has two digits",
+          "give --dates dmy, mdy or ymd, and the earliest year, such as --first-year 1950");
+    }
+    if (given != null && !given.isCount()) {
+      return given;
+    }
+    String remedy = "give --dates dmy or --dates mdy";
+    if (dates.forFirst() != null && dates.forSecond() != null) {
+      throw undecided(
+          "has the day first (%s) and the month first (%s)"
+              .formatted(dates.forFirst(), dates.forSecond()),
+          remedy);
+    }
+    Evidence decisive = decisive(dates, all);
+    if (dates.ambiguous() != null && (decisive == null || given != null)) {
+      throw undecided(
+          "has " + dates.ambiguous() + ", which could begin with the day or the month", remedy);
+    }
+    if (given != null || decisive == null) {
+      return given != null ? given : DateStyle.DMY;
+    }
+    boolean isDayFirst = decisive.forFirst() != null;
+    if (notes.isNew("order " + isDayFirst)) {
+      notes.print(
+          isDayFirst
+              ? "Dates begin with the day, as " + decisive.forFirst() + " shows."
+              : "Dates begin with the month, as " + decisive.forSecond() + " shows.");
+    }
+    return isDayFirst ? DateStyle.DMY : DateStyle.MDY;
+  }
+
+  private static @Nullable Evidence decisive(Evidence own, Evidence all) {
+    return own.isDecisive() ? own : all.isDecisive() ? all : null;
+  }
+
+  private CommandException undecided(String finding, String remedy) {
+    String asText = declared == null ? ", or --types " + name + ":String" : "";
+    return new CommandException("the column " + name + " " + finding + ": " + remedy + asText);
+  }
+}

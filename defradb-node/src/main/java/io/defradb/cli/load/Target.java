@@ -1,0 +1,111 @@
+package io.defradb.cli.load;
+
+import static io.defradb.cli.cell.JsonInput.get;
+import static io.defradb.cli.cell.JsonInput.items;
+
+import io.defradb.cli.cell.Field;
+import io.defradb.cli.cell.JsonInput;
+import io.defradb.cli.command.CommandException;
+import io.defradb.document.FieldKind;
+import io.defradb.document.NumberLiteral;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A collection as an import or export needs to know it.
+ *
+ * @param fields those that store a value, including the DocIDs of relations
+ * @param key the fields of {@code @key}
+ * @param generated the fields of {@code @generated}
+ */
+public record Target(String name, List<Field> fields, List<String> key, List<String> generated) {
+  /** The pseudo-field with the ID of a document. It can be exported, but not imported. */
+  public static final String DOC_ID = "_docID";
+
+  /** Reads an item of {@code GET /collections}, given as JSON input. Throws for a view. */
+  public static Target of(@Nullable Object description) {
+    Object version = get(description, "version");
+    String name = String.valueOf(get(version, "Name"));
+    if (items(get(version, "Sources")).stream().anyMatch(source -> get(source, "Query") != null)) {
+      throw new CommandException(name + " is a view: read it with defradb client query");
+    }
+    Map<Object, @Nullable Object> defaults = new HashMap<>();
+    for (Object field : items(get(version, "Fields"))) {
+      defaults.put(String.valueOf(get(field, "Name")), get(field, "DefaultValue"));
+    }
+    List<String> decimals = names(version, "Decimals");
+    List<Field> fields = new ArrayList<>();
+    for (Object field : items(get(get(description, "schema"), "Fields"))) {
+      String fieldName = String.valueOf(get(field, "Name"));
+      FieldKind kind =
+          get(field, "Kind") instanceof NumberLiteral number
+              ? FieldKind.byNumber(Integer.parseInt(number.text()))
+              : null;
+      if (kind != null && !fieldName.equals(DOC_ID)) {
+        fields.add(
+            new Field(
+                fieldName,
+                decimals.contains(fieldName) ? FieldKind.DECIMAL : kind,
+                defaults.get(fieldName)));
+      }
+    }
+    List<String> key =
+        names(version, "Key").stream()
+            .map(it -> fields.stream().anyMatch(field -> field.name().equals(it)) ? it : it + "_id")
+            .toList();
+    return new Target(name, fields, key, names(version, "Generated"));
+  }
+
+  private static List<String> names(@Nullable Object version, String list) {
+    return items(get(version, list)).stream().map(String::valueOf).toList();
+  }
+
+  /** Returns the field with exactly this name; {@code null} = none. */
+  public @Nullable Field field(String fieldName) {
+    return fields.stream().filter(it -> it.name().equals(fieldName)).findFirst().orElse(null);
+  }
+
+  /**
+   * Returns the field that a column names; {@code null} = none or several. Case, accents, blanks
+   * and punctuation count only between similar fields. A relation names the field of its DocID.
+   */
+  public @Nullable Field fieldOf(String column) {
+    Field exact = field(column);
+    if (exact != null) {
+      return exact;
+    }
+    String wanted = FieldNames.comparable(column);
+    List<Field> similar =
+        fields.stream()
+            .filter(
+                field ->
+                    FieldNames.comparable(field.name()).equals(wanted)
+                        || (field.kind() == FieldKind.ID && field.name().equals(column + "_id")))
+            .toList();
+    return similar.size() == 1 ? similar.get(0) : null;
+  }
+
+  /** Returns the names of the fields, for a message. */
+  public String fieldNames() {
+    return fields.stream().map(Field::name).collect(Collectors.joining(", "));
+  }
+
+  /** Returns the type in SDL, without defaults. */
+  public String sdl() {
+    var sdl = new StringBuilder("type ").append(name);
+    if (key.size() > 1) {
+      sdl.append(" @key(fields: ").append(JsonInput.print(key)).append(')');
+    }
+    sdl.append(" {\n");
+    for (Field field : fields) {
+      sdl.append("  ").append(field.sdl());
+      sdl.append(key.equals(List.of(field.name())) ? " @key" : "");
+      sdl.append(generated.contains(field.name()) ? " @generated\n" : "\n");
+    }
+    return sdl.append('}').toString();
+  }
+}

@@ -1,0 +1,196 @@
+package io.defradb.cli.load;
+
+import io.defradb.cli.cell.Cell;
+import io.defradb.cli.cell.DateStyle;
+import io.defradb.cli.cell.DateText;
+import io.defradb.cli.cell.ExtendedJson;
+import io.defradb.cli.cell.Field;
+import io.defradb.cli.cell.NumberText;
+import io.defradb.document.NumberLiteral;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Infers the narrowest type that holds all values of a column without losing a digit. */
+final class TypeGuess {
+  private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?([eE][-+]?\\d{1,4})?");
+  private static final Pattern INTEGER = Pattern.compile("-?\\d+");
+  private static final Pattern TRAILING_ZERO = Pattern.compile("-?\\d+\\.\\d+0");
+  private static final Pattern TIMESTAMP = Pattern.compile("\\d{4}-\\d\\d-\\d\\d[T ].*");
+
+  /** The numbers that spreadsheets have for the days from 1954 to 2064. */
+  private static final Pattern SERIAL_DAY = Pattern.compile("[2-5]\\d{4}(\\.\\d+)?");
+
+  private static final int DIGITS_OF_ANY_DOUBLE = 15;
+
+  private enum Shape {
+    BOOLEAN,
+    NUMBER,
+    DATE,
+    BLOB,
+    TEXT,
+    LIST,
+    OBJECT
+  }
+
+  private final char decimalMark;
+  private final Set<Shape> shapes = EnumSet.noneOf(Shape.class);
+  private boolean isCsv;
+  private boolean hasNulls;
+  private boolean hasFractions;
+  private boolean fitsInt = true;
+  private boolean fitsFloat = true;
+  private @Nullable TypeGuess items;
+  private long typedCount;
+  private long textCount;
+  private @Nullable Sample firstText;
+  private @Nullable Sample firstDoubtful;
+  private boolean beginsWithWord;
+  private boolean couldBeDays = true;
+
+  TypeGuess(char decimalMark) {
+    this.decimalMark = decimalMark;
+  }
+
+  void add(long line, @Nullable Object value) {
+    if (value == null) {
+      hasNulls = true;
+    } else if (value instanceof Cell cell) {
+      addCell(line, cell);
+    } else if (value instanceof ExtendedJson extended) {
+      addExtended(line, extended);
+    } else if (value instanceof NumberLiteral number) {
+      addNumber(number.text());
+    } else if (value instanceof String text) {
+      DateText date = TIMESTAMP.matcher(text).matches() ? date(text) : null;
+      shapes.add(date == null || date.offset().isEmpty() ? Shape.TEXT : Shape.DATE);
+    } else if (value instanceof List<?> list) {
+      shapes.add(Shape.LIST);
+      TypeGuess ofItems = items == null ? new TypeGuess(decimalMark) : items;
+      list.forEach(item -> ofItems.add(line, item));
+      items = ofItems;
+    } else {
+      shapes.add(value instanceof Boolean ? Shape.BOOLEAN : Shape.OBJECT);
+    }
+  }
+
+  private void addExtended(long line, ExtendedJson value) {
+    switch (value.wrapper()) {
+      case "$date" -> shapes.add(Shape.DATE);
+      case "$binary" -> shapes.add(Shape.BLOB);
+      case "$numberDecimal" -> {
+        shapes.add(Shape.NUMBER);
+        fitsInt = false;
+        fitsFloat = false;
+      }
+      default -> {
+        fitsInt &= !value.wrapper().equals("$numberDouble");
+        add(line, value.plain());
+      }
+    }
+  }
+
+  private void addCell(long line, Cell cell) {
+    isCsv = true;
+    String text = cell.text();
+    if (text.isEmpty()) { // null in every type but String
+      return;
+    }
+    NumberText number = cell.isGuarded() ? null : NumberText.parse(text, decimalMark);
+    if (number != null && number.form() != NumberText.Form.PADDED) {
+      addNumber(number.digits());
+      fitsFloat &= !TRAILING_ZERO.matcher(number.digits()).matches();
+      couldBeDays &= SERIAL_DAY.matcher(number.digits()).matches();
+      hasFractions |= number.digits().contains(".");
+      if (number.form() == NumberText.Form.DOUBTFUL && firstDoubtful == null) {
+        firstDoubtful = new Sample(line, text);
+      }
+    } else if (text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false")) {
+      shapes.add(Shape.BOOLEAN);
+    } else if (date(text) != null) {
+      shapes.add(Shape.DATE);
+    } else {
+      beginsWithWord |= shapes.isEmpty() && number == null;
+      shapes.add(Shape.TEXT);
+      textCount++;
+      firstText = firstText == null ? new Sample(line, text) : firstText;
+      return;
+    }
+    typedCount++;
+  }
+
+  private static @Nullable DateText date(String text) {
+    DateText date = DateText.parse(text);
+    return date == null
+            || (date.day(DateStyle.DMY, 2000) == null && date.day(DateStyle.MDY, 2000) == null)
+        ? null
+        : date;
+  }
+
+  private void addNumber(String digits) {
+    shapes.add(Shape.NUMBER);
+    boolean isInteger = INTEGER.matcher(digits).matches();
+    if (isInteger && digits.length() <= DIGITS_OF_ANY_DOUBLE) {
+      return;
+    }
+    fitsInt &= isInteger && new BigInteger(digits).bitLength() < Long.SIZE;
+    if (fitsFloat && NUMBER.matcher(digits).matches()) { // NaN is rejected later
+      double nearest = Double.parseDouble(digits);
+      fitsFloat =
+          Double.isFinite(nearest)
+              && BigDecimal.valueOf(nearest).compareTo(new BigDecimal(digits)) == 0;
+    }
+  }
+
+  /** Returns whether all values are numbers. */
+  boolean isNumber() {
+    return shapes.equals(Set.of(Shape.NUMBER)) && (firstDoubtful == null || hasFractions);
+  }
+
+  /** Returns the type, as {@link Field#of} takes it. */
+  String type() {
+    if (isNumber()) {
+      return fitsInt ? "Int" : fitsFloat ? "Float" : Field.DECIMAL;
+    }
+    if (shapes.size() != 1) {
+      return isCsv || Set.of(Shape.TEXT, Shape.DATE).containsAll(shapes) ? "String" : "JSON";
+    }
+    return switch (shapes.iterator().next()) {
+      case BOOLEAN -> "Boolean";
+      case DATE -> "DateTime";
+      case BLOB -> "Blob";
+      case TEXT, NUMBER -> "String";
+      case LIST -> items == null ? "JSON" : items.listType();
+      case OBJECT -> "JSON";
+    };
+  }
+
+  private String listType() {
+    String type = type().equals("DateTime") ? "String" : type();
+    return !shapes.isEmpty() && List.of("Boolean", "Int", "Float", "String").contains(type)
+        ? "[" + type + (hasNulls ? "]" : "!]")
+        : "JSON";
+  }
+
+  /** Returns whether all values are cells with numbers that spreadsheets have for recent days. */
+  boolean couldBeDays() {
+    return isCsv && isNumber() && couldBeDays;
+  }
+
+  /** Returns the first value if it is the only text above several numbers or dates. */
+  @Nullable Sample unit() {
+    return beginsWithWord && textCount == 1 && typedCount > 1 ? firstText : null;
+  }
+
+  /** Returns the value that makes a column of mostly numbers or dates a String, if there is one. */
+  @Nullable Sample obstacle() {
+    if (!type().equals("String") || typedCount < textCount) {
+      return null;
+    }
+    return firstText == null ? firstDoubtful : firstText;
+  }
+}

@@ -1,0 +1,33 @@
+package io.defradb.cli.rows;
+
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The flags that describe a CSV file. What is {@code null} is found out from the file.
+ *
+ * @param quote {@link #NO_QUOTE} if quotes are ordinary characters
+ * @param skip lines before the header
+ * @param skipLast rows at the end that are not data
+ * @param columns names for a file without a header; empty = it has one
+ * @param nulls texts that mean null
+ * @param isVerbatim whether blanks around cells and apostrophes before formulas are data
+ */
+public record CsvOptions(
+    @Nullable Character delimiter,
+    char quote,
+    @Nullable Integer skip,
+    @Nullable Integer skipLast,
+    List<String> columns,
+    Set<String> nulls,
+    boolean isVerbatim) {
+
+  /** A character that no text contains. */
+  public static final char NO_QUOTE = '\uffff';
+
+  /** Returns the options for a file of rejected rows, whose layout is not that of its source. */
+  CsvOptions forRejects() {
+    return new CsvOptions(delimiter, '"', 0, 0, List.of(), nulls, isVerbatim);
+  }
+}

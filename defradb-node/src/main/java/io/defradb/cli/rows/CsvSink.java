@@ -1,0 +1,109 @@
+package io.defradb.cli.rows;
+
+import de.siegmar.fastcsv.writer.CsvWriter;
+import de.siegmar.fastcsv.writer.LineDelimiter;
+import de.siegmar.fastcsv.writer.QuoteStrategy;
+import io.defradb.cli.cell.Field;
+import io.defradb.cli.cell.FormulaGuard;
+import io.defradb.cli.cell.JsonInput;
+import io.defradb.cli.cell.NumberText;
+import io.defradb.document.FieldKind;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.Writer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes documents as CSV. Null is an empty cell, and an empty text is {@code ""}. Lists and JSON
+ * values are written as JSON. No cell is a formula.
+ */
+public final class CsvSink implements RowSink {
+  /** Tells Excel that a file is UTF-8. */
+  public static final String BYTE_ORDER_MARK = "\ufeff";
+
+  /** Quotes the texts that a reader would otherwise change or split. */
+  private static final QuoteStrategy QUOTES =
+      new QuoteStrategy() {
+        @Override
+        public boolean quoteEmpty(int line, int index) {
+          return true;
+        }
+
+        @Override
+        public boolean quoteValue(int line, int index, String value) {
+          return value.strip().length() < value.length()
+              || value.indexOf(';') >= 0
+              || value.indexOf('\t') >= 0
+              || value.charAt(0) < ' ';
+        }
+      };
+
+  private final Writer out;
+  private final List<Field> fields;
+  private final char delimiter;
+  private final char decimalMark;
+  private final Notes notes;
+  private long emptyRows;
+
+  /** Writes the header. */
+  public CsvSink(Writer out, List<Field> fields, char delimiter, char decimalMark, Notes notes)
+      throws IOException {
+    this.out = out;
+    this.fields = fields;
+    this.delimiter = delimiter;
+    this.decimalMark = decimalMark;
+    this.notes = notes;
+    out.write(line(delimiter, new ArrayList<>(fields.stream().map(Field::name).toList())));
+  }
+
+  @Override
+  public void write(List<@Nullable Object> values) throws IOException {
+    List<@Nullable String> cells = new ArrayList<>(values.size());
+    for (int i = 0; i < values.size(); i++) {
+      Object value = values.get(i);
+      cells.add(value == null ? null : cell(fields.get(i), value));
+    }
+    emptyRows += values.stream().allMatch(Objects::isNull) ? 1 : 0;
+    out.write(line(delimiter, cells));
+  }
+
+  private String cell(Field field, Object value) {
+    if (field.kind() == FieldKind.JSON || field.kind().isArray()) {
+      return guardedUnlessNumber(JsonInput.print(value));
+    }
+    String text = value.toString();
+    return field.isNumber() && NumberText.parse(text, '.') != null
+        ? text.replace('.', decimalMark)
+        : FormulaGuard.add(text);
+  }
+
+  @Override
+  public void finish() {
+    if (emptyRows > 0) {
+      notes.print(
+          "Warning: %s rows have no value, and an import skips them. NDJSON keeps such documents."
+              .formatted(emptyRows));
+    }
+  }
+
+  static String guardedUnlessNumber(String text) {
+    boolean isNumber = NumberText.parse(text, '.') != null || NumberText.parse(text, ',') != null;
+    return isNumber ? text : FormulaGuard.add(text);
+  }
+
+  /** Returns one row with its line break. */
+  static String line(char delimiter, List<@Nullable String> cells) {
+    var line = new StringWriter();
+    CsvWriter.builder()
+        .fieldSeparator(delimiter)
+        .lineDelimiter(LineDelimiter.LF)
+        .quoteStrategy(QUOTES)
+        .bufferSize(0)
+        .build(line)
+        .writeRecord(cells);
+    return line.toString();
+  }
+}

@@ -1,0 +1,247 @@
+package io.defradb.cli.rows;
+
+import de.siegmar.fastcsv.reader.CsvParseException;
+import io.defradb.cli.cell.Cell;
+import io.defradb.cli.cell.FormulaGuard;
+import io.defradb.cli.command.CommandException;
+import java.io.BufferedReader;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows of a CSV file. An empty cell is null, and {@code ""} is an empty text, unless the file
+ * quotes all its cells. Rows without any value are skipped.
+ */
+public final class CsvSource implements RowSource {
+  private static final Pattern REJECTS = Pattern.compile("\"?" + Row.REASON + "\\b");
+  private static final Pattern TOTALS =
+      Pattern.compile(
+          "(?i)((grand |sub)?totals?|sum|summe|gesamt(summe|ergebnis)?|somme|totaal|totale|suma"
+              + "|total g.n.ral|\u5408\u8a08|\u5408\u8ba1):?");
+
+  private final InputText text;
+  private final CsvOptions options;
+  private final CsvLayout layout;
+  private final Notes notes;
+  private final boolean quotesAll;
+
+  private CsvSource(InputText text, CsvOptions options, CsvLayout layout, Notes notes)
+      throws IOException {
+    this.text = text;
+    this.options = options;
+    this.layout = layout;
+    this.notes = notes;
+    this.quotesAll = isEveryCellQuoted();
+  }
+
+  /**
+   * Finds the table in a file.
+   *
+   * @param isField says whether a text names a field of the collection
+   */
+  public static CsvSource open(
+      InputText text, CsvOptions given, Predicate<String> isField, Notes notes) throws IOException {
+    InputText.Sample sample = text.sample();
+    CsvOptions options = REJECTS.matcher(sample.text()).lookingAt() ? given.forRejects() : given;
+    CsvLayout layout = CsvLayout.find(sample, options, isField.or(Row.REASON::equals));
+    Set<String> names = new HashSet<>();
+    for (String name : layout.names()) {
+      if (!names.add(name)) {
+        throw new CommandException(
+            "two columns have the name %s: give other names with --columns and --skip %s"
+                .formatted(Notes.excerpt(name), layout.skip() + 1));
+      }
+    }
+    if (layout.skip() > 0 && options.skip() == null && layout.hasHeader()) {
+      notes.print("The header is line " + (layout.skip() + 1) + "; the lines above are skipped.");
+    }
+    return new CsvSource(text, options, layout, notes);
+  }
+
+  private boolean isEveryCellQuoted() throws IOException {
+    try (var lines = new Lines()) {
+      for (CsvLine line = lines.next(); line != null; line = lines.next()) {
+        if (line.width() > 0 && line.quoted().cardinality() < line.cells().size()) {
+          return false;
+        }
+      }
+      return true;
+    }
+  }
+
+  @Override
+  public void read(Visitor visitor) throws IOException, InterruptedException {
+    Queue<CsvLine> held = new ArrayDeque<>();
+    int skipLast = options.skipLast() == null ? 0 : options.skipLast();
+    CsvLine last = null;
+    try (var lines = new Lines()) {
+      if (layout.hasHeader()) {
+        lines.next();
+      }
+      for (CsvLine line = lines.next(); line != null; line = lines.next()) {
+        if (line.width() > 0 || (!quotesAll && !line.quoted().isEmpty())) {
+          last = line;
+          held.add(line);
+          if (held.size() > skipLast) {
+            visitor.visit(row(held.remove()));
+          }
+        }
+      }
+    }
+    if (last != null && options.skipLast() == null && isTotals(last)) {
+      throw new CommandException(
+          "line %s looks like a row of totals: --skip-last 1 skips it, --skip-last 0 imports it"
+              .formatted(last.number()));
+    }
+  }
+
+  private static boolean isTotals(CsvLine line) {
+    List<String> filled = line.cells().stream().filter(cell -> !cell.isBlank()).toList();
+    return filled.size() > 1 && TOTALS.matcher(filled.get(0).strip()).matches();
+  }
+
+  private Row row(CsvLine line) {
+    List<String> names = layout.names();
+    List<@Nullable Cell> cells = new ArrayList<>(line.cells().size());
+    int length = 0;
+    for (int i = 0; i < line.cells().size(); i++) {
+      cells.add(cell(line, i));
+      length += line.cells().get(i).length() + 16;
+    }
+    Map<String, @Nullable Object> values = new LinkedHashMap<>();
+    String problem = null;
+    if (!layout.sizes().contains(cells.size()) || line.width() > names.size()) {
+      problem = "the number of cells is " + cells.size() + " instead of " + names.size();
+    } else if (isHeader(line)) {
+      problem = "the row repeats the header";
+    } else {
+      for (int i = 0; i < names.size(); i++) {
+        values.put(names.get(i), cells.get(i));
+      }
+    }
+    return new Row(line.number(), values, problem, length, reason -> rejected(reason, cells));
+  }
+
+  private boolean isHeader(CsvLine line) {
+    return layout.names().size() > 1
+        && line.cells().subList(0, layout.names().size()).equals(layout.names());
+  }
+
+  private @Nullable Cell cell(CsvLine line, int index) {
+    String written = line.cells().get(index);
+    boolean isQuoted = line.quoted().get(index);
+    String cell = isQuoted || options.isVerbatim() ? written : written.strip();
+    if (cell.length() < written.length() && notes.isNew("blanks")) {
+      notes.print(
+          "Blanks around cells are removed, as in line "
+              + line.number()
+              + "; --verbatim keeps them.");
+    }
+    if ((cell.isEmpty() && (!isQuoted || quotesAll)) || options.nulls().contains(cell)) {
+      return null;
+    }
+    String value = options.isVerbatim() ? cell : FormulaGuard.remove(cell);
+    boolean isGuarded = value.length() < cell.length();
+    if (isGuarded && notes.isNew("apostrophes")) {
+      notes.print(
+          "Apostrophes that guard formulas are removed, as in line "
+              + line.number()
+              + "; --verbatim keeps them.");
+    }
+    return new Cell(value, isGuarded);
+  }
+
+  private String rejected(String reason, List<@Nullable Cell> cells) {
+    List<@Nullable String> texts = new ArrayList<>();
+    cells.forEach(cell -> texts.add(cell == null ? null : cell.text()));
+    return withFirst(reason, texts);
+  }
+
+  /** Returns a row of the file of rejected rows, which replaces an earlier reason. */
+  private String withFirst(String first, List<? extends @Nullable String> others) {
+    List<@Nullable String> cells = new ArrayList<>(others);
+    int earlier = layout.names().indexOf(Row.REASON);
+    if (earlier >= 0 && earlier < cells.size()) {
+      cells.remove(earlier);
+    }
+    cells.add(0, first);
+    if (!options.isVerbatim()) {
+      cells.replaceAll(cell -> cell == null ? null : CsvSink.guardedUnlessNumber(cell));
+    }
+    return CsvSink.line(layout.delimiter(), cells);
+  }
+
+  @Override
+  public List<String> columns() {
+    return layout.names();
+  }
+
+  /** Programs that write decimal commas use another delimiter. Rejected rows can come from any. */
+  @Override
+  public boolean impliesDecimalPoint() {
+    return layout.delimiter() == ',' && !layout.names().contains(Row.REASON);
+  }
+
+  @Override
+  public String rejectsHeader() {
+    return CsvSink.BYTE_ORDER_MARK + withFirst(Row.REASON, layout.names());
+  }
+
+  @Override
+  public String extension() {
+    return "csv";
+  }
+
+  /** Parses the lines from the header on. */
+  private final class Lines implements Closeable {
+    private final InputText.RowReader reader = text.open();
+    private final Iterator<CsvLine> parser;
+    private long lastLine = layout.skip();
+
+    Lines() throws IOException {
+      var rest = new BufferedReader(reader);
+      for (int i = 0; i < layout.skip() && rest.readLine() != null; i++) {
+        reader.endRow(i + 1);
+      }
+      parser = CsvLine.parser(rest, layout.delimiter(), options.quote(), layout.skip()).iterator();
+    }
+
+    @Nullable CsvLine next() {
+      try {
+        if (!parser.hasNext()) {
+          return null;
+        }
+      } catch (CsvParseException malformed) {
+        if (malformed.getCause() instanceof CommandException explained) {
+          throw explained;
+        }
+        throw new CommandException(
+            ("%s: the row after line %s has a quote that is not closed, or text after a closing"
+                    + " quote: write a quote in a cell as \"\", or give --quote none")
+                .formatted(text.name(), lastLine),
+            malformed);
+      }
+      CsvLine line = parser.next();
+      lastLine = line.number();
+      reader.endRow(lastLine);
+      return line;
+    }
+
+    @Override
+    public void close() throws IOException {
+      reader.close();
+    }
+  }
+}

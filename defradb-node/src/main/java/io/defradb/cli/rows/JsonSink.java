@@ -1,0 +1,54 @@
+package io.defradb.cli.rows;
+
+import io.defradb.cli.cell.ExtendedJsonWriter;
+import io.defradb.cli.cell.Field;
+import io.defradb.cli.cell.JsonInput;
+import java.io.IOException;
+import java.io.Writer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Writes one JSON object per line. Nulls are written, so that an import applies no defaults. */
+public final class JsonSink implements RowSink {
+  private final Writer out;
+  private final List<Field> fields;
+  private final @Nullable ExtendedJsonWriter extended;
+  private final boolean isArray;
+  private boolean isEmpty = true;
+
+  /**
+   * Creates a sink.
+   *
+   * @param extended converts the values for MongoDB; {@code null} = plain JSON
+   * @param isArray whether the lines form one array
+   */
+  public JsonSink(
+      Writer out, List<Field> fields, @Nullable ExtendedJsonWriter extended, boolean isArray) {
+    this.out = out;
+    this.fields = fields;
+    this.extended = extended;
+    this.isArray = isArray;
+  }
+
+  @Override
+  public void write(List<@Nullable Object> values) throws IOException {
+    Map<String, @Nullable Object> object = new LinkedHashMap<>();
+    for (int i = 0; i < values.size(); i++) {
+      Field field = fields.get(i);
+      object.put(
+          field.name(), extended == null ? values.get(i) : extended.write(field, values.get(i)));
+    }
+    String json = JsonInput.print(object);
+    out.write(isArray ? (isEmpty ? "[\n" : ",\n") + json : json + "\n");
+    isEmpty = false;
+  }
+
+  @Override
+  public void finish() throws IOException {
+    if (isArray) {
+      out.write(isEmpty ? "[]\n" : "\n]\n");
+    }
+  }
+}
