@@ -67,8 +67,9 @@ class FieldTypesDocumentTest {
   }
 
   private static String made(Schema schema) {
-    FieldKind kind = FieldTypes.of(new RecordFields.Entry(schema, null));
-    return kind == null ? "none" : kind.sdl();
+    var entry = new RecordFields.Entry(schema, null);
+    FieldKind kind = FieldTypes.of(entry);
+    return kind == null ? "none" : kind.sdl() + (FieldTypes.isDecimal(entry) ? " @decimal" : "");
   }
 
   private static Schema schema(String value) {
