@@ -17,6 +17,7 @@ import io.defradb.objects.Id;
 import io.defradb.objects.Query;
 import io.defradb.objects.TypedCollection;
 import io.defradb.objects.Watch;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -55,7 +56,7 @@ class SyncedObjectsTest {
     hub.close();
   }
 
-  private void sync(Query<Task> query) throws InterruptedException {
+  private void sync(Query<?> query) throws InterruptedException {
     try (Sync sync = device.sync().with(hub.address()).pushAndPull(query).start()) {
       sync.awaitSynced(PATIENCE);
     }
@@ -91,6 +92,28 @@ class SyncedObjectsTest {
     sync(open);
 
     assertThat(remote.list()).containsExactly(done);
+  }
+
+  record Repair(@Id String id, BigDecimal cost) {}
+
+  @Test
+  void givenAFilterOnADecimal_thenBothSidesCompareNumbersWithAllDigits() throws Exception {
+    var here = device.collection(Repair.class);
+    var there = hub.client().collection(Repair.class);
+    var limit = new BigDecimal("9.000000000000000000001");
+    there.save(new Repair("a", new BigDecimal("10.0")));
+    there.save(new Repair("b", limit));
+    here.save(new Repair("c", new BigDecimal("100")));
+    here.save(new Repair("d", new BigDecimal("9.0")));
+
+    sync(here.where(Filters.gt(Repair::cost, limit)));
+
+    assertThat(here.orderBy(Repair::cost).list())
+        .extracting(Repair::id)
+        .containsExactly("d", "a", "c");
+    assertThat(there.orderBy(Repair::cost).list())
+        .extracting(Repair::id)
+        .containsExactly("b", "a", "c");
   }
 
   enum Level {
