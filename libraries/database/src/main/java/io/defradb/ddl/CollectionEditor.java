@@ -56,9 +56,12 @@ public final class CollectionEditor {
 
     catalog.atomically(
         () -> {
-          add(transaction, types.added(), types.extensions());
-          if (!types.extensions().isEmpty()) {
-            extend(transaction, types.added(), types.extensions());
+          var deprecations = new Deprecations(types, catalog);
+          List<CollectionDraft> extensions = deprecations.additions();
+          add(transaction, types.added(), extensions);
+          if (!extensions.isEmpty()) {
+            extend(transaction, types.added(), extensions);
+            deprecations.store();
           }
         });
     return Stream.concat(types.added().stream(), types.extensions().stream())

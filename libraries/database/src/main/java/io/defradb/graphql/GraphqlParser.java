@@ -119,7 +119,7 @@ public final class GraphqlParser {
     }
     Document.Operation operation = OperationChoice.choose(document, key.operationName());
     Map<String, InputValue> values = VariableValues.coerce(system, operation, variables);
-    if (Introspection.isAsked(document, operation, limits.fieldsMax())) {
+    if (Introspection.isAsked(document, operation, values, limits.fieldsMax())) {
       return new ParsedRequest.IntrospectionResult(
           Introspection.answer(system, document, operation, values, limits.fieldsMax()));
     }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * A parsed and validated GraphQL operation, ready for the query planner, with variables
  * substituted, fragments expanded and aliases resolved.
  *
- * @param fields top-level fields in the order written; at least one
+ * @param fields top-level fields in the order written; none if all are skipped
  * @param explain the explain mode; null for a normal request
  */
 public record Request(Operation operation, List<RootField> fields, @Nullable Explain explain) {

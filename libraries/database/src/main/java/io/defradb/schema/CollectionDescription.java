@@ -52,7 +52,8 @@ public record CollectionDescription(
       @Nullable SchemaFieldKind kind,
       @Nullable String relationName,
       @Nullable Value defaultValue,
-      int size) {}
+      int size,
+      @Nullable String deprecation) {}
 
   public CollectionDescription {
     sources = List.copyOf(sources);
@@ -71,7 +72,8 @@ public record CollectionDescription(
               isShown ? field.kind() : null,
               isShown ? field.relationName() : null,
               field.defaultValue(),
-              field.sizeRequired()));
+              field.sizeRequired(),
+              field.deprecation()));
     }
     return new CollectionDescription(
         version.name(),

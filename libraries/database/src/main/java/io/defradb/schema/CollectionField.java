@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param sizeRequired exact length of a list; 0 for any
  * @param isPairable whether a single field that leads back becomes the other side of this relation
  *     when it is added later, even if that field does not name the relation
+ * @param deprecation why clients should no longer use the field; null if it is not deprecated
  */
 public record CollectionField(
     String name,
@@ -32,7 +33,36 @@ public record CollectionField(
     boolean isPatched,
     @Nullable Value defaultValue,
     int sizeRequired,
-    boolean isPairable) {
+    boolean isPairable,
+    @Nullable String deprecation) {
+  /** The reason of {@code @deprecated} without an argument, as GraphQL specifies it. */
+  public static final String DEFAULT_DEPRECATION = "No longer supported";
+
+  /** Creates a field that is not deprecated. */
+  public CollectionField(
+      String name,
+      SchemaFieldKind kind,
+      CrdtType crdt,
+      @Nullable String relationName,
+      boolean isPrimary,
+      boolean isInSchema,
+      boolean isPatched,
+      @Nullable Value defaultValue,
+      int sizeRequired,
+      boolean isPairable) {
+    this(
+        name,
+        kind,
+        crdt,
+        relationName,
+        isPrimary,
+        isInSchema,
+        isPatched,
+        defaultValue,
+        sizeRequired,
+        isPairable,
+        null);
+  }
 
   /** Creates a field that is not pairable. */
   public CollectionField(
@@ -75,7 +105,8 @@ public record CollectionField(
         false,
         defaultValue,
         sizeRequired,
-        isPairable);
+        isPairable,
+        deprecation);
   }
 
   /** Returns a pairable copy of a relation, with the given target. */
@@ -90,7 +121,24 @@ public record CollectionField(
         isPatched,
         defaultValue,
         sizeRequired,
-        true);
+        true,
+        deprecation);
+  }
+
+  /** Returns a copy that is deprecated for a reason, or with null not deprecated. */
+  public CollectionField withDeprecation(@Nullable String reason) {
+    return new CollectionField(
+        name,
+        kind,
+        crdt,
+        relationName,
+        isPrimary,
+        isInSchema,
+        isPatched,
+        defaultValue,
+        sizeRequired,
+        isPairable,
+        reason);
   }
 
   /** Returns a copy with another kind and default value. */
@@ -105,6 +153,7 @@ public record CollectionField(
         isPatched,
         newDefault,
         sizeRequired,
-        isPairable);
+        isPairable,
+        deprecation);
   }
 }

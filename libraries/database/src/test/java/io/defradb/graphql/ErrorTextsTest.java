@@ -42,6 +42,8 @@ class ErrorTextsTest {
           "_commits (newer form)",
           "create int overflow",
           "_gt on String",
+          "@include directive",
+          "@skip directive",
           "__typename");
 
   /** Errors with equally good suggestions, which the reference returns in any order. */

@@ -194,6 +194,8 @@ class IntrospectionTest {
     String sdl = Recorded.kept(name + ".sdl");
     JsonNode data = data(FULL_QUERY, sdl.isBlank() ? SdlCatalog.of() : SdlCatalog.of(sdl));
     removeAdditions(data.get("__schema").get("types"));
+    List.of("include", "skip", "deprecated")
+        .forEach(it -> remove(data.at("/__schema/directives"), it));
     return data;
   }
 

@@ -99,7 +99,8 @@ public record GraphqlExecutor(GraphqlParser graphqlParser, RequestRunner runner)
           ErrorCode.INVALID_REQUEST,
           "a subscription selects one collection: open one subscription for each");
     }
-    if (!(subscription.fields().get(0) instanceof Select select)) {
+    if (subscription.fields().isEmpty()
+        || !(subscription.fields().get(0) instanceof Select select)) {
       throw new DefraException(ErrorCode.INVALID_REQUEST, "a subscription selects a collection");
     }
     Long offset = select.page().offset();

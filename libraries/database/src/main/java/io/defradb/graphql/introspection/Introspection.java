@@ -4,6 +4,7 @@ import io.defradb.document.JsonWriter;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.graphql.parse.Inclusion;
 import io.defradb.graphql.parse.InputValue;
 import io.defradb.graphql.schema.TypeSystem;
 import io.defradb.graphql.syntax.Document;
@@ -44,11 +45,16 @@ public final class Introspection {
   /**
    * Returns whether the operation is an introspection query. Such a request needs only the types.
    */
-  public static boolean isAsked(Document document, Document.Operation operation, int fieldsMax) {
+  public static boolean isAsked(
+      Document document,
+      Document.Operation operation,
+      Map<String, InputValue> variables,
+      int fieldsMax) {
     if (operation.kind() != Document.Operation.Kind.QUERY) {
       return false;
     }
-    for (Node.Field field : new FieldCollector(document, fieldsMax).spread(operation.children())) {
+    for (Node.Field field :
+        Inclusion.collector(document, variables, fieldsMax).spread(operation.children())) {
       if (field.name().equals("__schema") || field.name().equals("__type")) {
         return true;
       }
@@ -69,7 +75,8 @@ public final class Introspection {
       Map<String, InputValue> variables,
       int fieldsMax) {
     var introspection =
-        new Introspection(types.forClients(), new FieldCollector(document, fieldsMax), variables);
+        new Introspection(
+            types.forClients(), Inclusion.collector(document, variables, fieldsMax), variables);
     introspection.root(operation);
     return Bytes.wrap(introspection.out.toBytes());
   }

@@ -3,7 +3,6 @@ package io.defradb.graphql.parse;
 import io.defradb.graphql.schema.TypeDef;
 import io.defradb.graphql.schema.TypeSystem;
 import io.defradb.graphql.syntax.Document;
-import io.defradb.graphql.syntax.FieldCollector;
 import io.defradb.graphql.syntax.Literal;
 import io.defradb.graphql.syntax.Node;
 import io.defradb.graphql.syntax.TypeRef;
@@ -49,14 +48,15 @@ public final class RequestParser {
       Document.Operation operation,
       Map<String, InputValue> variables,
       int fieldsMax) {
-    var fieldCollector = new FieldCollector(document, fieldsMax);
+    var fieldCollector = Inclusion.collector(document, variables, fieldsMax);
     TypeDef.ObjectType root = types.root(operation.kind());
     var parser =
         new RequestParser(
             types,
             root,
             new SelectionParser(types, fieldCollector, new Literals(types, variables)),
-            new MutationSelectionValidator(variables, new FieldCollector(document, fieldsMax)));
+            new MutationSelectionValidator(
+                variables, Inclusion.collector(document, variables, fieldsMax)));
     var fields = new ArrayList<RootField>();
     for (Node.Field field : fieldCollector.merge(operation.children()).values()) {
       fields.add(parser.rootField(operation.kind(), field));

@@ -8,6 +8,7 @@ import static io.defradb.graphql.schema.TypeBuilders.list;
 import static io.defradb.graphql.schema.TypeBuilders.named;
 
 import io.defradb.graphql.syntax.TypeRef;
+import io.defradb.schema.CollectionField;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +73,7 @@ final class BaseTypes {
     return types;
   }
 
-  /** Returns the directives in the order of the Go node's introspection responses. */
+  /** Returns the Go node's directives in its order, then those of the GraphQL specification. */
   static List<TypeDef.Directive> directives() {
     return List.of(
         new TypeDef.Directive(
@@ -121,7 +122,27 @@ final class BaseTypes {
             "constraints",
             "Limits the values of a field.",
             ON_FIELD,
-            inputs(input("size", "The exact length of an array.", named("Int")))));
+            inputs(input("size", "The exact length of an array.", named("Int")))),
+        condition("include", "Selects a field or fragment only if the condition is true."),
+        condition("skip", "Omits a field or fragment if the condition is true."),
+        new TypeDef.Directive(
+            "deprecated",
+            "Marks a field that clients should no longer use.",
+            ON_FIELD,
+            inputs(
+                new TypeDef.Input(
+                    "reason",
+                    "What to use instead.",
+                    named("String"),
+                    '"' + CollectionField.DEFAULT_DEPRECATION + '"'))));
+  }
+
+  private static TypeDef.Directive condition(String name, String description) {
+    return new TypeDef.Directive(
+        name,
+        description,
+        List.of("FIELD", "FRAGMENT_SPREAD", "INLINE_FRAGMENT"),
+        inputs(input("if", "The condition.", named("Boolean").required())));
   }
 
   static TypeDef.Directive identityDirective(String name) {

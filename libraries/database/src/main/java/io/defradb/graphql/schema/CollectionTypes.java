@@ -8,12 +8,14 @@ import static io.defradb.graphql.schema.TypeBuilders.named;
 
 import io.defradb.document.FieldKind;
 import io.defradb.graphql.syntax.TypeRef;
+import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Generates the GraphQL types of one collection or view. */
 final class CollectionTypes {
@@ -36,12 +38,14 @@ final class CollectionTypes {
           "_min", TypeDescriptions.MIN,
           "_max", TypeDescriptions.MAX);
 
+  private final CollectionVersion collection;
   private final String name;
   private final boolean isView;
   private final Collection<Member> members;
   private final List<TypeDef> types = new ArrayList<>();
 
   private CollectionTypes(CollectionVersion collection, Collection<Member> members) {
+    this.collection = collection;
     this.name = collection.name();
     this.isView = isView(collection);
     this.members = members;
@@ -92,9 +96,20 @@ final class CollectionTypes {
     fields.add(
         field("_similarity", TypeDescriptions.SIMILARITY, named("Float"), similarityArguments()));
     for (Member member : members) {
-      fields.add(ownField(member));
+      fields.add(ownField(member).deprecated(deprecation(member)));
     }
     return TypeBuilders.object(name, "", fields.toArray(TypeDef.Field[]::new));
+  }
+
+  /** Returns why a member is deprecated. The key of a relation is deprecated with the relation. */
+  private @Nullable String deprecation(Member member) {
+    String field = member.name();
+    String own = collection.field(field).map(CollectionField::deprecation).orElse(null);
+    if (own != null || !(member instanceof Member.Scalar scalar && scalar.isRelationKey())) {
+      return own;
+    }
+    String relation = field.substring(0, field.length() - Members.KEY_SUFFIX.length());
+    return collection.field(relation).map(CollectionField::deprecation).orElse(null);
   }
 
   private static TypeDef.Field ownField(Member member) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * its GraphQL types. It omits {@code _docID}.
  */
 final class Members {
-  private static final String KEY_SUFFIX = "_id";
+  static final String KEY_SUFFIX = "_id";
 
   private final Map<String, CollectionVersion> byId;
 

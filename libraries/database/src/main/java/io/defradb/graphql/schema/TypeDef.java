@@ -63,7 +63,11 @@ public sealed interface TypeDef {
       Map<String, Input> arguments,
       TypeRef type,
       boolean isHidden,
-      @Nullable String deprecation) {}
+      @Nullable String deprecation) {
+    Field deprecated(@Nullable String reason) {
+      return new Field(name, description, arguments, type, isHidden, reason);
+    }
+  }
 
   /**
    * An argument, or a field of an input object.

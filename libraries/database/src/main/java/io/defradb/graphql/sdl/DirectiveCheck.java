@@ -27,6 +27,7 @@ final class DirectiveCheck {
           "crdt",
           "decimal",
           "default",
+          "deprecated",
           "generated",
           "key",
           "permission",

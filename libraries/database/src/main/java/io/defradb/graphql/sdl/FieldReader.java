@@ -9,6 +9,7 @@ import io.defradb.graphql.syntax.Literal;
 import io.defradb.graphql.syntax.Node;
 import io.defradb.graphql.syntax.SdlDocument;
 import io.defradb.graphql.syntax.TypeRef;
+import io.defradb.schema.CollectionField;
 import io.defradb.schema.RelationSides;
 import io.defradb.schema.SchemaFieldKind;
 import io.defradb.schema.draft.CollectionDraft;
@@ -52,7 +53,22 @@ final class FieldReader {
         given != null,
         has(field, "primary"),
         defaultValue,
-        size);
+        size,
+        deprecation(field));
+  }
+
+  /** Returns the reason of {@code @deprecated}; null without it, and for {@code reason: null}. */
+  private static @Nullable String deprecation(SdlDocument.Field field) {
+    for (Node.Directive directive : field.directives()) {
+      if (directive.name().equals("deprecated")) {
+        Literal reason = directive.argument("reason");
+        if (reason == null) {
+          return CollectionField.DEFAULT_DEPRECATION;
+        }
+        return reason instanceof Literal.Text text ? text.value() : null;
+      }
+    }
+    return null;
   }
 
   private static boolean isNegative(@Nullable Value value) {

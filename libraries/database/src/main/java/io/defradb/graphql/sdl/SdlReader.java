@@ -46,7 +46,8 @@ public final class SdlReader {
     TypeExtensions.check(document.extensions());
     return new SdlTypes(
         document.types().stream().map(type -> draft(type, false)).toList(),
-        document.extensions().stream().map(type -> draft(type, true)).toList());
+        document.extensions().stream().map(type -> draft(type, true)).toList(),
+        TypeExtensions.marks(document.extensions()));
   }
 
   private static CollectionDraft draft(SdlDocument.Type type, boolean isExtension) {

@@ -5,6 +5,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.graphql.syntax.Node;
 import io.defradb.graphql.syntax.SdlDocument;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,16 @@ final class TypeExtensions {
    * when a document is created.
    */
   private static final Set<String> ALLOWED_LATER =
-      Set.of("crdt", "decimal", "generated", "index", "key", "permission", "primary", "relation");
+      Set.of(
+          "crdt",
+          "decimal",
+          "deprecated",
+          "generated",
+          "index",
+          "key",
+          "permission",
+          "primary",
+          "relation");
 
   private TypeExtensions() {}
 
@@ -51,6 +61,20 @@ final class TypeExtensions {
     var joined = new ArrayList<T>(first);
     joined.addAll(second);
     return joined;
+  }
+
+  /** Returns the fields whose only directive is {@code @deprecated}, as {@code Type.field}. */
+  static Set<String> marks(List<SdlDocument.Type> extensions) {
+    Set<String> marks = new HashSet<>();
+    for (SdlDocument.Type type : extensions) {
+      for (SdlDocument.Field field : type.fields()) {
+        List<Node.Directive> directives = field.directives();
+        if (directives.size() == 1 && directives.get(0).name().equals("deprecated")) {
+          marks.add(type.name() + "." + field.name());
+        }
+      }
+    }
+    return marks;
   }
 
   /** Throws INVALID_SCHEMA for additions that an existing type cannot get. */

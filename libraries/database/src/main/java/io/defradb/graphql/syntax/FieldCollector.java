@@ -10,6 +10,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Flattens a GraphQL selection set into its fields by expanding fragment spreads and inline
@@ -19,14 +20,21 @@ import java.util.Map;
 public final class FieldCollector {
   private final Map<String, Document.Fragment> fragments = new HashMap<>();
   private final int fieldsMax;
+  private final Predicate<Node> isIncluded;
   private int fields;
 
   /**
-   * Creates an expander.
+   * Creates an expander that ignores directives.
    *
    * @param fieldsMax maximum number of fields and spreads in all calls together
    */
   public FieldCollector(Document document, int fieldsMax) {
+    this(document, fieldsMax, node -> true);
+  }
+
+  /** Creates an expander that omits the fields and fragments that {@code isIncluded} rejects. */
+  public FieldCollector(Document document, int fieldsMax, Predicate<Node> isIncluded) {
+    this.isIncluded = isIncluded;
     document.fragments().forEach(it -> fragments.putIfAbsent(it.name(), it));
     this.fieldsMax = fieldsMax;
   }
@@ -48,7 +56,9 @@ public final class FieldCollector {
         continue;
       }
       Node node = open.peek().next();
-      if (node instanceof Node.Field field) {
+      if (!isIncluded.test(node)) {
+        count();
+      } else if (node instanceof Node.Field field) {
         count();
         found.add(field);
       } else if (node instanceof Node.Inline inline) {

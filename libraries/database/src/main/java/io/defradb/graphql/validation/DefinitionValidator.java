@@ -70,17 +70,30 @@ final class DefinitionValidator {
   }
 
   void directives(List<Node.Directive> directives, String place) {
+    Set<String> conditions = new HashSet<>();
     for (Node.Directive directive : directives) {
       TypeDef.Directive known = types.directive(directive.name());
       if (known == null) {
         messages.add("Unknown directive \"" + directive.name() + "\".");
       } else if (!known.places().contains(place)) {
         messages.add("Directive \"" + directive.name() + "\" may not be used on " + place + ".");
+      } else if (directive.name().equals("include") || directive.name().equals("skip")) {
+        requireCondition(directive, conditions);
       }
       arguments(
           directive.arguments(),
           known == null ? null : known.arguments(),
           "directive \"@" + directive.name() + "\".");
+    }
+  }
+
+  private void requireCondition(Node.Directive directive, Set<String> seen) {
+    String subject = "Directive \"@" + directive.name() + "\"";
+    if (directive.argument("if") == null) {
+      messages.add(subject + " argument \"if\" of type \"Boolean!\" is required but not provided.");
+    }
+    if (!seen.add(directive.name())) {
+      messages.add(subject + " can be used only once here.");
     }
   }
 
@@ -237,14 +250,14 @@ final class DefinitionValidator {
   }
 
   /**
-   * Validates an inline fragment. As in the Go node, a fragment without a type condition cannot be
-   * used on a list of objects.
+   * Validates an inline fragment. As in the Go node, a fragment with neither a type condition nor a
+   * directive cannot be used on a list of objects.
    */
   private void inline(Node.Inline inline, TypeDef.@Nullable ObjectType parent, TypeRef shownAs) {
     directives(inline.directives(), "INLINE_FRAGMENT");
     String onType = inline.onType();
     if (onType == null) {
-      if (parent != null && shownAs.toString().startsWith("[")) {
+      if (parent != null && inline.directives().isEmpty() && shownAs.toString().startsWith("[")) {
         messages.add(cannotSpread(parent.name(), shownAs.toString()));
       }
       selections(inline.children(), parent, shownAs);

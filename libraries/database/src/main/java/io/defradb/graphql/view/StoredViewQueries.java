@@ -6,8 +6,8 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.graphql.GraphqlLimits;
 import io.defradb.graphql.GraphqlParser;
+import io.defradb.graphql.parse.Inclusion;
 import io.defradb.graphql.syntax.Document;
-import io.defradb.graphql.syntax.FieldCollector;
 import io.defradb.graphql.syntax.OperationParser;
 import io.defradb.json.JsonTrees;
 import io.defradb.query.plan.ViewQueries;
@@ -68,7 +68,7 @@ public final class StoredViewQueries implements ViewQueries {
     }
     GraphqlLimits limits = GraphqlLimits.DEFAULT;
     Document document = OperationParser.parse(text, limits.syntax());
-    var writer = new QueryJson(new FieldCollector(document, limits.fieldsMax()));
+    var writer = new QueryJson(Inclusion.collector(document, Map.of(), limits.fieldsMax()));
     String json = writer.first(document.operations().get(0)).toString();
     return new CollectionVersion.Source.Query(json, transformJson);
   }

@@ -95,7 +95,8 @@ public final class AddedRelations {
             false,
             false,
             null,
-            0);
+            0,
+            null);
     List<Definition> before = active();
     addSecondary(type, list);
     join(type, list);

@@ -90,7 +90,9 @@ public record VersionUnion(CollectionVersion local, CollectionVersion remote) {
         here.relationName() == null && there.relationName() != null ? there : here;
     boolean isFilled =
         here.defaultValue() != null || local.identity().generated().contains(field.name());
-    return chosen.with(field.kind(), isFilled ? here.defaultValue() : there.defaultValue());
+    return chosen
+        .with(field.kind(), isFilled ? here.defaultValue() : there.defaultValue())
+        .withDeprecation(here.deprecation() != null ? here.deprecation() : there.deprecation());
   }
 
   private static List<SchemaField> missing(CollectionVersion base, CollectionVersion other) {

@@ -44,6 +44,7 @@ public record CollectionDraft(
    * @param relationName name of a relation, as given or derived from both type names
    * @param isRelationNamed whether {@code @relation} gives the name
    * @param isMarkedPrimary whether the field has {@code @primary}
+   * @param deprecation the reason of {@code @deprecated}; null if it is not deprecated
    */
   public record Field(
       String name,
@@ -53,7 +54,8 @@ public record CollectionDraft(
       boolean isRelationNamed,
       boolean isMarkedPrimary,
       @Nullable Value defaultValue,
-      int sizeRequired) {
+      int sizeRequired,
+      @Nullable String deprecation) {
 
     /** Returns whether this is a relation to the named type. */
     public boolean leadsTo(String typeName) {
@@ -70,6 +72,21 @@ public record CollectionDraft(
                     other.isMarkedPrimary()
                         && other.leadsTo(host)
                         && Objects.equals(other.relationName(), field.relationName()));
+  }
+
+  /** Returns a copy with other fields. */
+  public CollectionDraft withFields(List<Field> newFields) {
+    return new CollectionDraft(
+        name,
+        newFields,
+        indexes,
+        policy,
+        isMaterialized,
+        isBranchable,
+        isEmbeddedOnly,
+        vectorEmbeddings,
+        identity,
+        source);
   }
 
   /** Returns a copy that is a view over {@code query}. */

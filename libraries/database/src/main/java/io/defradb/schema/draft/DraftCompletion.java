@@ -241,7 +241,9 @@ final class DraftCompletion {
         isInSchema,
         false,
         field.defaultValue(),
-        field.sizeRequired());
+        field.sizeRequired(),
+        false,
+        field.deprecation());
   }
 
   /**

@@ -154,6 +154,9 @@ public final class CollectionVersionCodec {
     if (field.isPairable()) {
       tree.put("pairable", true);
     }
+    if (field.deprecation() != null) {
+      tree.put("deprecated", field.deprecation());
+    }
     return tree;
   }
 
@@ -169,7 +172,8 @@ public final class CollectionVersionCodec {
         need(tree, "patched").asBoolean(),
         defaultValue == null ? null : StoredValue.read(defaultValue),
         need(tree, "size").asInt(),
-        tree.path("pairable").asBoolean());
+        tree.path("pairable").asBoolean(),
+        tree.path("deprecated").textValue());
   }
 
   private static CrdtType crdt(JsonNode number) {

@@ -109,6 +109,9 @@ public final class CollectionJson {
         "DefaultValue",
         field.defaultValue() == null ? JSON.nullNode() : ValueJson.write(field.defaultValue()));
     tree.put("Size", field.size());
+    if (field.deprecation() != null) {
+      tree.put("Deprecated", field.deprecation());
+    }
     return tree;
   }
 
@@ -203,7 +206,8 @@ public final class CollectionJson {
         field.isSet("Kind") ? ProposedKind.read(field.get("Kind"), Shapes.COLLECTION_FIELDS) : null,
         field.textOrNull("RelationName"),
         field.isSet("DefaultValue") ? ValueJson.read(field.get("DefaultValue")) : null,
-        field.integer("Size"));
+        field.integer("Size"),
+        field.textOrNull("Deprecated"));
   }
 
   private static IndexDescription index(JsonMembers index) {

@@ -79,7 +79,9 @@ public final class DefinitionJson {
         shared.isPresent(),
         isPatched,
         defaultValue(described.defaultValue(), kind),
-        described.size());
+        described.size(),
+        false,
+        described.deprecation());
   }
 
   private static boolean isId(SchemaFieldKind kind) {

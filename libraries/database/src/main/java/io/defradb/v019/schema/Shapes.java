@@ -81,6 +81,7 @@ final class Shapes {
                       .with("Kind", Simple.RAW)
                       .text("RelationName")
                       .with("DefaultValue", Simple.RAW)
+                      .text("Deprecated")
                       .with("Size", new Int("int", Integer.MAX_VALUE))))
           .objects("Indexes", INDEX)
           .separate(

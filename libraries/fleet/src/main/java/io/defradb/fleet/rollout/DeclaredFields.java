@@ -9,17 +9,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Updates the properties of fields that no version ID covers: defaults and names of relations. */
+/**
+ * Updates the properties of fields that no version ID covers: defaults, deprecations and names of
+ * relations.
+ */
 final class DeclaredFields {
   private DeclaredFields() {}
 
-  /** Returns a field with the default and the relation of its declaration. */
+  /** Returns a field with the default, the deprecation and the relation of its declaration. */
   static CollectionField merge(CollectionField field, CollectionField declared) {
     if (field.isInSchema() != declared.isInSchema()
         || (!field.kind().isRelation() && !field.kind().equals(declared.kind()))) {
       return field;
     }
-    CollectionField merged = field.with(field.kind(), declared.defaultValue());
+    CollectionField merged =
+        field.with(field.kind(), declared.defaultValue()).withDeprecation(declared.deprecation());
     String relation = declared.relationName();
     return relation == null || relation.equals(field.relationName())
         ? merged
