@@ -39,6 +39,13 @@ public record Operation(
   public static final String EVENT_STREAM = "text/event-stream";
 
   /**
+   * The type in which the server requests the results of a WebSocket's GraphQL operations from the
+   * endpoint: one JSON object per line. A line that begins with {@code errors} has no other field,
+   * and ends its operation. A GET is the login of a connection, and gets an empty, endless stream.
+   */
+  public static final String GRAPHQL_LINES = "application/vnd.defradb.graphql-lines";
+
+  /**
    * A parameter.
    *
    * @param schema JSON Schema text

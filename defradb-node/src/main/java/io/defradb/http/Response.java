@@ -4,6 +4,7 @@ import io.defradb.document.JsonWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -75,6 +76,31 @@ public sealed interface Response {
     @Override
     public long bytesOnWire() {
       return response.bytesOnWire();
+    }
+  }
+
+  /**
+   * A JSON response that is sent as another content type, between two ASCII strings.
+   *
+   * @param json a {@link Buffered} or {@link LongJson} response; its final newline precedes {@code
+   *     after}
+   * @param headers further headers; they replace the server's own
+   */
+  record Framed(
+      String contentType, Map<String, String> headers, String before, Response json, String after)
+      implements Response {
+    public Framed {
+      headers = Map.copyOf(headers);
+    }
+
+    @Override
+    public int status() {
+      return json.status();
+    }
+
+    @Override
+    public long bytesOnWire() {
+      return before.length() + json.bytesOnWire() + after.length();
     }
   }
 

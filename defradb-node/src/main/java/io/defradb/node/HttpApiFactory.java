@@ -160,7 +160,7 @@ record HttpApiFactory(
     var endpoints = new ArrayList<Endpoint>();
     endpoints.addAll(
         GraphqlEndpoints.all(
-            new GraphqlService(new GraphqlExecutor(graphqlParser, runner), database, events)));
+            new GraphqlService(new GraphqlExecutor(graphqlParser, runner), database, feed())));
     endpoints.addAll(DocumentEndpoints.all(new FilteredDocuments(graphqlParser, runner)));
     endpoints.addAll(CollectionEndpoints.all(editor, replication));
     endpoints.addAll(SchemaEndpoints.all(editor, lenses, database, replication));

@@ -32,7 +32,7 @@ final class TestServer implements AutoCloseable {
     this(settings, httpApi(database, endpoints));
   }
 
-  private static HttpApi httpApi(Database database, Endpoint... endpoints) {
+  static HttpApi httpApi(Database database, Endpoint... endpoints) {
     return new HttpApi(
         List.of(endpoints),
         new TransactionSessions(database, Duration.ofMinutes(10), 0, System::nanoTime, 1),
@@ -52,7 +52,7 @@ final class TestServer implements AutoCloseable {
     this(settings(), httpApi(noDatabase(), endpoints), memory);
   }
 
-  private TestServer(HttpSettings settings, HttpApi httpApi, HeapBudget memory) {
+  TestServer(HttpSettings settings, HttpApi httpApi, HeapBudget memory) {
     server =
         new HttpServer(
             settings,

@@ -114,6 +114,7 @@ class GraphqlDirectivesTest {
                     "mutation {a: create_Log(input: {n: 1}) @skip(if: true) {n} b: create_Log(input: {n: 2}) {n @skip(if: true)}}")))
         .isEqualTo("{b:[{}]}");
     assertThat(data(node.graphql("mutation {delete_Log @include(if: false) {n}}"))).isEqualTo("{}");
+    node.graphql("query @explain(type: analyze) {Log @skip(if: true) {n}}").accepted();
     node.graphql("query @explain {Log @skip(if: true) {n}}").accepted();
     node.graphql("query @explain(type: execute) {Log {n @skip(if: true)}}").accepted();
     assertThat(node.text("{Log {n}}")).isEqualTo("[{'n':2}]");

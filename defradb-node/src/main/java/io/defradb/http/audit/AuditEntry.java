@@ -135,6 +135,9 @@ final class AuditEntry implements Auditor.Entry {
     if (response instanceof Response.Uncached uncached) {
       return isSuccess(uncached.response());
     }
+    if (response instanceof Response.Framed framed) {
+      return isSuccess(framed.json());
+    }
     int length = GRAPHQL_ERRORS.length;
     return response.status() < 400
         && !(response instanceof Response.Buffered body

@@ -59,7 +59,8 @@ public final class BrowserRequestPolicy {
       return isOwn ? Verdict.ALLOWED : Verdict.FOREIGN_SITE;
     }
     boolean isRead = request.method().equals("GET") || request.method().equals("HEAD");
-    if (!isRead) { // browsers send the origin with these
+    // Browsers send the origin with these, and let every page read from its WebSocket.
+    if (!isRead || request.isWebSocketUpgrade()) {
       boolean isOwn = origin == null || isOwn(origin, request.host());
       return isOwn ? Verdict.ALLOWED : Verdict.FOREIGN_SITE;
     }

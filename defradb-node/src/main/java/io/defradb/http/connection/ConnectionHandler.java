@@ -3,6 +3,7 @@ package io.defradb.http.connection;
 import io.defradb.heap.HeapShare;
 import io.defradb.http.ErrorResponses;
 import io.defradb.http.Response;
+import io.defradb.http.browser.BrowserRequestPolicy;
 import io.defradb.http.dispatch.ApiDeployment;
 import io.defradb.http.dispatch.Client;
 import io.defradb.http.dispatch.RequestExecution;
@@ -13,7 +14,7 @@ import io.defradb.http.request.BodyBuffer;
 import io.defradb.http.request.ReceivedRequest;
 import io.defradb.http.request.Refusal;
 import io.defradb.http.scheduling.Workers;
-import io.defradb.http.tls.TlsContext;
+import io.defradb.http.websocket.SocketHandshake;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -29,8 +30,6 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -238,6 +237,13 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<HttpObject> {
       Workers.offer(server.workers(), () -> log(request, 200, 0));
       return;
     }
+    // A page of another site continues below, where its request is rejected and audited.
+    if (request.isWebSocketUpgrade()
+        && SocketHandshake.isOffered(request)
+        && server.browserPolicy().of(request) == BrowserRequestPolicy.Verdict.ALLOWED) {
+      upgrade(ctx, request);
+      return;
+    }
     var run = new RequestExecution(server, request, client(ctx), new Receiver(ctx, request));
     query = run.query();
     presence = new ClientPresenceCheck(ctx, writer, run.query());
@@ -247,27 +253,27 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<HttpObject> {
     run.start(wasBrief);
   }
 
-  private Client client(ChannelHandlerContext ctx) {
-    if (client == null) {
-      client =
-          new Client(
-              ctx.channel().remoteAddress() instanceof InetSocketAddress remote
-                  ? remote.getAddress()
-                  : InetAddress.getLoopbackAddress(),
-              isLocal(ctx),
-              server.settings().tls() == null
-                  ? null
-                  : TlsContext.clientCertificate(ctx.pipeline()));
+  /** Passes the connection on to the handlers of a WebSocket. */
+  private void upgrade(ChannelHandlerContext ctx, ReceivedRequest request) {
+    String fault =
+        isInputClosed || head != null || !waiting.isEmpty()
+            ? "a WebSocket client must wait for the response to its handshake"
+            : SocketHandshake.fault(request);
+    if (fault != null) {
+      refuse(ctx, request, Response.error(400, fault));
+      return;
     }
-    return client;
+    request.memory().release();
+    SocketHandshake.accept(ctx, request, server, client(ctx), clock::messageRead);
+    ctx.channel().closeFuture().addListener(closed -> clock.stop());
+    Workers.offer(server.workers(), () -> log(request, 101, 0));
   }
 
-  /** Returns whether the client connects over loopback, or from the address that it connects to. */
-  private static boolean isLocal(ChannelHandlerContext ctx) {
-    return ctx.channel().remoteAddress() instanceof InetSocketAddress client
-        && ctx.channel().localAddress() instanceof InetSocketAddress own
-        && (client.getAddress().isLoopbackAddress()
-            || client.getAddress().equals(own.getAddress()));
+  private Client client(ChannelHandlerContext ctx) {
+    if (client == null) {
+      client = ClientDetails.of(ctx, server.settings().tls() != null);
+    }
+    return client;
   }
 
   /**
@@ -351,7 +357,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<HttpObject> {
             server,
             channel,
             stream.source(),
-            !request.isOld(),
+            new BodyOutput(channel, !request.isOld()),
             failure -> server.log().failed("stream", request.method(), request.path(), failure),
             ended -> {
               apiDeployment.remove(ended);

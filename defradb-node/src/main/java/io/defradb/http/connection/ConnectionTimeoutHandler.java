@@ -99,6 +99,12 @@ final class ConnectionTimeoutHandler extends ChannelInboundHandlerAdapter {
     enter(Incoming.NOTHING);
   }
 
+  /** Ends a frame of a WebSocket, whose bytes count like headers while they arrive. */
+  void messageRead() {
+    heads.end();
+    enter(Incoming.NOTHING);
+  }
+
   void dropping() {
     enter(Incoming.WASTE);
   }

@@ -91,6 +91,10 @@ final class ResponseWriter {
       writeBody(ctx, request, answer, Operation.JSON, body(json), isKept, afterwards);
       return;
     }
+    if (answer instanceof Response.Framed framed) {
+      writeBody(ctx, request, answer, framed.contentType(), body(framed), isKept, afterwards);
+      return;
+    }
     var response = full(request, answer.status(), Unpooled.EMPTY_BUFFER);
     if (answer.status() == 405) {
       Router.Match match = server.served().get().router().find(request.method(), request.path());
@@ -260,6 +264,9 @@ final class ResponseWriter {
       headers.set("Content-Security-Policy", "frame-ancestors 'none'");
     }
     common(request, headers, isKept);
+    if (answer instanceof Response.Framed framed) {
+      framed.headers().forEach(headers::set);
+    }
   }
 
   private void common(ReceivedRequest request, HttpHeaders headers, boolean isKept) {
@@ -285,6 +292,15 @@ final class ResponseWriter {
 
   private static HttpVersion version(ReceivedRequest request) {
     return request.isOld() ? HttpVersion.HTTP_1_0 : HttpVersion.HTTP_1_1;
+  }
+
+  private static ByteBuf body(Response.Framed framed) {
+    return Unpooled.wrappedBuffer(
+        Unpooled.wrappedBuffer(framed.before().getBytes(StandardCharsets.US_ASCII)),
+        framed.json() instanceof Response.LongJson json
+            ? body(json)
+            : body((Response.Buffered) framed.json()),
+        Unpooled.wrappedBuffer(framed.after().getBytes(StandardCharsets.US_ASCII)));
   }
 
   private static ByteBuf body(Response.LongJson json) {

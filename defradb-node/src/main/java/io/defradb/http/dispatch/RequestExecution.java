@@ -69,6 +69,11 @@ public final class RequestExecution {
     return query;
   }
 
+  /** Returns whether an administrator has cancelled the request. */
+  public boolean isCancelled() {
+    return listing.isCancelled();
+  }
+
   /**
    * Starts the request on its connection's event loop.
    *

@@ -46,6 +46,10 @@ final class RequestListing {
     }
   }
 
+  boolean isCancelled() {
+    return isCancelled;
+  }
+
   void end() {
     RunningRequests.Running request = listed;
     RevocableStream watched = stream;

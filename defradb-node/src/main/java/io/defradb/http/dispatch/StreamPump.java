@@ -3,11 +3,9 @@ package io.defradb.http.dispatch;
 import io.defradb.http.StreamBuffer;
 import io.defradb.http.StreamSource;
 import io.defradb.http.scheduling.Workers;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.handler.codec.http.DefaultHttpContent;
-import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.concurrent.ScheduledFuture;
+import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -25,6 +23,18 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, seen there
 public final class StreamPump {
+  /** Writes a stream to the channel, on the pump's worker. */
+  public interface Output {
+    /** Writes the bytes of one pull. The channel must count them as pending at once. */
+    void write(ByteBuffer bytes);
+
+    /** Ends a complete stream. */
+    void complete();
+
+    /** Ends an incomplete stream, so that the client notices it. */
+    void truncate();
+  }
+
   /** Bytes after which the worker is free for other tasks. */
   private static final int TURN_BYTES_MAX = 1024 * 1024;
 
@@ -33,7 +43,7 @@ public final class StreamPump {
   private final ServerContext server;
   private final Channel channel;
   private final StreamSource source;
-  private final boolean isChunked;
+  private final Output output;
   private final Consumer<Throwable> failureLog;
   private final Consumer<StreamPump> done;
   private final AtomicInteger wakes = new AtomicInteger();
@@ -51,13 +61,13 @@ public final class StreamPump {
       ServerContext server,
       Channel channel,
       StreamSource source,
-      boolean isChunked,
+      Output output,
       Consumer<Throwable> failureLog,
       Consumer<StreamPump> done) {
     this.server = server;
     this.channel = channel;
     this.source = source;
-    this.isChunked = isChunked;
+    this.output = output;
     this.failureLog = failureLog;
     this.done = done;
   }
@@ -128,8 +138,8 @@ public final class StreamPump {
       return pullWhileWritable();
     } catch (RuntimeException | Error failure) {
       failureLog.accept(failure);
+      output.truncate();
       finish(false);
-      channel.close();
       return false;
     }
   }
@@ -160,7 +170,7 @@ public final class StreamPump {
       if (pulled > 0) {
         turnBytes += pulled;
         sentBytes.addAndGet(pulled);
-        channel.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(buffer.take())));
+        output.write(buffer.take());
       }
       switch (progress.kind()) {
         case MORE -> {}
@@ -178,7 +188,7 @@ public final class StreamPump {
           return false;
         }
         case CUT -> {
-          channel.close();
+          output.truncate();
           finish(false);
           return false;
         }
@@ -186,7 +196,6 @@ public final class StreamPump {
     }
   }
 
-  /** Ends the stream. An incomplete stream lacks its last chunk, so that the client notices. */
   private void finish(boolean isComplete) {
     isClosed = true;
     try {
@@ -194,8 +203,8 @@ public final class StreamPump {
     } catch (RuntimeException failure) {
       failureLog.accept(failure);
     }
-    if (isComplete && isChunked) {
-      channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
+    if (isComplete) {
+      output.complete();
     }
     done.accept(this);
   }

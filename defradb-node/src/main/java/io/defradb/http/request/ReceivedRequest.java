@@ -57,6 +57,11 @@ public record ReceivedRequest(
     return new ReceivedRequest(head, NO_BODY, new BodyWeight(), fault, memory, startNanos);
   }
 
+  /** Returns a copy with a part of the body. */
+  public ReceivedRequest withBody(byte[] part) {
+    return new ReceivedRequest(head, part, weight, fault, memory, startNanos);
+  }
+
   public String method() {
     return head.method().name();
   }
@@ -95,6 +100,10 @@ public record ReceivedRequest(
   public boolean hasBasicLogin() {
     String authorization = header("Authorization");
     return authorization != null && authorization.regionMatches(true, 0, "Basic ", 0, 6);
+  }
+
+  public boolean isWebSocketUpgrade() {
+    return "websocket".equalsIgnoreCase(header("Upgrade"));
   }
 
   public String host() {

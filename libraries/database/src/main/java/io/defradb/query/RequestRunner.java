@@ -188,6 +188,30 @@ public final class RequestRunner {
   }
 
   /**
+   * Writes the {@code data} of a subscription event for a deletion, like {@link #runEvent}. The
+   * document has its last values.
+   */
+  public void runDeletion(
+      Select select, DocId docId, Transaction transaction, Principal principal, JsonWriter out) {
+    boolean isSelected = select.docIds() == null || select.docIds().contains(docId.text());
+    var ofDocument =
+        new Select(
+            select.responseName(),
+            select.name(),
+            select.collection(),
+            isSelected ? List.of(docId.text()) : List.of(),
+            null,
+            select.filter(),
+            null,
+            null,
+            Page.WHOLE,
+            true,
+            select.selections());
+    var request = new Request(Request.Operation.SUBSCRIPTION, List.of(ofDocument), null);
+    print(planner.plan(request, transaction.catalog()), transaction, principal, out);
+  }
+
+  /**
    * Recomputes the rows of a materialized view. They are computed for an anonymous caller and hold
    * only what everybody may read, because later reads do not check permissions row by row.
    *

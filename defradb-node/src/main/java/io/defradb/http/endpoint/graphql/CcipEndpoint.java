@@ -57,7 +57,11 @@ record CcipEndpoint(GraphqlService service, Method method) implements Endpoint {
     JsonMembers request =
         JsonBody.DECODER.read(JsonBody.parse(decode(data)), GraphqlRequestParser.SHAPE);
     var graphql = new GraphqlRequest(request.text("query"), "", Map.of());
-    GraphqlService.Outcome outcome = service.run(call, graphql);
+    GraphqlService.Outcome outcome =
+        service.run(call, new GraphqlCall(graphql, ResponseFormat.PLAIN, null));
+    if (outcome instanceof GraphqlService.Outcome.Failed failed) {
+      outcome = new GraphqlService.Outcome.Answered(failed.failure().json(ResponseFormat.PLAIN));
+    }
     if (outcome instanceof GraphqlService.Outcome.Answered answered) {
       JsonWriter json = answered.json();
       byte[] answer = json.toBytes();

@@ -2,26 +2,33 @@ package io.defradb.http.endpoint.graphql;
 
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
-import io.defradb.graphql.execution.GraphqlRequest;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
+import java.util.List;
+import java.util.Map;
 
 /**
  * The HTTP endpoint {@code /api/v0/graphql} (GET or POST), which runs GraphQL queries, mutations
- * and subscriptions. Both methods read the {@code query} parameter first.
+ * and subscriptions. Both methods read the {@code query} parameter first. The client chooses the
+ * {@link ResponseFormat}.
  */
 record GraphqlEndpoint(GraphqlService service, Method method) implements Endpoint {
   private static final String TEXT = "{\"type\":\"string\"}";
   private static final String REQUEST =
       "{\"type\":\"object\",\"properties\":{\"query\":{\"type\":\"string\"},"
-          + "\"operationName\":{\"type\":\"string\"},\"variables\":{\"type\":\"object\"}}}";
+          + "\"operationName\":{\"type\":\"string\"},\"variables\":{\"type\":\"object\"},"
+          + "\"extensions\":{\"type\":\"object\"}}}";
   private static final String ANSWER =
       "{\"type\":\"object\",\"properties\":{\"data\":{\"type\":\"object\",\"nullable\":true},"
           + "\"errors\":{\"type\":\"array\",\"items\":{\"type\":\"object\",\"properties\":"
           + "{\"message\":{\"type\":\"string\"}}}}}}";
+
+  private static final String GRAPHQL_RESPONSE =
+      ResponseFormat.GRAPHQL_RESPONSE.mediaType + "; charset=utf-8";
+  private static final Map<String, String> VARYING = Map.of("Vary", "Origin, Accept");
 
   @Override
   public Operation operation() {
@@ -37,7 +44,8 @@ record GraphqlEndpoint(GraphqlService service, Method method) implements Endpoin
           operation
               .query("query", "The request", TEXT)
               .query("operationName", "The operation to run", TEXT)
-              .query("variables", "The variables as a JSON object", TEXT);
+              .query("variables", "The variables as a JSON object", TEXT)
+              .query("extensions", "A JSON object whose field after resumes a subscription", TEXT);
     } else {
       operation = operation.jsonBody(REQUEST);
     }
@@ -51,10 +59,19 @@ record GraphqlEndpoint(GraphqlService service, Method method) implements Endpoin
 
   @Override
   public Response handle(HttpCall call) {
-    GraphqlRequest request = GraphqlRequestParser.parse(call);
+    if (method == Method.GET && Operation.GRAPHQL_LINES.equals(call.header("Accept"))) {
+      return Response.stream(Operation.GRAPHQL_LINES, new ConnectionStream());
+    }
+    GraphqlCall graphql = GraphqlRequestParser.parse(call);
+    ResponseFormat format = graphql.format();
+    if (method == Method.GET
+        && format != ResponseFormat.PLAIN
+        && service.isMutation(call, graphql.request())) {
+      return mutationByGet();
+    }
     GraphqlService.Outcome outcome;
     try {
-      outcome = service.run(call, request);
+      outcome = service.run(call, graphql);
     } catch (DefraException failure) {
       if (failure.code().isStoreFailure()) {
         return storeFailed(failure);
@@ -62,10 +79,42 @@ record GraphqlEndpoint(GraphqlService service, Method method) implements Endpoin
       throw failure;
     }
     if (outcome instanceof GraphqlService.Outcome.Subscribed subscribed) {
-      return Response.events(subscribed.events(), false);
+      return Response.stream(graphql.eventFormat().contentType(), subscribed.events());
     }
-    Response response = Response.json(((GraphqlService.Outcome.Answered) outcome).json());
-    return method == Method.GET && request.canWrite() ? new Response.Uncached(response) : response;
+    if (outcome instanceof GraphqlService.Outcome.Failed failed) {
+      Failure failure = failed.failure();
+      boolean hasStatus = format == ResponseFormat.GRAPHQL_RESPONSE && failure.isInvalid();
+      return formatted(graphql, Response.json(hasStatus ? 400 : 200, failure.json(format)));
+    }
+    return formatted(graphql, Response.json(((GraphqlService.Outcome.Answered) outcome).json()));
+  }
+
+  private Response formatted(GraphqlCall graphql, Response json) {
+    return switch (graphql.format()) {
+      case PLAIN ->
+          method == Method.GET && graphql.request().canWrite() ? new Response.Uncached(json) : json;
+      case LINES -> json;
+      case GRAPHQL_RESPONSE -> new Response.Framed(GRAPHQL_RESPONSE, VARYING, "", json, "");
+      case EVENTS ->
+          new Response.Framed(
+              Operation.EVENT_STREAM,
+              VARYING,
+              EventFormat.NAMED.before,
+              json,
+              "\n" + EventFormat.NAMED.end);
+    };
+  }
+
+  private static Response mutationByGet() {
+    JsonWriter json =
+        Failure.invalid(List.of("a mutation must be sent by POST"))
+            .json(ResponseFormat.GRAPHQL_RESPONSE);
+    return new Response.Framed(
+        GRAPHQL_RESPONSE,
+        Map.of("Allow", "POST", "Cache-Control", "no-store"),
+        "",
+        Response.json(405, json),
+        "");
   }
 
   /** Returns both forms of an error, because GraphQL clients may read only {@code errors}. */

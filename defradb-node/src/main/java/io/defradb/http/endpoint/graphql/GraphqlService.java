@@ -2,18 +2,21 @@ package io.defradb.http.endpoint.graphql;
 
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
+import io.defradb.db.feed.Feed;
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import io.defradb.event.EventBus;
-import io.defradb.graphql.execution.ErrorResponse;
+import io.defradb.graphql.ParsedRequest;
 import io.defradb.graphql.execution.GraphqlExecutor;
 import io.defradb.graphql.execution.GraphqlRequest;
 import io.defradb.graphql.execution.RequestShape;
 import io.defradb.graphql.execution.Supervisor;
 import io.defradb.http.HttpCall;
 import io.defradb.http.StreamSource;
+import io.defradb.request.Request;
 import io.defradb.request.Select;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Runs a GraphQL request for the HTTP endpoints, in the client's open transaction or a new one, and
@@ -21,18 +24,42 @@ import io.defradb.request.Select;
  *
  * @param database for subscriptions, which outlive their request
  */
-public record GraphqlService(GraphqlExecutor executor, Database database, EventBus events) {
+public record GraphqlService(GraphqlExecutor executor, Database database, Feed feed) {
 
   /** The result of a request. */
   sealed interface Outcome {
     /** The complete response. */
     record Answered(JsonWriter json) implements Outcome {}
 
+    /** The errors of a request without a result. */
+    record Failed(Failure failure) implements Outcome {}
+
     /** The events of a subscription. */
     record Subscribed(StreamSource events) implements Outcome {}
   }
 
-  Outcome run(HttpCall call, GraphqlRequest request) {
+  /** Returns whether a request is a valid mutation. */
+  boolean isMutation(HttpCall call, GraphqlRequest request) {
+    if (!request.canWrite()) {
+      return false;
+    }
+    ParsedRequest parsed =
+        call.transact(
+            true,
+            transaction ->
+                executor
+                    .graphqlParser()
+                    .parse(
+                        request.query(),
+                        request.operationName(),
+                        request.variables(),
+                        transaction.catalog()));
+    return parsed instanceof ParsedRequest.Executable executable
+        && executable.request().operation() == Request.Operation.MUTATION;
+  }
+
+  Outcome run(HttpCall call, GraphqlCall graphql) {
+    GraphqlRequest request = graphql.request();
     if (request.canWrite()) {
       call.requireChanging();
     }
@@ -40,7 +67,7 @@ public record GraphqlService(GraphqlExecutor executor, Database database, EventB
     var json = new JsonWriter();
     try {
       return call.transact(
-          !request.canWrite(), transaction -> run(request, transaction, call, json));
+          !request.canWrite(), transaction -> run(graphql, transaction, call, json));
     } catch (DefraException failure) {
       if (failure.code() == ErrorCode.BUSY || failure.code().isStoreFailure()) {
         throw failure; // status 5xx: the request is not at fault
@@ -48,34 +75,42 @@ public record GraphqlService(GraphqlExecutor executor, Database database, EventB
       if (failure.code().category() == ErrorCode.Category.FORBIDDEN) {
         call.principal().rights().noteDenial();
       }
-      ErrorResponse.write(failure, json);
-      return new Outcome.Answered(json);
+      return new Outcome.Failed(Failure.of(failure));
     }
   }
 
   private Outcome run(
-      GraphqlRequest request, Transaction transaction, HttpCall call, JsonWriter json) {
+      GraphqlCall graphql, Transaction transaction, HttpCall call, JsonWriter json) {
+    var supervisor = new CallSupervisor(call, transaction, new ArrayList<>());
     Select subscribed =
-        executor.run(
-            request, transaction, call.principal(), new CallSupervisor(call, transaction), json);
+        executor.run(graphql.request(), transaction, call.principal(), supervisor, json);
     if (subscribed == null) {
-      return new Outcome.Answered(json);
+      return supervisor.errors().isEmpty()
+          ? new Outcome.Answered(json)
+          : new Outcome.Failed(Failure.invalid(supervisor.errors()));
     }
     call.principal().rights().requireRead(subscribed.collection());
+    EventFormat format = graphql.eventFormat();
     return new Outcome.Subscribed(
         new SubscriptionStream(
             database,
-            events,
-            executor.runner(),
-            subscribed,
-            call.principal(),
-            call::query,
-            System::nanoTime,
-            transaction.log().newestSeq()));
+            feed,
+            new SubscriptionEvents(
+                executor.runner(), subscribed, call.principal(), call::query, format),
+            format,
+            Cursor.start(graphql.after(), feed, transaction),
+            graphql.after() != null,
+            System::nanoTime));
   }
 
-  /** Runs the work of a request under the limits of its HTTP call. */
-  private record CallSupervisor(HttpCall call, Transaction transaction) implements Supervisor {
+  /** Runs the work of a request under the limits of its HTTP call, or notes why it is invalid. */
+  private record CallSupervisor(HttpCall call, Transaction transaction, List<String> errors)
+      implements Supervisor {
+    @Override
+    public void rejected(List<String> messages) {
+      errors.addAll(messages);
+    }
+
     @Override
     public void query(Runnable work) {
       call.query(transaction, work);

@@ -1,37 +1,29 @@
 package io.defradb.http.endpoint.graphql;
 
-import io.defradb.acp.DocumentAccess.Permission;
-import io.defradb.acp.Principal;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
-import io.defradb.db.feed.EntryVersion;
+import io.defradb.db.feed.Feed;
+import io.defradb.db.feed.FeedGoneException;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
-import io.defradb.document.DocId;
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.event.EventBus;
-import io.defradb.graphql.execution.ErrorResponse;
 import io.defradb.http.StreamBuffer;
 import io.defradb.http.StreamSource;
-import io.defradb.multiformats.Cid;
-import io.defradb.query.RequestRunner;
-import io.defradb.request.Select;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
-import java.util.Objects;
-import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams the results of a GraphQL subscription to an HTTP client as server-sent events, by reading
- * the node's change log. For every commit that created or changed a document of the collection, it
- * sends the document as of that commit. A branchable collection has a commit of its own after each,
- * which is sent as an empty list. Unsent events stay in the log, so a slow client holds no memory
- * and misses nothing. A quiet stream gets comment lines, so that proxies keep it open. The stream
- * ends with an error when its collection is dropped, or when access cannot be decided.
+ * Streams the results of a GraphQL subscription by reading the node's change log. Unsent events
+ * stay in the log, so a slow client holds no memory and misses nothing. The stream ends with an
+ * error when its collection is dropped, or when access cannot be decided.
+ *
+ * <p>Except in the Go node's format, it omits events without a document, repeats an event that the
+ * node is too busy for, and ends when the log has lost changes that it has not sent.
  */
 final class SubscriptionStream implements StreamSource {
   /** Commits read in one pull, sent or not: a quiet subscription must not hold a worker. */
@@ -40,67 +32,67 @@ final class SubscriptionStream implements StreamSource {
   /** The longest silence; a quarter of the read timeout that is usual in proxies. */
   private static final Duration QUIET_MAX = Duration.ofSeconds(15);
 
+  private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
+  private static final int RETRIES_MAX = 30;
+
   private final Database database;
-  private final EventBus events;
-  private final RequestRunner runner;
-  private final Select select;
-  private final Principal principal;
-  private final BiConsumer<Transaction, Runnable> queries;
-  private final JsonWriter json = new JsonWriter();
+  private final Feed feed;
+  private final SubscriptionEvents events;
+  private final EventFormat format;
+  private final boolean hasCursors;
   private final LongSupplier nanoClock;
+  private final JsonWriter json = new JsonWriter();
+  private Cursor position;
+  private long sentSeq = -1;
   private long lastSentNanos;
-  private long since;
-  private boolean isLastShown;
+  private int retries;
+  private long retryNanos;
   private EventBus.@Nullable Subscription listening;
 
   /**
-   * @param queries runs the queries that select events, and aborts them when the client disconnects
+   * Creates a stream of the events after {@code start}.
+   *
+   * @param hasCursors whether each result has the cursor after which a client can resume
    * @param nanoClock monotonic, in nanoseconds
-   * @param since sequence number after which events are sent
    */
   SubscriptionStream(
       Database database,
-      EventBus events,
-      RequestRunner runner,
-      Select select,
-      Principal principal,
-      BiConsumer<Transaction, Runnable> queries,
-      LongSupplier nanoClock,
-      long since) {
+      Feed feed,
+      SubscriptionEvents events,
+      EventFormat format,
+      Cursor start,
+      boolean hasCursors,
+      LongSupplier nanoClock) {
     this.database = database;
+    this.feed = feed;
     this.events = events;
-    this.runner = runner;
-    this.select = select;
-    this.principal = principal;
-    this.queries = queries;
+    this.format = format;
+    this.position = start;
+    this.hasCursors = hasCursors;
     this.nanoClock = nanoClock;
     this.lastSentNanos = nanoClock.getAsLong();
-    this.since = since;
   }
 
   @Override
   public void open(Runnable wake) {
-    listening = events.subscribe(event -> wake.run());
+    listening = feed.onAdvance(wake);
   }
 
   @Override
   public Progress pull(StreamBuffer out) {
-    Progress progress;
-    try {
-      progress = writeEvents(out);
-    } catch (DefraException failure) {
-      if (failure.code() != ErrorCode.BUSY) {
-        throw failure;
-      }
-      ErrorResponse.write(failure, json);
-      writeEvent(out);
-      return Progress.END;
+    Progress progress = read(out);
+    if (progress.equals(Progress.END)) {
+      return progress;
     }
     long now = nanoClock.getAsLong();
     if (out.length() == 0 && now - lastSentNanos >= QUIET_MAX.toNanos()) {
-      out.write(": keep-alive\n\n");
-    }
-    if (out.length() > 0) {
+      if (hasCursors && sentSeq != position.seq()) {
+        writeHeartbeat(out);
+      } else {
+        format.writeKeepAlive(out);
+      }
+      lastSentNanos = now;
+    } else if (out.length() > 0) {
       lastSentNanos = now;
     }
     return progress.equals(Progress.WAIT)
@@ -108,107 +100,109 @@ final class SubscriptionStream implements StreamSource {
         : progress;
   }
 
-  private Progress writeEvents(StreamBuffer out) {
-    try (Transaction transaction = database.begin(true);
-        LogReader.Entries entries = transaction.log().after(since)) {
-      String collectionId =
-          transaction
-              .catalog()
-              .activeByName(select.collection())
-              .map(CollectionVersion::collectionId)
-              .orElse(null);
-      if (collectionId == null) {
-        ErrorResponse.write(
-            new DefraException(
-                ErrorCode.COLLECTION_NOT_FOUND,
-                "the subscription has ended, because its collection was dropped or deactivated",
-                "Collection",
-                select.collection()),
-            json);
-        writeEvent(out);
-        return Progress.END;
+  private Progress read(StreamBuffer out) {
+    if (retries > 0 && nanoClock.getAsLong() - retryNanos < 0) {
+      return Progress.waitAtMost(RETRY_PAUSE.toMillis());
+    }
+    try (Transaction transaction = database.begin(true)) {
+      return writeEvents(transaction, out);
+    } catch (FeedGoneException gone) {
+      return end(gone, out);
+    } catch (DefraException failure) {
+      if (isRepeated(failure) && retries++ < RETRIES_MAX) {
+        retryNanos = nanoClock.getAsLong() + RETRY_PAUSE.toNanos();
+        return Progress.waitAtMost(RETRY_PAUSE.toMillis());
       }
-      for (int readEntries = 0;
-          readEntries < ENTRIES_PER_PULL_MAX && !out.isFull();
-          readEntries++) {
+      if (failure.code() == ErrorCode.BUSY || isRepeated(failure)) {
+        return end(failure, out);
+      }
+      throw failure;
+    }
+  }
+
+  private boolean isRepeated(DefraException failure) {
+    return format != EventFormat.PLAIN && failure.code().category().isRetryable();
+  }
+
+  private Progress end(DefraException failure, StreamBuffer out) {
+    format.writeEnd(Failure.of(failure), out);
+    return Progress.END;
+  }
+
+  private Progress writeEvents(Transaction transaction, StreamBuffer out) {
+    CollectionVersion collection =
+        transaction.catalog().activeByName(events.collection()).orElse(null);
+    if (collection == null) {
+      return end(
+          new DefraException(
+              ErrorCode.COLLECTION_NOT_FOUND,
+              "the subscription has ended, because its collection was dropped or deactivated",
+              "Collection",
+              events.collection()),
+          out);
+    }
+    if (format != EventFormat.PLAIN) {
+      feed.requireComplete(transaction, position.feedId(), position.seq(), collection);
+    }
+    if (hasCursors && sentSeq < 0) {
+      writeHeartbeat(out);
+    }
+    try (LogReader.Entries entries = transaction.log().after(position.seq())) {
+      for (int read = 0; read < ENTRIES_PER_PULL_MAX && !out.isFull(); read++) {
         LogEntry entry = entries.next();
         if (entry == null) {
           return Progress.WAIT;
         }
-        since = entry.seq();
-        write(entry, collectionId, transaction, out);
+        boolean isSent =
+            events.isReported(entry, collection.collectionId(), transaction)
+                && beginEvent(entry, transaction);
+        position = position.at(entry);
+        retries = 0;
+        if (isSent) {
+          endEvent(false, out);
+        }
       }
       return out.length() > 0 ? Progress.MORE : Progress.waitAtMost(0); // let other tasks run
     }
   }
 
-  private void write(
-      LogEntry entry, String collectionId, Transaction transaction, StreamBuffer out) {
-    if (entry.kind() == LogEntry.Kind.DOCUMENT) {
-      isLastShown = isSeen(collectionId, entry, transaction);
-    } else if (entry.kind() != LogEntry.Kind.COLLECTION) {
-      return;
-    }
-    Cid cid = entry.cid();
-    if (!isLastShown || cid == null) {
-      return;
-    }
+  /** Writes the data or the errors of an entry, and returns whether they are to be sent. */
+  private boolean beginEvent(LogEntry entry, Transaction transaction) {
     try {
-      json.reset();
-      json.beginObject().name("data");
-      queries.accept(
-          transaction,
-          () -> runner.runEvent(select, entry.docId(), cid, transaction, principal, json));
-      json.endObject();
+      return events.begin(entry, transaction, json) || format == EventFormat.PLAIN;
     } catch (DefraException failure) {
-      ErrorResponse.write(failure, json);
+      json.reset();
+      if (isRepeated(failure)) {
+        throw failure;
+      }
+      if (format == EventFormat.PLAIN) {
+        json.beginObject().name("errors").beginArray();
+        json.beginObject().name("message").string(failure.getMessage()).endObject();
+        json.endArray().name("data").nullValue();
+      } else {
+        Failure.of(failure).writeErrors(json.beginObject().name("data").nullValue());
+      }
+      return true;
     }
-    writeEvent(out);
   }
 
-  private void writeEvent(StreamBuffer out) {
-    out.write("data: ").write(json).write("\n\n");
+  /** Sends the position without an event, so that a client can resume before its first one. */
+  private void writeHeartbeat(StreamBuffer out) {
+    events.beginEmpty(json);
+    endEvent(true, out);
   }
 
-  /**
-   * Returns whether an entry is about a document of the collection that is neither deleted nor
-   * hidden. The existence of a hidden document must not be revealed.
-   */
-  private boolean isSeen(String collectionId, LogEntry entry, Transaction transaction) {
-    DocId docId = entry.docId();
-    CollectionVersion version = EntryVersion.find(entry, transaction).orElse(null);
-    return docId != null
-        && version != null
-        && version.collectionId().equals(collectionId)
-        && entry.op() != LogEntry.Op.DELETE
-        && !entry.isDeleted()
-        && !isPartOfCreation(entry, version, transaction)
-        && transaction.access().isAllowed(principal, Permission.READ, version, docId);
-  }
-
-  /**
-   * Returns whether a commit has only the key or the counters of a document that is being created.
-   */
-  private static boolean isPartOfCreation(
-      LogEntry entry, CollectionVersion version, Transaction transaction) {
-    int distance = version.isBranchable() ? 2 : 1;
-    if (!version.identity().hasKey()
-        || entry.height() > 2
-        || entry.txnIndex() + distance >= entry.txnSize()) {
-      return false;
+  private void endEvent(boolean isHeartbeat, StreamBuffer out) {
+    String cursor = hasCursors ? position.text() : null;
+    if (cursor != null) {
+      json.name("extensions").beginObject().name("cursor").string(cursor);
+      if (isHeartbeat) {
+        json.name("heartbeat").bool(true);
+      }
+      json.endObject();
     }
-    boolean isPart =
-        entry.height() == 1
-            || entry.fields().stream()
-                .flatMap(name -> version.field(name).stream())
-                .allMatch(field -> field.crdt().isCounter());
-    try (LogReader.Entries later = transaction.log().after(entry.seq() + distance - 1)) {
-      LogEntry next = later.next();
-      return isPart
-          && next != null
-          && next.op() == LogEntry.Op.UPDATE
-          && Objects.equals(next.docId(), entry.docId());
-    }
+    format.write(json.endObject(), cursor, out);
+    sentSeq = position.seq();
   }
 
   @Override

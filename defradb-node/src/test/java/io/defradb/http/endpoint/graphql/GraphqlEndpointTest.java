@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.defradb.db.StoreFixture;
+import io.defradb.db.feed.Feed;
 import io.defradb.document.Value;
 import io.defradb.graphql.GraphqlParser;
 import io.defradb.graphql.execution.GraphqlExecutor;
@@ -15,6 +16,7 @@ import io.defradb.query.plan.ViewQueries;
 import io.defradb.v019.Dialect;
 import java.io.IOException;
 import java.net.http.HttpResponse;
+import java.time.InstantSource;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,7 +42,9 @@ class GraphqlEndpointTest {
         Dialect.newRequestRunner(QueryLimits.of(HeapLimits.ofProcess(), memory), ViewQueries.NONE);
     var service =
         new GraphqlService(
-            new GraphqlExecutor(new GraphqlParser(), runner), node.database(), node.events());
+            new GraphqlExecutor(new GraphqlParser(), runner),
+            node.database(),
+            new Feed(node.database(), node.feedState(), node.events(), InstantSource.system()));
     server = new StoreServer(node.database(), memory, GraphqlEndpoints.all(service));
     transaction = server.openTransaction();
   }

@@ -7,13 +7,16 @@ import io.defradb.db.Catalog;
 import io.defradb.db.Database;
 import io.defradb.db.StoreFixture;
 import io.defradb.db.Transaction;
+import io.defradb.db.feed.Feed;
 import io.defradb.db.log.CommitPack;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogKeys;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
-import io.defradb.event.EventBus;
+import io.defradb.document.Value;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.http.StreamBuffer;
 import io.defradb.http.StreamSource.Progress;
 import io.defradb.query.operator.QueryLimits;
@@ -25,12 +28,15 @@ import io.defradb.storage.WriteBatch;
 import io.defradb.storage.memory.MemoryStore;
 import io.defradb.v019.Dialect;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class SubscriptionStreamTest {
@@ -40,16 +46,85 @@ class SubscriptionStreamTest {
 
   private final AtomicLong nanos = new AtomicLong();
 
+  private final StoreFixture store = StoreFixture.inMemory();
+  private final Feed feed =
+      new Feed(store.database(), store.feedState(), store.events(), InstantSource.system());
+  private boolean isBusy;
+
+  @AfterEach
+  void stop() {
+    store.close();
+  }
+
   private SubscriptionStream stream(Database database) {
+    return stream(database, EventFormat.PLAIN);
+  }
+
+  private SubscriptionStream stream(Database database, EventFormat format) {
+    var events =
+        new SubscriptionEvents(
+            Dialect.newRequestRunner(QueryLimits.DEFAULT, ViewQueries.NONE),
+            USERS,
+            Principal.ANONYMOUS,
+            (transaction, query) -> {
+              if (isBusy) {
+                throw new DefraException(ErrorCode.BUSY, "too many long queries");
+              }
+              query.run();
+            },
+            format);
+    var start = new Cursor(feed.id(), 0, null);
     return new SubscriptionStream(
-        database,
-        new EventBus(),
-        Dialect.newRequestRunner(QueryLimits.DEFAULT, ViewQueries.NONE),
-        USERS,
-        Principal.ANONYMOUS,
-        (transaction, query) -> query.run(),
-        nanos::get,
-        0);
+        database, feed, events, format, start, format != EventFormat.PLAIN, nanos::get);
+  }
+
+  private String pullAfter(long seconds, SubscriptionStream stream) {
+    nanos.addAndGet(TimeUnit.SECONDS.toNanos(seconds));
+    var out = new StreamBuffer();
+    stream.pull(out);
+    return StandardCharsets.UTF_8.decode(out.take()).toString();
+  }
+
+  @Test
+  void givenABusyNode_thenAnEventIsRepeatedUntilItIsSentOrTheStreamEnds() {
+    store.addSchema("type User { name: String }");
+    SubscriptionStream patient = stream(store.database(), EventFormat.NAMED);
+    SubscriptionStream ending = stream(store.database(), EventFormat.NAMED);
+    store.create("User", Map.of());
+    isBusy = true;
+
+    assertThat(pullAfter(0, patient)).contains("heartbeat").doesNotContain("errors");
+    for (int i = 0; i < 30; i++) {
+      assertThat(pullAfter(1, ending)).doesNotContain("errors");
+    }
+    assertThat(pullAfter(1, ending)).contains("BUSY").endsWith("event: complete\ndata:\n\n");
+    isBusy = false;
+    assertThat(pullAfter(1, patient)).containsOnlyOnce("\"User\":[{}]");
+  }
+
+  @Test
+  void givenOnlyChangesOfOtherCollections_thenHeartbeatsAdvanceTheCursor() {
+    store.addSchema("type User { name: String } type Other { n: Int }");
+    SubscriptionStream stream = stream(store.database(), EventFormat.NAMED);
+    pullAfter(0, stream);
+    store.create("Other", Map.of());
+
+    assertThat(pullAfter(1, stream)).isEmpty();
+    assertThat(pullAfter(15, stream))
+        .startsWith("id: " + feed.id() + ":" + store.newestSeq() + ":");
+    assertThat(pullAfter(15, stream)).isEqualTo(": keep-alive\n\n");
+  }
+
+  @Test
+  void givenAClientThatDoesNotRead_thenAPullEndsWhenItsBufferIsFull() {
+    store.addSchema("type User { name: String }");
+    SubscriptionStream stream = stream(store.database(), EventFormat.LINES);
+    for (int i = 0; i < 1500; i++) {
+      store.create("User", Map.of("name", new Value.Text("" + i)));
+    }
+
+    assertThat(pullAfter(0, stream).length())
+        .isBetween(StreamBuffer.FULL_BYTES, StreamBuffer.FULL_BYTES + 200);
   }
 
   @Test

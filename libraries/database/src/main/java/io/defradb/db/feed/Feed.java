@@ -80,11 +80,11 @@ public final class Feed {
       Start.After place =
           start instanceof Start.After after ? after : new Start.After(log.newestSeq());
       Instant time = log.entry(place.seq()).map(LogEntry::time).orElse(null);
-      long since = checked(place, time, query, log);
+      long since = checked(place, time, query.needsImages(), log);
       if (place.seq() == 0 && !query.needsImages()) {
         since = Math.max(since, FeedFloors.of(transaction, query.collections()));
       }
-      FeedFloors.require(transaction, query, since, state.feedId());
+      FeedFloors.require(transaction, query.collections(), since, state.feedId());
       Map<String, DocumentFilter.Test> tests = query.filter().tests(transaction.catalog());
       return new FeedReader(database, state, principal, query, tests, since, time);
     }
@@ -95,7 +95,8 @@ public final class Feed {
    *
    * @param time of this node's entry with that number; {@code null}: it does not exist
    */
-  private long checked(Start.After place, @Nullable Instant time, FeedQuery query, LogReader log) {
+  private long checked(
+      Start.After place, @Nullable Instant time, boolean needsImages, LogReader log) {
     long since = place.seq();
     long oldest = log.oldestSeq();
     long newest = log.newestSeq();
@@ -110,7 +111,7 @@ public final class Feed {
     if (since > 0 && since < oldest - 1) {
       throw new FeedGoneException("the next entries have expired", state.feedId(), oldest, newest);
     }
-    if (query.needsImages() && since < state.imagesRemovedUpTo()) {
+    if (needsImages && since < state.imagesRemovedUpTo()) {
       throw new FeedGoneException(
           "the images of these entries have expired",
           state.feedId(),
@@ -133,6 +134,43 @@ public final class Feed {
       throw new FeedGoneException(
           "the position belongs to another feed", state.feedId(), log.oldestSeq(), log.newestSeq());
     }
+  }
+
+  /** Returns the ID of the current feed. */
+  public String id() {
+    return state.feedId();
+  }
+
+  /**
+   * Checks the position of a reader that follows the log itself. It may belong to a feed that this
+   * one continues after a restore.
+   *
+   * @throws FeedGoneException the position does not exist in this feed
+   */
+  public void requirePosition(Transaction transaction, String feedId, Start.After place) {
+    LogReader log = transaction.log();
+    if (place.seq() > FeedOrigins.read(transaction.local()).getOrDefault(feedId, -1L)) {
+      requireFeed(feedId, log);
+    }
+    checked(place, log.entry(place.seq()).map(LogEntry::time).orElse(null), false, log);
+  }
+
+  /**
+   * Checks that the log has every change of a collection after {@code seq}.
+   *
+   * @throws FeedGoneException the feed was renewed, the collection was dropped since, or retention
+   *     has removed some of the changes
+   */
+  public void requireComplete(
+      Transaction transaction, String feedId, long seq, CollectionVersion collection) {
+    LogReader log = transaction.log();
+    requireFeed(feedId, log);
+    long dropped = transaction.catalog().removedUpTo().getOrDefault(collection.collectionId(), 0L);
+    if (seq < dropped) {
+      throw new FeedGoneException(
+          "the collection was dropped and added again", feedId, dropped + 1, log.newestSeq());
+    }
+    FeedFloors.require(transaction, Set.of(collection.name()), seq, feedId);
   }
 
   /**

@@ -42,9 +42,11 @@ public final class FeedFloors {
     return highest;
   }
 
-  /** Throws if retention has removed an entry after {@code seq} that a query could select. */
-  static void require(Transaction transaction, FeedQuery query, long seq, String feedId) {
-    long floor = of(transaction, query.collections());
+  /**
+   * Throws if retention has removed an entry after {@code seq} of the named collections, or of any.
+   */
+  static void require(Transaction transaction, Set<String> names, long seq, String feedId) {
+    long floor = of(transaction, names);
     if (seq < floor) {
       throw new FeedGoneException(
           "retention has removed the next entries",

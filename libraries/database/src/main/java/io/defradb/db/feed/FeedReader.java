@@ -138,7 +138,7 @@ public final class FeedReader {
       LogReader log = transaction.log();
       var access = new CommitAccess(transaction, principal);
       requireCurrent(log);
-      FeedFloors.require(transaction, query, lastSeq, feedId);
+      FeedFloors.require(transaction, query.collections(), lastSeq, feedId);
       newestSeq = log.newestSeq();
       try (LogReader.Entries entries = log.after(readSeq);
           EntryImages images = new EntryImages(log)) {

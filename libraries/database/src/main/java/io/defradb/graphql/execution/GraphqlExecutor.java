@@ -43,6 +43,7 @@ public record GraphqlExecutor(GraphqlParser graphqlParser, RequestRunner runner)
         graphqlParser.parse(
             request.query(), request.operationName(), request.variables(), transaction.catalog());
     if (parsed instanceof ParsedRequest.Invalid invalid) {
+      supervisor.rejected(invalid.messages());
       ErrorResponse.write(invalid.messages(), json);
       return null;
     }

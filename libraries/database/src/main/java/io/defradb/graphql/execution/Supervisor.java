@@ -1,5 +1,7 @@
 package io.defradb.graphql.execution;
 
+import java.util.List;
+
 /** Runs the work of a GraphQL request after it is parsed, and may abort it by an exception. */
 @FunctionalInterface
 public interface Supervisor {
@@ -10,4 +12,7 @@ public interface Supervisor {
   default void mutation(Runnable work) {
     query(work);
   }
+
+  /** Receives the errors of a request that is invalid, and therefore has no work. */
+  default void rejected(List<String> messages) {}
 }

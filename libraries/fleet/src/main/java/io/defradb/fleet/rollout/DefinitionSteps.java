@@ -91,6 +91,12 @@ final class DefinitionSteps {
       } else if (isRelation && !Objects.equals(was.relationName(), field.relationName())) {
         steps.add("Name the relation of " + place + " " + field.relationName() + ".");
       }
+      if (was != null && !Objects.equals(was.deprecation(), field.deprecation())) {
+        steps.add(
+            (field.deprecation() == null ? "Remove the deprecation of " : "Deprecate ")
+                + place
+                + ".");
+      }
     }
     if (type.identity().hasKey() && !old.identity().hasKey()) {
       steps.add(

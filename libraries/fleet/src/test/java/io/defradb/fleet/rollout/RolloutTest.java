@@ -176,6 +176,21 @@ class RolloutTest {
   }
 
   @Test
+  void givenADeprecation_whenPublishedAndRemoved_thenMembersFollowWithoutANewVersion() {
+    String plain = file("type A { x: Int }");
+    device.apply(hub.publish(plain).next());
+
+    Rollout.Prepared marked = hub.publish(file("type A { x: Int @deprecated(reason: \"Old.\") }"));
+
+    assertThat(marked.plan().steps()).containsExactly("Deprecate A.x.");
+    device.apply(marked.next());
+    assertThat(device.versions().get(0).field("x").orElseThrow().deprecation()).isEqualTo("Old.");
+    device.apply(hub.publish(plain).next());
+    assertThat(device.versions()).hasSize(1);
+    assertThat(device.versions().get(0).field("x").orElseThrow().deprecation()).isNull();
+  }
+
+  @Test
   void givenANodeOutsideTheFleet_whenItAddsTheSameSdl_thenItHasTheSameIds() {
     String sdl =
         "type A { b: B @relation(name: \"ab\") } type B { a: A @relation(name: \"ba\") cs: [C] }"
