@@ -43,6 +43,8 @@ public enum SharedSchema {
        "IsEmbeddedOnly":{"type":"boolean"},"Key":{"type":"array","items":{"type":"string"}},
        "Generated":{"type":"array","items":{"type":"string"}},
        "Decimals":{"type":"array","items":{"type":"string"}},
+       "LogicalTypes":{"type":"array","items":{"type":"object",
+       "properties":{"Name":{"type":"string"},"Type":{"type":"string"}}}},
        "VectorEmbeddings":{"type":"array","items":{"type":"object"}}}}"""),
   SCHEMA(
       """

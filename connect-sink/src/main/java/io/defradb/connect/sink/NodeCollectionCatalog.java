@@ -107,7 +107,15 @@ final class NodeCollectionCatalog implements CollectionCatalog {
   }
 
   private static String sdl(CollectionSchema schema, Map<String, FieldKind> fields) {
-    var sdl = new StringBuilder("type ").append(schema.name()).append(" {");
+    var sdl = new StringBuilder("type ").append(schema.name());
+    new TreeMap<>(schema.logicalTypes())
+        .forEach(
+            (field, type) ->
+                sdl.append(" @logical(field: \"%s\", type: \"%s\")".formatted(field, type)));
+    if (fields.isEmpty()) {
+      return sdl.toString();
+    }
+    sdl.append(" {");
     new TreeMap<>(fields)
         .forEach(
             (field, kind) -> {
@@ -141,15 +149,19 @@ final class NodeCollectionCatalog implements CollectionCatalog {
               }
             });
     Optional<DefraException> refused =
-        more.decimals().isEmpty() // a patch cannot declare decimals
+        more.decimals().isEmpty() && more.logicalTypes().isEmpty() // a patch declares neither
             ? change(() -> route.patchSchema(patch.toString()))
             : change(() -> route.addSchema("extend " + sdl(more, more.kinds())));
     CollectionSchema shape = fetch(more.name());
     if (shape == null) {
       throw new ConnectException("The node no longer has the collection " + more.name());
     }
-    // An existing field was added by another task in the meantime.
-    boolean isLate = more.kinds().keySet().stream().anyMatch(shape.kinds()::containsKey);
+    // Another task has added an existing field, or a wider type, in the meantime.
+    boolean isLate =
+        more.kinds().isEmpty()
+            ? shape.logicalTypes().keySet().containsAll(more.logicalTypes().keySet())
+                && refused.filter(NodeCollectionCatalog::isInvalid).isPresent()
+            : more.kinds().keySet().stream().anyMatch(shape.kinds()::containsKey);
     if (refused.isPresent()
         && !isLate
         && refused.get().code().category() == ErrorCode.Category.FORBIDDEN) {

@@ -36,6 +36,13 @@ final class CollectionVersionCache {
     return description;
   }
 
+  /** Reads a version's logical types again, which can change without a new version. */
+  synchronized CollectionDescription refresh(String versionId) {
+    CollectionDescription description = of(versionId).withTypesOf(find(versionId).path("version"));
+    known.replace(versionId, description);
+    return description;
+  }
+
   private CollectionDescription fetch(String versionId) {
     JsonNode found = find(versionId);
     int ordinal = 1;
@@ -46,7 +53,8 @@ final class CollectionVersionCache {
           find(version.path("Sources").path(0).path("SourceCollectionID").asText()).path("version");
       ordinal++;
     }
-    return CollectionDescription.parse(found.path("schema"), ordinal);
+    return CollectionDescription.parse(found.path("schema"), ordinal)
+        .withTypesOf(found.path("version"));
   }
 
   private JsonNode find(String versionId) {

@@ -98,7 +98,8 @@ final class StartedSource implements AutoCloseable {
     Clock clock = Clock.systemUTC();
     this.client = settings.node().client(clock);
     var collectionVersionCache = new CollectionVersionCache(() -> client);
-    var schemas = new VersionSchemas(settings, collectionVersionCache::of);
+    var schemas =
+        new VersionSchemas(settings, collectionVersionCache::of, collectionVersionCache::refresh);
     this.mappers = () -> new EventMapper(settings, shards.get(0), Version.TEXT, clock, schemas);
     this.mapper = mappers.get();
     this.rows = new RowReader(schemas);

@@ -26,6 +26,8 @@ class OmissionsTest {
     "column.mask.with.3.chars,B.n,false",
     "message.key.columns,A:n,true",
     "snapshot.filter,{\"A\":{}},true",
+    "event.converting.failure.handling.mode,warn,true",
+    "event.converting.failure.handling.mode,fail,false",
     "output.format,commit,true",
     "output.format,document,false",
     "errors.tolerance,ALL,true",
@@ -40,6 +42,8 @@ class OmissionsTest {
             Map.of(
                 "topic.prefix",
                 "p",
+                "logical.types.enabled",
+                "true",
                 "transforms.route.type",
                 "org.apache.kafka.connect.transforms.RegexRouter",
                 key,

@@ -80,6 +80,10 @@ public final class CollectionEditor {
     put(catalog, new AddedRelations(all(catalog)).apply(added, extensions, rules(transaction)));
     for (CollectionDraft extension : extensions) {
       CollectionVersion extended = catalog.requireByName(extension.name());
+      extended
+          .identity()
+          .logicalTypes()
+          .requireWidenedBy(extension.identity().logicalTypes(), extended.name());
       declare(catalog, extended, extension.identity().resolve(extended));
       for (IndexRequest index : extension.indexes()) {
         createIndex(transaction, catalog.requireByName(extension.name()), index);
@@ -87,7 +91,7 @@ public final class CollectionEditor {
     }
   }
 
-  /** Adds a key, generated fields or decimal fields to a collection, unless it has them. */
+  /** Adds declarations such as a key to a collection, unless it has them. */
   private static void declare(
       Catalog catalog, CollectionVersion collection, DocumentIdentity more) {
     DocumentIdentity all = collection.identity().and(more, collection.name());

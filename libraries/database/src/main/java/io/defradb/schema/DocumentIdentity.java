@@ -11,16 +11,20 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Declares when two creations are the same document, and when two strings are the same number. It
- * belongs to all versions of a collection and is not part of their IDs.
+ * Declares when two creations are the same document, when two strings are the same number, and
+ * which logical types fields have. It belongs to all versions of a collection and is not part of
+ * their IDs.
  *
  * @param key the stored fields from which a DocID is derived; empty if it is derived from all
  *     values
  * @param generated the fields that get a random UUID if a new document has no value for them
  * @param decimals the String fields whose values are compared and added as numbers
+ * @param logicalTypes the types that limit the values of fields
  */
-public record DocumentIdentity(List<String> key, List<String> generated, List<String> decimals) {
-  public static final DocumentIdentity NONE = new DocumentIdentity(List.of(), List.of(), List.of());
+public record DocumentIdentity(
+    List<String> key, List<String> generated, List<String> decimals, LogicalTypes logicalTypes) {
+  public static final DocumentIdentity NONE =
+      new DocumentIdentity(List.of(), List.of(), List.of(), LogicalTypes.NONE);
 
   /** The Int field that counts how often a deleted key was created again. */
   public static final String GENERATION = "generation";
@@ -66,7 +70,8 @@ public record DocumentIdentity(List<String> key, List<String> generated, List<St
     return new DocumentIdentity(
         hasKey() ? key : more.key,
         Stream.concat(generated.stream(), more.generated.stream()).toList(),
-        Stream.concat(decimals.stream(), more.decimals.stream()).toList());
+        Stream.concat(decimals.stream(), more.decimals.stream()).toList(),
+        logicalTypes.and(more.logicalTypes));
   }
 
   /**
@@ -77,12 +82,14 @@ public record DocumentIdentity(List<String> key, List<String> generated, List<St
   public DocumentIdentity resolve(CollectionVersion type) {
     generated.forEach(name -> require(type, name));
     decimals.forEach(name -> require(type, name));
+    logicalTypes.byField().keySet().forEach(name -> require(type, name));
     return new DocumentIdentity(
         key.stream()
             .map(name -> require(type, name).isPrimary() ? RelationSides.keyName(name) : name)
             .toList(),
         generated,
-        decimals);
+        decimals,
+        logicalTypes);
   }
 
   /** Throws INVALID_SCHEMA unless a version can be active with these declarations. */
@@ -110,6 +117,7 @@ public record DocumentIdentity(List<String> key, List<String> generated, List<St
       }
     }
     decimals.forEach(name -> type.field(name).ifPresent(field -> checkDecimal(type, field)));
+    logicalTypes.check(type);
   }
 
   private void checkDecimal(CollectionVersion type, CollectionField field) {
@@ -139,7 +147,7 @@ public record DocumentIdentity(List<String> key, List<String> generated, List<St
         .orElseThrow(
             () ->
                 invalid(
-                    "@key, @generated or @decimal names a field that this version of the type does not have",
+                    "@key, @generated, @decimal or @logical names a field that this version of the type does not have",
                     type.name() + "." + name));
   }
 

@@ -41,6 +41,7 @@ class SchemaImportTest {
       strings = {
         "type A { k: Int @key n: Int @default(int: 9007199254740993) @index }; extend type A { g: String @generated }",
         "type A { d: String e: String @decimal }; extend type A { x: Int }; extend type A @decimal(fields: [\"d\"])",
+        "type A { n: Int @logical(type: \"smallint\") }; extend type A { x: Int }; extend type A @logical(field: \"n\", type: \"integer\")",
         "type A { j: JSON @default(json: \"{\\\"a\\\":1}\") f: Float32 @default(float32: 0.5) b: Blob @default(blob: \"ff\") }",
         "type A { bs: [B] boss: A } type B { a: A @index }; extend type A { x: Int }; extend type B { y: Int }",
         "type A { b: B @primary @relation(name: \"x\") } type B { a: A @primary @relation(name: \"y\") }; extend type A { x: Int }",

@@ -26,7 +26,8 @@ import org.apache.kafka.connect.runtime.standalone.StandaloneHerder;
 import org.apache.kafka.connect.util.FutureCallback;
 
 /**
- * A real broker and a real Connect worker in this process. The connectors are on its class path.
+ * A real broker and a real Connect worker in this process. The connectors are on its class path,
+ * and an Avro converter is its plugin.
  */
 final class ConnectTestCluster implements AutoCloseable {
   private static final long PATIENCE_SECONDS = 180;
@@ -85,6 +86,12 @@ final class ConnectTestCluster implements AutoCloseable {
     settings.put("value.converter", "org.apache.kafka.connect.json.JsonConverter");
     settings.put("offset.storage.file.filename", folder.resolve("offsets").toString());
     settings.put("offset.flush.interval.ms", "500");
+    settings.put(
+        "plugin.path",
+        Path.of("../system-tests/workers/avro-converter/target/plugin")
+            .toAbsolutePath()
+            .normalize()
+            .toString());
     settings.put("plugin.discovery", "service_load");
     return settings;
   }

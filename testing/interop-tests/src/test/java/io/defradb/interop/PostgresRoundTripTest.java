@@ -7,6 +7,7 @@ import io.defradb.client.ClientSettings;
 import io.defradb.client.DefraClient;
 import io.defradb.interop.SinkReports.Report;
 import io.defradb.node.DefraNode;
+import io.defradb.testing.StubRegistry;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -35,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Changes a table in PostgreSQL at random, and compares it with its copy at the end of this chain:
@@ -62,6 +65,7 @@ class PostgresRoundTripTest {
   private static DefraNode node;
   private static DefraClient client;
   private static ConnectTestCluster cluster;
+  private static StubRegistry registry;
 
   private final List<String> connectors = new ArrayList<>();
 
@@ -74,6 +78,8 @@ class PostgresRoundTripTest {
     inventory = postgres.create("inventory");
     replica = postgres.create("replica");
     PostgresServer.execute(inventory, ColumnType.DEFINITIONS);
+    PostgresServer.execute(replica, ColumnType.DEFINITIONS);
+    registry = new StubRegistry();
     node = DefraNode.start(ChangeTopic.config(Files.createDirectory(folder.resolve("node"))));
     client = new DefraClient(ClientSettings.anonymous(nodeUrl()));
     cluster = new ConnectTestCluster(folder);
@@ -81,7 +87,8 @@ class PostgresRoundTripTest {
 
   @AfterAll
   static void stopServers() throws Exception {
-    for (AutoCloseable part : new AutoCloseable[] {cluster, node, inventory, replica, postgres}) {
+    for (AutoCloseable part :
+        new AutoCloseable[] {cluster, registry, node, inventory, replica, postgres}) {
       if (part != null) {
         part.close();
       }
@@ -116,12 +123,7 @@ class PostgresRoundTripTest {
     start(sample("debezium-postgres", seed));
     Map<String, String> sink = sample("debezium-sink", seed);
     start(sink);
-    awaitWhileHealthy(
-        () ->
-            client
-                .call("GET", "/collections", null)
-                .findValuesAsText("Name")
-                .contains("Customer" + seed));
+    awaitCollection("Customer" + seed);
     start(sample("customers-source", seed));
     start(sample("debezium-jdbc", seed));
     List<String> errors = new ArrayList<>();
@@ -148,17 +150,21 @@ class PostgresRoundTripTest {
   @Test
   void givenATableAndACollectionThatFollowEachOther_whenBothChange_thenEachRowIsOneDocument()
       throws Exception {
-    PostgresServer.execute(inventory, "CREATE TABLE customer0s (id bigint PRIMARY KEY, name text)");
+    PostgresServer.execute(
+        inventory,
+        "CREATE TABLE customer0s (id bigint PRIMARY KEY, name text); ALTER TABLE customer0s REPLICA IDENTITY FULL");
     client.addSchema(
         "type Customer0 { id: Int @index(unique: true) name: String generation: Int }");
     start(sample("debezium-postgres", 0));
-    start(sample("debezium-sink", 0), "primary.key.match", "index");
-    start(sample("customers-source", 0), "origin.exclude.list", "ingest");
+    start(sample("debezium-sink", 0), Map.of(), "primary.key.match=index", "update.fields=changed");
+    start(
+        sample("customers-source", 0),
+        Map.of(),
+        "origin.exclude.list=ingest",
+        "message.key.columns=Customer0:id");
     Map<String, String> jdbc = sample("debezium-jdbc", 0);
     jdbc.put("connection.url", jdbc.get("connection.url").replace("replica", "inventory"));
-    jdbc.put("primary.key.mode", "record_value");
-    jdbc.put("delete.enabled", "false");
-    start(jdbc, "primary.key.fields", "id");
+    start(jdbc);
 
     mutate("create_Customer0(input: [{id: 1, name: \"Ann\"}, {id: 2, name: \"Bob\"}])");
     awaitOnBothSides("Ann", "Bob");
@@ -168,6 +174,171 @@ class PostgresRoundTripTest {
     PostgresServer.execute(inventory, "DELETE FROM customer0s WHERE id = 1");
     mutate("update_Customer0(filter: {id: {_eq: 3}}, input: {name: \"Cemal\"})");
     awaitOnBothSides("Bob", "Cemal");
+
+    mutate("delete_Customer0(filter: {id: {_eq: 2}})");
+    awaitOnBothSides("Cemal");
+  }
+
+  /** Follows the manual's recipe for a copy with the original types and keys. */
+  @ParameterizedTest(name = "Avro: {0}")
+  @ValueSource(booleans = {false, true})
+  void givenACopyWithTheOriginalDefinition_whenRowsAndDocumentsChange_thenItHasBothChanges(
+      boolean isAvro) throws Exception {
+    int number = isAvro ? 9001 : 9000;
+    String name = "customer" + number + "s";
+    String collection = "Customer" + number;
+    Map<String, String> converters = isAvro ? registry.avroConverters() : Map.of();
+    var table = new TypedTable(inventory, name);
+    PostgresServer.execute(replica, table.definition());
+    PostgresServer.execute(
+        inventory, table.definition() + "; ALTER TABLE " + name + " REPLICA IDENTITY FULL");
+    table.fill(12);
+    start(sample("debezium-postgres", number), converters, "column.propagate.source.type=.*");
+    start(
+        sample("debezium-sink", number),
+        converters,
+        "logical.types.enabled=true",
+        "truncate.enabled=true",
+        "update.fields=changed",
+        "errors.tolerance=none");
+    awaitCollection(collection);
+    start(
+        sample("customers-source", number),
+        converters,
+        "logical.types.enabled=true",
+        "message.key.columns=" + collection + ":id,day");
+    Map<String, String> jdbc = sample("debezium-jdbc", number);
+    start(
+        jdbc,
+        converters,
+        "connection.url=" + jdbc.get("connection.url") + "?stringtype=unspecified");
+    awaitEqual(table.query());
+    PostgresServer.execute(inventory, "TRUNCATE " + name);
+    table.fill(TypedTable.LASTING_SLOTS);
+    awaitEqual(table.query());
+
+    String[] notes = new String[TypedTable.LASTING_SLOTS];
+    for (int step = 0; step < OPERATIONS; step++) {
+      table.change();
+      if (step < OPERATIONS / 2) { // The later events all repeat the original note.
+        int slot = step % notes.length;
+        notes[slot] = "note " + step;
+        String update =
+            "update_%s(filter: {slot: {_eq: %d}}, input: {note: \"%s\"})"
+                .formatted(collection, slot, notes[slot]);
+        await()
+            .atMost(PATIENCE)
+            .pollDelay(Duration.ZERO)
+            .ignoreExceptionsMatching(e -> String.valueOf(e.getMessage()).contains("conflict"))
+            .untilAsserted(() -> mutate(update));
+      }
+    }
+    table.fill(40); // New rows come last, so the tables are equal only after every event.
+
+    awaitEqual(table.query());
+    assertThat(select(replica, "SELECT note FROM " + name + " ORDER BY slot LIMIT " + notes.length))
+        .extracting(row -> row.get("note"))
+        .containsExactly(notes);
+  }
+
+  /** Uses the manual's settings for topics, relations, versions, masks and snapshots together. */
+  @Test
+  void givenTwoRelatedTablesInAvro_thenEachFollowsItsSettingsAndANewTableHasTheirTypes()
+      throws Exception {
+    PostgresServer.execute(
+        inventory,
+        """
+        CREATE TABLE shops (id bigint PRIMARY KEY, "shop name" text);
+        CREATE TABLE orders (no integer PRIMARY KEY, shop_id integer, v smallint, card text,
+          total numeric(12,2), due date, at timestamp(3), tag uuid, code varchar(9), extra jsonb);
+        INSERT INTO shops VALUES (1, 'North');
+        INSERT INTO orders (no, shop_id, v, card, total)
+          VALUES (1, 1, 5, '4111', 62.50), (2, NULL, 5, '4222', 8.75)
+        """);
+    Map<String, String> avro = registry.avroConverters();
+    String orders = "topic.override.inventory.public.orders.";
+    start(
+        sample("debezium-postgres", 9002),
+        avro,
+        "table.include.list=public.shops,public.orders",
+        "column.propagate.source.type=.*",
+        "field.name.adjustment.mode=avro",
+        "decimal.handling.mode=precise");
+    start(
+        sample("debezium-sink", 9002),
+        avro,
+        "topics=inventory.public.orders,inventory.public.shops",
+        "collection.name.format=${source.table}",
+        "logical.types.enabled=true",
+        "errors.tolerance=none",
+        "topic.override.inventory.public.shops.insert.mode=replace",
+        orders + "version.field=v",
+        orders + "relation.fields=shop_id:seller->shops.id");
+    awaitCollection("orders");
+    awaitWhileHealthy(
+        () ->
+            client.collection("orders").toString().contains("seller")
+                && client.collection("shops").toString().contains("shop_name")
+                && client
+                    .graphql("{ orders { no seller { shop_name } } }", Map.of())
+                    .toString()
+                    .matches("(?=.*North)(?=.*\"no\":2).*"));
+    start(
+        sample("customers-source", 9002),
+        avro,
+        "collection.include.list=orders",
+        "field.exclude.list=generation,seller",
+        "logical.types.enabled=true",
+        "message.key.columns=orders:no",
+        "column.mask.with.3.chars=card",
+        "snapshot.filter={\"orders\": {\"total\": {\"_gt\": \"10\"}}}");
+    start(
+        sample("debezium-jdbc", 9002),
+        avro,
+        "topics=defradb.orders",
+        "collection.name.format=orders");
+    String rows =
+        "SELECT concat_ws(' ', no, shop_id, v, card, total) AS text FROM orders ORDER BY no";
+    awaitWhileHealthy(() -> exists("orders") && !select(replica, rows).isEmpty());
+
+    PostgresServer.execute(inventory, "UPDATE orders SET v = 4, total = 0 WHERE no = 1");
+    PostgresServer.execute(inventory, "INSERT INTO orders (no, v) VALUES (3, 1)");
+    awaitWhileHealthy(() -> select(replica, rows).size() > 1);
+
+    assertThat(select(replica, rows))
+        .extracting(row -> row.get("text"))
+        .containsExactly("1 1 5 *** 62.50", "3 1");
+    String columns =
+        "SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'orders'::regclass AND attnum > 0 ORDER BY 1";
+    assertThat(select(replica, columns)).isEqualTo(select(inventory, columns));
+  }
+
+  private void awaitCollection(String name) {
+    awaitWhileHealthy(
+        () -> client.call("GET", "/collections", null).findValuesAsText("Name").contains(name));
+  }
+
+  /** Waits until a query has the same result in both databases. */
+  private void awaitEqual(String query) throws SQLException {
+    List<Map<String, String>> original = select(inventory, query);
+    await()
+        .atMost(PATIENCE)
+        .pollInSameThread()
+        .pollInterval(Duration.ofMillis(250))
+        .failFast(() -> connectors.forEach(cluster::requireHealth))
+        .untilAsserted(() -> assertThat(differences(original, select(replica, query))).isEmpty());
+  }
+
+  private static List<String> differences(
+      List<Map<String, String>> original, List<Map<String, String>> copy) {
+    if (original.size() != copy.size()) {
+      return List.of(original.size() + " rows became " + copy.size());
+    }
+    return IntStream.range(0, copy.size())
+        .mapToObj(
+            i -> difference(List.of(new Row(i, original.get(i))), List.of(new Row(i, copy.get(i)))))
+        .filter(text -> !text.isEmpty())
+        .toList();
   }
 
   private static void mutate(String mutation) throws InterruptedException {
@@ -300,8 +471,14 @@ class PostgresRoundTripTest {
             });
   }
 
-  private void start(Map<String, String> settings, String key, String value) throws Exception {
-    settings.put(key, value);
+  /** Starts a sample with other converters, and with changes such as {@code key=value}. */
+  private void start(
+      Map<String, String> settings, Map<String, String> converters, String... changes)
+      throws Exception {
+    settings.putAll(converters);
+    for (String change : changes) {
+      settings.put(change.split("=", 2)[0], change.split("=", 2)[1]);
+    }
     start(settings);
   }
 

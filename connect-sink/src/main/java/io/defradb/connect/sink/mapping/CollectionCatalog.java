@@ -22,8 +22,9 @@ public interface CollectionCatalog {
   CollectionSchema create(CollectionSchema schema);
 
   /**
-   * Adds fields by a schema patch, which the node applies completely or not at all. Returns the
-   * actual schema. It lacks these fields if another task has added one of them in the meantime.
+   * Adds fields and logical types by one schema change, which the node applies completely or not at
+   * all. Returns the actual schema. It lacks these fields if another task has added one of them in
+   * the meantime.
    *
    * @throws UnmappableRecordException if the node rejects the fields
    */

@@ -3,6 +3,7 @@ package io.defradb.connect.sink.mapping;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.crdt.CrdtType;
 import io.defradb.document.FieldKind;
+import io.defradb.document.LogicalType;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,13 +18,15 @@ import java.util.Set;
  * @param counters fields that add up written values
  * @param generated fields that the node derives from others, such as embeddings of a text
  * @param decimals String fields that the node treats as numbers
+ * @param logicalTypes the types that limit the values of fields
  */
 public record CollectionSchema(
     String name,
     Map<String, FieldKind> kinds,
     Set<String> counters,
     Set<String> generated,
-    Set<String> decimals) {
+    Set<String> decimals,
+    Map<String, LogicalType> logicalTypes) {
   /** The field in which the node counts the generations of a recreated key, if its type is Int. */
   public static final String GENERATION = "generation";
 
@@ -32,12 +35,13 @@ public record CollectionSchema(
     counters = Set.copyOf(counters);
     generated = Set.copyOf(generated);
     decimals = Set.copyOf(decimals);
+    logicalTypes = Map.copyOf(logicalTypes);
   }
 
-  /** Creates a schema without decimal fields. */
+  /** Creates a schema without decimal fields and logical types. */
   public CollectionSchema(
       String name, Map<String, FieldKind> kinds, Set<String> counters, Set<String> generated) {
-    this(name, kinds, counters, generated, Set.of());
+    this(name, kinds, counters, generated, Set.of(), Map.of());
   }
 
   /** Creates a schema without generated fields. */
@@ -70,14 +74,24 @@ public record CollectionSchema(
     }
     Set<String> decimals = new HashSet<>();
     description.at("/version/Decimals").forEach(field -> decimals.add(field.asText()));
-    return new CollectionSchema(schema.get("Name").asText(), kinds, counters, generated, decimals);
+    Map<String, LogicalType> types = new HashMap<>();
+    for (JsonNode field : description.at("/version/LogicalTypes")) {
+      types.put(field.path("Name").asText(), LogicalType.parse(field.path("Type").asText()));
+    }
+    return new CollectionSchema(
+        schema.get("Name").asText(), kinds, counters, generated, decimals, types);
   }
 
   /** Returns the schema with further fields. */
   CollectionSchema with(Map<String, FieldKind> more) {
     Map<String, FieldKind> all = new HashMap<>(kinds);
     all.putAll(more);
-    return new CollectionSchema(name, all, counters, generated);
+    return new CollectionSchema(name, all, counters, generated, decimals, logicalTypes);
+  }
+
+  /** Returns the schema with other logical types. */
+  CollectionSchema withTypes(Map<String, LogicalType> types) {
+    return new CollectionSchema(name, kinds, counters, generated, decimals, types);
   }
 
   boolean has(String field) {

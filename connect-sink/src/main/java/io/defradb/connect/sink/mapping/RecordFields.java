@@ -40,6 +40,16 @@ record RecordFields(Map<String, Entry> entries) {
     return field.schema().isOptional() ? struct.getWithoutDefault(field.name()) : struct.get(field);
   }
 
+  /** Returns these fields and further ones. */
+  RecordFields and(@Nullable RecordFields more) {
+    if (more == null) {
+      return this;
+    }
+    Map<String, Entry> all = new LinkedHashMap<>(entries);
+    all.putAll(more.entries);
+    return new RecordFields(all);
+  }
+
   /** Returns the fields whose names pass a test. */
   RecordFields filtered(Predicate<String> isKept) {
     Map<String, Entry> kept = new LinkedHashMap<>(entries);

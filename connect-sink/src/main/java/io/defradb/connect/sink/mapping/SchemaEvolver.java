@@ -3,6 +3,7 @@ package io.defradb.connect.sink.mapping;
 import io.defradb.connect.sink.settings.RelationKey;
 import io.defradb.connect.sink.settings.SinkSettings;
 import io.defradb.document.FieldKind;
+import io.defradb.document.LogicalType;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class SchemaEvolver {
   private final SinkSettings settings;
   private final CollectionCatalog collectionCatalog;
+  private final TypeDeclarations types;
 
   /** Converts one record to an operation. */
   interface Mapping {
@@ -31,6 +33,7 @@ final class SchemaEvolver {
 
   SchemaEvolver(SinkSettings settings, CollectionCatalog collectionCatalog) {
     this.settings = settings;
+    this.types = new TypeDeclarations(settings);
     this.collectionCatalog = collectionCatalog;
   }
 
@@ -71,9 +74,11 @@ final class SchemaEvolver {
       RecordFields values,
       List<ForeignKey> foreignKeys,
       Mapping mapping) {
+    Mapping typed =
+        settings.areTypesDeclared() ? shape -> declaring(shape, values.and(key), mapping) : mapping;
     CollectionSchema known = find(collection);
     if (known != null && hasAll(known, key, values) && newRelations(known, foreignKeys).isEmpty()) {
-      return mapping.apply(known);
+      return typed.apply(known);
     }
     CollectionSchema now = collectionCatalog.refresh(collection);
     if (now == null) {
@@ -96,7 +101,24 @@ final class SchemaEvolver {
         now = addRelation(collection, foreignKey);
       }
     }
-    return mapping.apply(now);
+    return typed.apply(now);
+  }
+
+  /** Converts a record, and then declares the logical types that its existing fields lack. */
+  private Operation declaring(CollectionSchema shape, RecordFields fields, Mapping mapping) {
+    Operation operation = mapping.apply(shape);
+    Map<String, LogicalType> needed = types.missing(shape, fields);
+    needed.putAll(types.widened(shape, fields, operation));
+    if (needed.isEmpty()) {
+      return operation;
+    }
+    var more = new CollectionSchema(shape.name(), Map.of(), Set.of()).withTypes(needed);
+    if (!collectionCatalog.addFields(more).logicalTypes().keySet().containsAll(needed.keySet())) {
+      throw new UnmappableRecordException(
+          "the node has not accepted logical types: declare them there, or set logical.types.enabled=false",
+          Map.of("Collection", shape.name(), "Types", needed));
+    }
+    return operation;
   }
 
   /**
@@ -148,7 +170,8 @@ final class SchemaEvolver {
     RelationKey relation = foreignKey.relation();
     if (find(relation.target()) == null) {
       var empty = new CollectionSchema(relation.target(), Map.of(), Set.of());
-      collectionCatalog.create(missing(empty, foreignKey.relatedKey(), new RecordFields(Map.of())));
+      CollectionSchema key = missing(empty, foreignKey.relatedKey(), new RecordFields(Map.of()));
+      collectionCatalog.create(key.withTypes(Map.of())); // The target's own column may be wider.
     }
     return collectionCatalog.addRelation(collection, relation.relation(), relation.target());
   }
@@ -231,12 +254,17 @@ final class SchemaEvolver {
             (name, entry) -> {
               // A key stays a plain String, because its digits decide the DocID.
               if (kinds.get(name) == FieldKind.STRING
-                  && FieldTypes.isDecimal(entry)
+                  && (FieldTypes.isDecimal(entry) || types.isNumeric(entry))
                   && (key == null || !key.has(name))) {
                 decimals.add(name);
               }
             });
-    return new CollectionSchema(shape.name(), kinds, counters, Set.of(), decimals);
+    var missing = new CollectionSchema(shape.name(), kinds, counters, Set.of(), decimals, Map.of());
+    if (!settings.areTypesDeclared()) {
+      return missing;
+    }
+    // A source reads the types once per version, so they must come with the new fields.
+    return missing.withTypes(types.missing(shape.with(kinds), values.and(key)));
   }
 
   private void collect(Map<String, FieldKind> kinds, RecordFields record, CollectionSchema shape) {

@@ -13,6 +13,7 @@ import org.apache.kafka.common.config.ConfigDef.Width;
 final class SchemaConfigKeys {
   static final String AUTO_CREATE = "auto.create";
   static final String EVOLUTION = "schema.evolution";
+  static final String LOGICAL_TYPES = "logical.types.enabled";
   private static final String GROUP = "Schema";
 
   private SchemaConfigKeys() {}
@@ -41,5 +42,16 @@ final class SchemaConfigKeys {
         2,
         Width.SHORT,
         "Schema evolution");
+    def.define(
+        LOGICAL_TYPES,
+        Type.BOOLEAN,
+        false,
+        Importance.MEDIUM,
+        "Whether the types of columns, such as date or numeric(12,2), are declared as the logical types"
+            + " of their fields. schema.evolution=basic widens a type when a value needs it.",
+        GROUP,
+        3,
+        Width.SHORT,
+        "Logical types");
   }
 }

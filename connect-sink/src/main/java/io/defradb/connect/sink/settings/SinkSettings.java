@@ -32,6 +32,7 @@ import org.apache.kafka.common.config.AbstractConfig;
  * @param isJsonNullAccepted whether a JSON column's {@code null} may be stored like SQL NULL
  * @param isCreating whether to create missing collections; {@code isEvolving}: whether to add
  *     missing fields
+ * @param areTypesDeclared whether fields get the logical types of their columns
  * @param incrementFields counter fields whose values are amounts to add
  * @param areIncrementsIdempotent whether a record's increments are the same commit on every node
  * @param encryptedFields fields to encrypt in new documents; {@code isEncrypting}: all of them
@@ -63,6 +64,7 @@ public record SinkSettings(
     List<RelationKey> relationKeys,
     boolean isCreating,
     boolean isEvolving,
+    boolean areTypesDeclared,
     Set<String> incrementFields,
     boolean areIncrementsIdempotent,
     boolean isEncrypting,
@@ -177,6 +179,7 @@ public record SinkSettings(
         relationKeys.stream().map(key -> key.renamed(displaced)).toList(),
         config.getBoolean(SchemaConfigKeys.AUTO_CREATE),
         config.getString(SchemaConfigKeys.EVOLUTION).equalsIgnoreCase("basic"),
+        config.getBoolean(SchemaConfigKeys.LOGICAL_TYPES),
         Set.copyOf(config.getList(DocumentConfigKeys.INCREMENT_FIELDS)),
         config.getBoolean(DocumentConfigKeys.INCREMENT_IDEMPOTENT),
         config.getBoolean(DocumentConfigKeys.ENCRYPT),

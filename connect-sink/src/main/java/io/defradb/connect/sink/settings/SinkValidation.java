@@ -75,6 +75,11 @@ public final class SinkValidation {
           SchemaConfigKeys.AUTO_CREATE,
           "must be false with several hubs: the other hubs would lack the collection");
     }
+    if (settings.areTypesDeclared()) {
+      errors.put(
+          SchemaConfigKeys.LOGICAL_TYPES,
+          "must be false with several hubs: the other hubs would lack the types");
+    }
     if (settings.isEvolving()) {
       errors.put(
           SchemaConfigKeys.EVOLUTION,

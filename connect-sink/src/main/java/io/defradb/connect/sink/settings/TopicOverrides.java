@@ -17,7 +17,10 @@ public final class TopicOverrides {
       Set.copyOf(
           Stream.concat(
                   DocumentConfigKeys.names().stream(),
-                  Stream.of(SchemaConfigKeys.AUTO_CREATE, SchemaConfigKeys.EVOLUTION))
+                  Stream.of(
+                      SchemaConfigKeys.AUTO_CREATE,
+                      SchemaConfigKeys.EVOLUTION,
+                      SchemaConfigKeys.LOGICAL_TYPES))
               .toList());
 
   private TopicOverrides() {}

@@ -9,6 +9,8 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.header.ConnectHeaders;
@@ -143,22 +145,24 @@ public final class EventMapper {
       SourceOffset after,
       List<SourceRecord> records) {
     Change<Struct> entry = change.last();
-    EventSchemas types = schemas.of(entry.schemaVersionId());
     if (entry.isErased()) {
       erase(sourcePartition, feedId, change, snapshot, reached, after, records);
       return;
     }
     boolean isDelete = change.op().equals("d");
-    Struct former = RowReader.as(types, change.first().before());
-    Struct keyed = isDelete ? former : entry.after();
-    Struct current = isDelete ? null : entry.after();
+    EventImages images = EventImages.of(schemas, change);
+    EventSchemas types = images.types();
+    Struct former = images.before();
+    Struct keyed = isDelete ? former : images.after();
+    Struct current = isDelete ? null : images.after();
     if (settings.format() == OutputFormat.DOCUMENT) {
       ClaimCheck.Fitted fitted = claimCheck.fit(entry, null, current);
       Schema schema = isDelete ? null : types.row();
       records.add(
           claimed(
               record(sourcePartition, types, entry, keyed, after, schema, fitted.after()),
-              fitted.leftOut()));
+              fitted,
+              images));
       return;
     }
     ClaimCheck.Fitted fitted =
@@ -187,9 +191,9 @@ public final class EventMapper {
           .headers()
           .addStruct(
               isDelete ? "__debezium.newkey" : "__debezium.oldkey",
-              types.key(entry.docId(), isDelete ? entry.after() : former));
+              types.key(entry.docId(), isDelete ? images.after() : former));
     }
-    records.add(claimed(event, fitted.leftOut()));
+    records.add(claimed(event, fitted, images));
     if (isFollowed) {
       records.add(record(sourcePartition, types, entry, keyed, after, null, null));
     }
@@ -208,7 +212,7 @@ public final class EventMapper {
       SourceOffset after,
       List<SourceRecord> records) {
     Change<Struct> entry = change.last();
-    EventSchemas types = schemas.of(entry.schemaVersionId());
+    EventSchemas types = EventImages.of(schemas, change).types();
     if (!types.keyFields().isEmpty()) {
       LOG.warn(
           "The key of the erased document {} is unknown, so no tombstone reaches its records in {}"
@@ -244,8 +248,11 @@ public final class EventMapper {
         .put("data_collection_order", (long) change.order());
   }
 
-  private static SourceRecord claimed(SourceRecord record, List<String> leftOut) {
-    if (!leftOut.isEmpty()) {
+  private static SourceRecord claimed(
+      SourceRecord record, ClaimCheck.Fitted fitted, EventImages images) {
+    if (!fitted.leftOut().isEmpty() || !images.misfits().isEmpty()) {
+      Set<String> leftOut = new TreeSet<>(fitted.leftOut());
+      leftOut.addAll(images.misfits().keySet());
       record.headers().addString(ClaimCheck.HEADER, String.join(",", leftOut));
     }
     return record;

@@ -100,6 +100,28 @@ public record EventSchemas(
         columns);
   }
 
+  /** Returns the schemas in which some fields of the row and of the key have other types. */
+  EventSchemas with(Map<String, Schema> fields) {
+    Schema newRow = with(row, fields);
+    Schema newEnvelope = with(envelope, Map.of("before", newRow, "after", newRow));
+    Map<String, Column> newColumns = new HashMap<>(columns);
+    newColumns.replaceAll((name, old) -> new Column(newRow.field(name), old.kind(), old.mask()));
+    Schema newKey = keyFields.isEmpty() ? key : with(key, fields);
+    return new EventSchemas(
+        topic, newKey, keyFields, newRow, source, transaction, newEnvelope, commit, newColumns);
+  }
+
+  private static Schema with(Schema struct, Map<String, Schema> fields) {
+    SchemaBuilder copy = SchemaBuilder.struct().name(struct.name()).version(struct.version());
+    if (struct.parameters() != null) {
+      copy.parameters(struct.parameters());
+    }
+    struct
+        .fields()
+        .forEach(it -> copy.field(it.name(), fields.getOrDefault(it.name(), it.schema())));
+    return (struct.isOptional() ? copy.optional() : copy).build();
+  }
+
   /** Returns the key of a document. Its fields are null without a row. */
   Struct key(String docId, @Nullable Struct values) {
     Struct struct = new Struct(key);

@@ -88,6 +88,7 @@ public final class SchemaChangeEvents {
     CollectionDescription version = descriptions.apply(entry.schemaVersionId());
     Instant time = entry.time();
     long millis = time == null ? 0 : time.toEpochMilli();
+    List<String> key = settings.eventFormat().keys().of(version.name());
     List<Struct> columns = new ArrayList<>();
     version
         .only(settings.filter())
@@ -107,7 +108,7 @@ public final class SchemaChangeEvents {
             .put(
                 "table",
                 new Struct(TABLE)
-                    .put("primaryKeyColumnNames", List.of("docID"))
+                    .put("primaryKeyColumnNames", key.isEmpty() ? List.of("docID") : key)
                     .put("columns", columns));
     Struct value =
         new Struct(VALUE)

@@ -6,8 +6,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.connect.source.settings.EventFormat;
 import io.defradb.connect.source.settings.FieldMask;
 import io.defradb.connect.source.settings.FieldMasks;
+import io.defradb.connect.source.settings.LogicalTyping;
 import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.document.FieldKind;
+import io.defradb.document.LogicalType;
+import io.defradb.error.DefraException;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,13 +27,25 @@ public final class VersionSchemas {
 
   private final SourceSettings settings;
   private final Function<String, CollectionDescription> descriptions;
+  private final Function<String, CollectionDescription> currentDescriptions;
   private final Map<String, EventSchemas> known = new ConcurrentHashMap<>();
+  private final Map<String, TypedRows> typed = new ConcurrentHashMap<>();
+
+  /** Creates a cache for versions whose logical types never change. */
+  public VersionSchemas(
+      SourceSettings settings, Function<String, CollectionDescription> descriptions) {
+    this(settings, descriptions, descriptions);
+  }
 
   /**
    * @param descriptions supplies collection versions by ID, from a cache; must be thread-safe
+   * @param currentDescriptions does the same without a cache
    */
   public VersionSchemas(
-      SourceSettings settings, Function<String, CollectionDescription> descriptions) {
+      SourceSettings settings,
+      Function<String, CollectionDescription> descriptions,
+      Function<String, CollectionDescription> currentDescriptions) {
+    this.currentDescriptions = currentDescriptions;
     this.settings = settings;
     this.descriptions = descriptions;
   }
@@ -39,6 +54,25 @@ public final class VersionSchemas {
   public EventSchemas of(String schemaVersionId) {
     EventSchemas found = known.get(schemaVersionId);
     return found == null ? make(schemaVersionId) : found;
+  }
+
+  /** Returns the conversion of a version's rows to their logical types, as they were last read. */
+  TypedRows typed(String schemaVersionId, LogicalTyping typing) {
+    return typed.computeIfAbsent(
+        schemaVersionId, id -> TypedRows.of(of(id), descriptions.apply(id).logicalTypes(), typing));
+  }
+
+  /** Reads the logical types of a version from the node, because they may have been widened. */
+  TypedRows retyped(String schemaVersionId, LogicalTyping typing) {
+    try {
+      Map<String, LogicalType> types = currentDescriptions.apply(schemaVersionId).logicalTypes();
+      TypedRows rows = TypedRows.of(of(schemaVersionId), types, typing);
+      typed.put(schemaVersionId, rows);
+      return rows;
+    } catch (DefraException e) { // The caller is inside a transaction, which it cannot repeat.
+      throw new ConnectException(
+          "The logical types could not be read again: restart the task. " + e.getMessage(), e);
+    }
   }
 
   /** Returns whether the field lists allow a field's values to be sent. */

@@ -26,6 +26,8 @@ final class EventConfigKeys {
   private static final String HEADERS = "extended.headers.enabled";
   static final String OVERSIZE = "event.oversize.handling.mode";
   static final String OVERSIZE_BYTES = "event.oversize.threshold.bytes";
+  private static final String LOGICAL_TYPES = "logical.types.enabled";
+  private static final String MISFITS = "event.converting.failure.handling.mode";
   private static final String EVENTS = "Events";
 
   private EventConfigKeys() {}
@@ -168,6 +170,30 @@ final class EventConfigKeys {
         11,
         Width.SHORT,
         "Granularity");
+    def.define(
+        LOGICAL_TYPES,
+        Type.BOOLEAN,
+        false,
+        Importance.MEDIUM,
+        "Whether fields with @logical or @decimal are sent with Debezium's schemas for their types, such"
+            + " as a date or a decimal. binary.handling.mode then defaults to bytes, and time.precision.mode=connect"
+            + " applies only where it keeps every digit.",
+        EVENTS,
+        12,
+        Width.SHORT,
+        "Logical types");
+    def.define(
+        MISFITS,
+        Type.STRING,
+        "fail",
+        AllowedValues.of("fail", "warn"),
+        Importance.LOW,
+        "Handling of a value that does not fit its logical type. fail: the task fails and names document"
+            + " and field; warn: the value is null, and the log and the header defradb.claim name it.",
+        EVENTS,
+        13,
+        Width.SHORT,
+        "Values of another type");
   }
 
   /** Reports contradictory settings. */
@@ -186,14 +212,18 @@ final class EventConfigKeys {
   }
 
   static EventFormat eventFormat(AbstractConfig config) {
+    boolean isTyped = config.getBoolean(LOGICAL_TYPES);
+    boolean areTimesOfConnect = config.getString(TIMES).equalsIgnoreCase("connect");
+    String binary =
+        isTyped && !config.originals().containsKey(BINARY) ? "bytes" : config.getString(BINARY);
     return new EventFormat(
-        switch (config.getString(BINARY).toLowerCase(Locale.ROOT)) {
+        switch (binary.toLowerCase(Locale.ROOT)) {
           case "bytes" -> EventFormat.Binary.BYTES;
           case "base64" -> EventFormat.Binary.BASE64;
           case "base64-url-safe" -> EventFormat.Binary.BASE64_URL_SAFE;
           default -> EventFormat.Binary.HEX;
         },
-        config.getString(TIMES).equalsIgnoreCase("connect"),
+        areTimesOfConnect && !isTyped,
         config.getString(NAMES).equalsIgnoreCase("avro"),
         config.getBoolean(HEADERS),
         new EventFormat.Oversize(
@@ -205,6 +235,10 @@ final class EventConfigKeys {
             config.originals(),
             (key, clause) -> {
               throw new ConfigException(FieldMasks.withoutSalt(key) + " " + clause);
-            }));
+            }),
+        isTyped
+            ? new LogicalTyping(
+                areTimesOfConnect, config.getString(MISFITS).equalsIgnoreCase("warn"))
+            : null);
   }
 }

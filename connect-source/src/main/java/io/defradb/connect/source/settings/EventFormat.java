@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parsed settings for the content of the Kafka source's change events, such as the encoding of
@@ -17,6 +18,7 @@ import java.util.regex.Pattern;
  * @param isFolded whether the commits of a document in one transaction give one event
  * @param keys fields that are the key of records
  * @param masks fields whose values are replaced
+ * @param logicalTyping {@code null} if logical types are ignored
  */
 public record EventFormat(
     Binary binary,
@@ -26,7 +28,8 @@ public record EventFormat(
     Oversize oversize,
     boolean isFolded,
     KeyColumns keys,
-    FieldMasks masks) {
+    FieldMasks masks,
+    @Nullable LogicalTyping logicalTyping) {
   private static final Pattern INVALID_IN_AVRO = Pattern.compile("[^A-Za-z0-9_.]");
   private static final Pattern LEADING_DIGIT = Pattern.compile("(^|\\.)(?=[0-9])");
 

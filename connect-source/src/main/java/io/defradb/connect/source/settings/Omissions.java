@@ -77,6 +77,10 @@ public final class Omissions {
     if (EventConfigKeys.eventFormat(config).oversize().mode() == EventFormat.Oversize.Mode.CLAIM) {
       return "event.oversize.handling.mode=claim";
     }
+    LogicalTyping typing = EventConfigKeys.eventFormat(config).logicalTyping();
+    if (typing != null && typing.isMisfitOmitted()) {
+      return "event.converting.failure.handling.mode=warn";
+    }
     // Blocks may be encrypted, and earlier commits of a document may be missing.
     return config.getString(EventConfigKeys.OUTPUT_FORMAT).equalsIgnoreCase("commit")
         ? "output.format=commit"

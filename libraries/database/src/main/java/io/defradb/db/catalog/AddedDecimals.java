@@ -38,7 +38,8 @@ record AddedDecimals(CatalogState before, List<CollectionVersion> given) {
             .flatMap(it -> it.identity().decimals().stream())
             .toList();
     DocumentIdentity own = version.identity();
-    return version.withIdentity(new DocumentIdentity(own.key(), own.generated(), decimals));
+    return version.withIdentity(
+        new DocumentIdentity(own.key(), own.generated(), decimals, own.logicalTypes()));
   }
 
   List<IndexDescription> outdatedIndexes(String collectionId) {

@@ -14,7 +14,8 @@ import java.util.Map;
 
 /**
  * Converts the field values of a document create or update to their stored form: replaces a
- * relation with its foreign key, checks sizes and adds defaults to new documents.
+ * relation with its foreign key, checks sizes and logical types, and adds defaults to new
+ * documents.
  */
 final class FieldInput {
   private FieldInput() {}
@@ -63,6 +64,7 @@ final class FieldInput {
       if (field.kind() instanceof SchemaFieldKind.Scalar scalar && field.isInSchema()) {
         checkSize(field, value);
         checkFinite(field, value);
+        version.identity().logicalTypes().requireFit(name, value);
         return new Written(field, version.fieldNumber(i), scalar.kind(), field.crdt(), value);
       }
       boolean isPrimary = field.isPrimary() && !field.kind().isArray();

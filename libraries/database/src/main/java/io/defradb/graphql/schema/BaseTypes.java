@@ -153,6 +153,14 @@ final class BaseTypes {
         inputs(input("fields", "", new TypeRef.ListOf(named("String")))));
   }
 
+  static TypeDef.Directive logicalDirective() {
+    return new TypeDef.Directive(
+        "logical",
+        "Declares the SQL type of a field's values.",
+        List.of("OBJECT", "FIELD_DEFINITION"),
+        inputs(input("field", "", named("String")), input("type", "", named("String"))));
+  }
+
   static TypeDef.Directive permissionDirective() {
     return new TypeDef.Directive(
         "permission",

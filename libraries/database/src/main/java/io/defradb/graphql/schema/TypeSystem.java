@@ -139,11 +139,15 @@ public final class TypeSystem {
 
   /**
    * Returns a directive that SDL can use. Introspection omits {@code @permission}, {@code @key},
-   * {@code @generated} and {@code @decimal}, so that its response equals the Go node's.
+   * {@code @generated}, {@code @decimal} and {@code @logical}, so that its response equals the Go
+   * node's.
    */
   public TypeDef.@Nullable Directive sdlDirective(String name) {
     if (name.equals("permission")) {
       return BaseTypes.permissionDirective();
+    }
+    if (name.equals("logical")) {
+      return BaseTypes.logicalDirective();
     }
     return name.equals("key") || name.equals("generated") || name.equals("decimal")
         ? BaseTypes.identityDirective(name)

@@ -19,7 +19,10 @@ final class IdentityDirectiveReader {
 
   static DocumentIdentity read(SdlDocument.Type type) {
     return new DocumentIdentity(
-        fields(type, "key"), fields(type, "generated"), fields(type, "decimal"));
+        fields(type, "key"),
+        fields(type, "generated"),
+        fields(type, "decimal"),
+        LogicalDirectiveReader.read(type));
   }
 
   /** Returns the fields that have the directive, or that the type's directive lists. */

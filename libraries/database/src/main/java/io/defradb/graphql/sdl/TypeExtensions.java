@@ -28,6 +28,7 @@ final class TypeExtensions {
           "generated",
           "index",
           "key",
+          "logical",
           "permission",
           "primary",
           "relation");
@@ -80,7 +81,10 @@ final class TypeExtensions {
   /** Throws INVALID_SCHEMA for additions that an existing type cannot get. */
   static void check(List<SdlDocument.Type> extensions) {
     for (SdlDocument.Type type : extensions) {
-      check(type.directives(), Set.of("decimal", "generated", "index", "key"), type.name());
+      check(
+          type.directives(),
+          Set.of("decimal", "generated", "index", "key", "logical"),
+          type.name());
       for (SdlDocument.Field field : type.fields()) {
         check(field.directives(), ALLOWED_LATER, type.name() + "." + field.name());
       }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.crdt.CrdtType;
+import io.defradb.document.LogicalType;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.json.JsonTrees;
@@ -13,6 +14,7 @@ import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.DocumentIdentity;
 import io.defradb.schema.FieldPolicy;
 import io.defradb.schema.IndexDescription;
+import io.defradb.schema.LogicalTypes;
 import io.defradb.schema.Schema;
 import io.defradb.schema.SchemaField;
 import java.io.IOException;
@@ -66,6 +68,11 @@ public final class CollectionVersionCodec {
     if (!version.identity().decimals().isEmpty()) {
       tree.set("decimals", array(version.identity().decimals(), JSON::textNode));
     }
+    version
+        .identity()
+        .logicalTypes()
+        .byField()
+        .forEach((field, type) -> tree.withObjectProperty("logical").put(field, type.toString()));
     try {
       return JsonTrees.toBytes(tree);
     } catch (IOException e) {
@@ -107,7 +114,8 @@ public final class CollectionVersionCodec {
           new DocumentIdentity(
               list(tree.path("key"), JsonNode::asText),
               list(tree.path("generated"), JsonNode::asText),
-              list(tree.path("decimals"), JsonNode::asText)));
+              list(tree.path("decimals"), JsonNode::asText),
+              logicalTypes(tree.path("logical"))));
     } catch (IOException | IllegalArgumentException e) {
       throw new DefraException(ErrorCode.CORRUPT, "a stored collection version is damaged", e);
     }
@@ -319,5 +327,12 @@ public final class CollectionVersionCodec {
 
   static DefraException damaged() {
     return new DefraException(ErrorCode.CORRUPT, "a stored collection version is damaged");
+  }
+
+  private static LogicalTypes logicalTypes(JsonNode tree) {
+    Map<String, LogicalType> types = new HashMap<>();
+    tree.properties()
+        .forEach(it -> types.put(it.getKey(), LogicalType.parse(it.getValue().asText())));
+    return new LogicalTypes(types);
   }
 }

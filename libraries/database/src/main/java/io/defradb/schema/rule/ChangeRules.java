@@ -92,7 +92,7 @@ final class ChangeRules {
         before,
         validationErrors,
         (now, old) -> now.identity().equals(old.identity()),
-        "a patch cannot change the key, or the generated or decimal fields: add them with extend type",
+        "a patch cannot change the key, the generated or decimal fields, or logical types: add them with extend type",
         "CollectionID");
   }
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.document.JsonWriter;
+import io.defradb.document.LogicalType;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.json.JsonMembers;
@@ -14,6 +15,7 @@ import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.DocumentIdentity;
 import io.defradb.schema.FieldPolicy;
 import io.defradb.schema.IndexDescription;
+import io.defradb.schema.LogicalTypes;
 import io.defradb.schema.json.KindJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -97,6 +99,16 @@ public final class CollectionJson {
         .generated()
         .forEach(name -> tree.withArrayProperty("Generated").add(name));
     description.identity().decimals().forEach(name -> tree.withArrayProperty("Decimals").add(name));
+    description
+        .identity()
+        .logicalTypes()
+        .byField()
+        .forEach(
+            (name, type) ->
+                tree.withArrayProperty("LogicalTypes")
+                    .addObject()
+                    .put("Name", name)
+                    .put("Type", type.toString()));
     return tree;
   }
 
@@ -175,7 +187,18 @@ public final class CollectionJson {
         members.flag("IsEmbeddedOnly"),
         members.list("VectorEmbeddings", CollectionJson::embedding),
         new DocumentIdentity(
-            members.texts("Key"), members.texts("Generated"), members.texts("Decimals")));
+            members.texts("Key"),
+            members.texts("Generated"),
+            members.texts("Decimals"),
+            logicalTypes(members)));
+  }
+
+  private static LogicalTypes logicalTypes(JsonMembers description) {
+    Map<String, LogicalType> types = new HashMap<>();
+    for (JsonMembers field : description.list("LogicalTypes", it -> it)) {
+      types.put(field.text("Name"), LogicalType.parse(field.text("Type")));
+    }
+    return new LogicalTypes(types);
   }
 
   private static CollectionVersion.Source source(JsonMembers source) {

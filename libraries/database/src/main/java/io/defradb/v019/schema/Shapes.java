@@ -99,7 +99,8 @@ final class Shapes {
           .objects("VectorEmbeddings", EMBEDDING)
           .texts("Key")
           .texts("Generated")
-          .texts("Decimals");
+          .texts("Decimals")
+          .objects("LogicalTypes", JsonShape.of("client.LogicalType").text("Name").text("Type"));
 
   /** A collection version with its schema; their members are checked when they are read. */
   static final JsonShape DEFINITION =

@@ -108,6 +108,16 @@ final class DefinitionSteps {
     type.identity().decimals().stream()
         .filter(it -> !old.identity().decimals().contains(it))
         .forEach(it -> steps.add("Treat " + type.name() + "." + it + " as a decimal."));
+    type.identity()
+        .logicalTypes()
+        .byField()
+        .forEach(
+            (field, logical) -> {
+              if (!logical.equals(old.identity().logicalTypes().byField().get(field))) {
+                steps.add(
+                    "Give " + type.name() + "." + field + " the logical type " + logical + ".");
+              }
+            });
   }
 
   private <T> void compare(String noun, List<T> before, List<T> after, Function<T, String> name) {

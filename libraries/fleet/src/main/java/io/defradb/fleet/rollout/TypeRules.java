@@ -1,5 +1,6 @@
 package io.defradb.fleet.rollout;
 
+import io.defradb.document.LogicalType;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.DocumentIdentity;
@@ -55,6 +56,16 @@ final class TypeRules {
     identity.decimals().stream()
         .filter(it -> !wanted.identity().decimals().contains(it))
         .forEach(it -> reasons.add("@decimal cannot be removed from " + old.name() + "." + it));
+    identity
+        .logicalTypes()
+        .byField()
+        .forEach(
+            (field, type) -> {
+              LogicalType next = wanted.identity().logicalTypes().byField().get(field);
+              if (next == null || !type.union(next).equals(next)) {
+                reasons.add("@logical of " + old.name() + "." + field + " can only be widened");
+              }
+            });
     if (old.isBranchable() != wanted.isBranchable()) {
       reasons.add("@branchable of " + old.name() + " cannot change");
     }

@@ -210,6 +210,7 @@ class RolloutTest {
         "type A { x: Int @crdt(type: pncounter) }|type A { x: Int }|@crdt of A.x",
         "type A { x: Int }|type A { x: Int @key }|@key of A",
         "type A { x: String }|type A { x: String @decimal }|@decimal cannot be removed from A.x",
+        "type A { x: Int }|type A { x: Int @logical(type: \"integer\") }|@logical of A.x can only be widened",
         "type S { x: Int }|" + PROTECTED + "|policy of S cannot be removed",
         PROTECTED + "|type S { x: Int }|S cannot get a policy"
       })
@@ -217,6 +218,17 @@ class RolloutTest {
       String after, String before, String message) {
     hub.publish(file(before) + POLICIES);
     assertThatThrownBy(() -> hub.prepare(file(after) + POLICIES)).hasMessageContaining(message);
+  }
+
+  @Test
+  void givenAWiderLogicalType_whenApplied_thenTheDeviceAcceptsItsValues() {
+    device.apply(hub.publish(file("type A { x: Int @logical(type: \"tinyint\") }")).next());
+    Map<String, Value> large = Map.of("x", new Value.Int(300));
+    assertThatThrownBy(() -> device.create("A", large)).hasMessageContaining("logical type");
+
+    device.apply(hub.publish(file("type A { x: Int @logical(type: \"smallint\") }")).next());
+    device.create("A", large);
+    assertThat(device.count("A")).isEqualTo(1);
   }
 
   @Test

@@ -108,6 +108,35 @@ class SinkSettingsSystemTest {
   }
 
   @Test
+  @Proves(of = DefraSinkConnector.class, value = "logical.types.enabled")
+  void givenARecordWithASchema_whenLogicalTypesAreEnabled_thenItsFieldHasTheColumnsType()
+      throws Exception {
+    String collection = collection("n: Int");
+    try (Topic topic = topic()) {
+      testCluster.addSink(
+          topic.name(),
+          collection,
+          Map.of(
+              "logical.types.enabled",
+              "true",
+              "value.converter",
+              "org.apache.kafka.connect.json.JsonConverter",
+              "value.converter.schemas.enable",
+              "true"));
+      topic.write(
+          "{\"id\":\"a\"}",
+          """
+          {"schema": {"type": "struct", "fields": [{"field": "n", "type": "int16"}]}, "payload": {"n": 7}}
+          """);
+      topic.flush();
+
+      awaitRows(collection, "n", Map.of("a", "7"));
+      assertThat(testCluster.node.collection(collection).at("/version/LogicalTypes"))
+          .hasToString("[{\"Name\":\"n\",\"Type\":\"smallint\"}]");
+    }
+  }
+
+  @Test
   @Proves(of = DefraSinkConnector.class, value = "insert.mode")
   void givenInsertMode_whenAKeyComesTwice_thenTheSecondIsADeadLetterWithTheNodesAnswer()
       throws Exception {

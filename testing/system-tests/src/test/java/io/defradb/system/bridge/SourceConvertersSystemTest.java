@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.quickstart.server.ConnectApi;
+import io.defradb.testing.StubRegistry;
 import java.math.BigDecimal;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -82,12 +83,7 @@ class SourceConvertersSystemTest {
         StandaloneWorker worker =
             StandaloneWorker.start(
                 testCluster, folder, "tools/quickstart-app/target/kafka", List.of(plugins))) {
-      Map<String, String> converters = new HashMap<>();
-      for (String side : List.of("key", "value")) {
-        converters.put(side + ".converter", "io.apicurio.registry.utils.converter.AvroConverter");
-        converters.put(side + ".converter.apicurio.registry.url", registry.url());
-        converters.put(side + ".converter.apicurio.registry.auto-register", "true");
-      }
+      Map<String, String> converters = registry.avroConverters();
       String topic = run(worker.connect(), converters);
       List<JsonNode> envelopes = schemas(registry, "Envelope");
       assertThat(envelopes).hasSize(2); // one for each version of the collection

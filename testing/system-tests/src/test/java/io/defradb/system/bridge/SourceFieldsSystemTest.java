@@ -73,6 +73,27 @@ class SourceFieldsSystemTest {
   }
 
   @Test
+  @Proves(
+      of = DefraSourceConnector.class,
+      value = {"logical.types.enabled", "event.converting.failure.handling.mode"})
+  void givenLogicalTypes_thenADateIsSentAsDaysAndAValueOfAnotherTypeAsNull() throws Exception {
+    testCluster.node.addSchema(
+        "extend type " + collection + " { born: DateTime @logical(type: \"date\") }");
+    mutate("create", "input: {name: \"Ann\", born: \"1970-01-03T00:00:00Z\"}");
+    testCluster.node.addSchema(
+        "extend type " + collection + " @logical(field: \"name\", type: \"uuid\")");
+    String source =
+        testCluster.addSource(
+            collection,
+            Map.of(
+                "logical.types.enabled", "true", "event.converting.failure.handling.mode", "warn"));
+    try (Topic topic = new Topic(testCluster, source + "." + collection)) {
+      assertThat(topic.read(1, PATIENCE).get(0).after())
+          .hasToString("{\"n\":null,\"name\":null,\"born\":2}");
+    }
+  }
+
+  @Test
   @Proves(of = DefraSourceConnector.class, value = "event.granularity")
   void givenEventsByCommit_whenATransactionUpdatesTwice_thenBothValuesAreSent() throws Exception {
     mutate("create", "input: {n: 0}");

@@ -1,4 +1,4 @@
-package io.defradb.system.bridge;
+package io.defradb.testing;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -15,27 +16,38 @@ import java.util.Map;
  * The part of a schema registry that Apicurio's converter needs (REST API, version 2). Schemas are
  * stored in memory, equal texts once, and returned by number.
  */
-final class StubRegistry implements AutoCloseable {
+public final class StubRegistry implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /** A registered schema with its name. */
-  record Registered(String artifact, String schema) {}
+  public record Registered(String artifact, String schema) {}
 
   private final List<Registered> schemas = new ArrayList<>();
   private final HttpServer server;
 
-  StubRegistry() throws IOException {
+  public StubRegistry() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/apis/registry/v2/groups/", this::register);
     server.createContext("/apis/registry/v2/ids/", this::find);
     server.start();
   }
 
-  String url() {
+  /** Returns the settings with which a connector reads or writes keys and values in Avro. */
+  public Map<String, String> avroConverters() {
+    Map<String, String> settings = new HashMap<>();
+    for (String side : List.of("key", "value")) {
+      settings.put(side + ".converter", "io.apicurio.registry.utils.converter.AvroConverter");
+      settings.put(side + ".converter.apicurio.registry.url", url());
+      settings.put(side + ".converter.apicurio.registry.auto-register", "true");
+    }
+    return settings;
+  }
+
+  private String url() {
     return "http://127.0.0.1:" + server.getAddress().getPort() + "/apis/registry/v2";
   }
 
-  synchronized List<Registered> schemas() {
+  public synchronized List<Registered> schemas() {
     return List.copyOf(schemas);
   }
 
