@@ -8,6 +8,7 @@ import io.defradb.db.erasure.Erasures;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.FeedMarks;
 import io.defradb.db.feed.FeedState;
+import io.defradb.db.ingest.ClientIngest;
 import io.defradb.db.ingest.Ingest;
 import io.defradb.db.retention.Retention;
 import io.defradb.ddl.CollectionEditor;
@@ -42,6 +43,7 @@ import io.defradb.http.endpoint.graphql.GraphqlEndpoints;
 import io.defradb.http.endpoint.graphql.GraphqlService;
 import io.defradb.http.endpoint.hub.HubEndpoints;
 import io.defradb.http.endpoint.index.IndexEndpoints;
+import io.defradb.http.endpoint.ingest.ClientBatchEndpoint;
 import io.defradb.http.endpoint.ingest.IngestEndpoints;
 import io.defradb.http.endpoint.lens.LensEndpoints;
 import io.defradb.http.endpoint.login.LoginEndpoints;
@@ -173,6 +175,7 @@ record HttpApiFactory(
     endpoints.addAll(
         HubEndpoints.all(new FeedMarks(database, feedState::feedId, clock), database, replication));
     endpoints.addAll(IngestEndpoints.all(new Ingest(database, feedState::feedId, clock)));
+    endpoints.add(new ClientBatchEndpoint(new ClientIngest(database, clock)));
     endpoints.addAll(BackupEndpoints.all(backups, database, checkpoints));
     endpoints.addAll(BlockEndpoints.all());
     endpoints.addAll(ViewEndpoints.all(editor, views, runner));

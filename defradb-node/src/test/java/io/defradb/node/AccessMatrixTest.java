@@ -45,6 +45,7 @@ class AccessMatrixTest {
           "GET /changes",
           "GET /changes/info",
           "GET /changes/snapshot",
+          "POST /ingest/client",
           "POST /tx",
           "POST /tx/concurrent",
           "POST /tx/{id}",

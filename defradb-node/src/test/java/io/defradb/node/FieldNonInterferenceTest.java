@@ -33,7 +33,7 @@ class FieldNonInterferenceTest {
   /** The operations that get most of the requests. */
   private static final Pattern FREQUENT =
       Pattern.compile(
-          ".* /(graphql|ccip.*|changes|changes/snapshot|ingest)|(GET|POST|PATCH) /collections/\\{name}.*");
+          ".* /(graphql|ccip.*|changes|changes/snapshot|ingest|ingest/client)|(GET|POST|PATCH) /collections/\\{name}.*");
 
   /** Matches CIDs, times, and the identifiers of a node. */
   private static final Pattern VARYING =
@@ -134,6 +134,10 @@ class FieldNonInterferenceTest {
           "{'Query':'Employee{name salary}','SDL':'type " + view + " {name: String salary: Int}'}");
     }
     staff.ok("POST", "/view/refresh", "");
+    for (Person caller : List.of(COLLEAGUE, Person.NOBODY)) {
+      assertThat(staff.call(caller, "POST", "/ingest/client", "{'client':'c','batch':0}").body())
+          .contains("results");
+    }
     return seen;
   }
 

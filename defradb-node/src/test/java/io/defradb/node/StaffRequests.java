@@ -171,6 +171,9 @@ record StaffRequests(Random random, List<String> docIds) {
               "extend type Employee "
                   + any(
                       "@key(fields:['salary'])", "@index(unique:true,includes:[{field:'review'}])");
+          case "POST /ingest/client" ->
+              "{'client':'c','batch':%d,'operations':[{'op':'update','collection':'Employee','docID':'%s','document':{'salary':%s},'expected':{'salary':%s}}]}"
+                  .formatted(number, docId(), salary(), salary());
           case "POST /ingest" ->
               "{'position':{'sink':'s%d','clusterId':'','topic':'t','topicId':'','partition':0},'operations':[{'op':'update','collection':'Employee','offset':0,'docID':'%s','document':{'salary':%s}}]}"
                   .formatted(number, docId(), salary());

@@ -61,7 +61,9 @@ public interface LocalState {
     /** The API keys and roles of the HTTP API. */
     LOGIN(30),
     /** The documents that a repair has not recovered yet. */
-    LOST(33);
+    LOST(33),
+    /** The last batch of each client that writes offline. */
+    CLIENT_RECEIPT(44);
 
     private final int number;
 
