@@ -31,11 +31,12 @@ dist: newer-jdk
 packages: newer-jdk
 	@tools/distribution/src/release/packages "$(jmods)" "$(requests)" "$(archives)"
 
-# The connectors, and the libraries with their sources and Javadoc.
+# The connectors, and the libraries with their sources and Javadoc. With Node.js, the adapter for RxDB, too.
 libraries:
 	mvn -q -B -ntp -DskipTests -Dquick -Dmaven.javadoc.skip=false -Dcyclonedx.skip=false \
 	  -pl connect-source,connect-sink,libraries/junit,libraries/spring-boot-starter -am package
 	@tools/distribution/src/release/libraries tools/distribution/target/packages
+	@tools/distribution/src/release/rxdb tools/distribution/target/packages
 
 # Container images of the packages' program and of a Connect worker with both connectors, as archives
 # beside the packages. NODE_BASE and CONNECT_BASE replace the base images, see tools/distribution/src/images/build.

@@ -1,0 +1,73 @@
+import type { RxCollection, RxDatabase } from "rxdb";
+import { Journal } from "./journal.js";
+import { fieldNamesOf } from "./local.js";
+import { Replication, type ReplicationOptions } from "./replication.js";
+import { DEFRADB } from "./storage.js";
+import { requireExact, type Values } from "./values.js";
+
+export type { Problem } from "./journal.js";
+export type { Status } from "./leader.js";
+export type { Token } from "./node.js";
+export type { Replication, ReplicationOptions } from "./replication.js";
+export { withDefraDB } from "./storage.js";
+
+const replicated = new WeakSet<RxDatabase>();
+
+/**
+ * Starts to replicate collections with a node, and returns without waiting for it. Call it once
+ * for a database in each tab, before the application writes.
+ */
+export async function replicateDefraDB(options: ReplicationOptions): Promise<Replication> {
+  const collections = Object.values(options.collections);
+  const database = requireDatabase(collections);
+  const { recheckMs } = options;
+  if (recheckMs !== undefined && !(Number.isInteger(recheckMs) && recheckMs >= 100)) {
+    throw new Error("recheckMs must be an integer of at least 100");
+  }
+  replicated.add(database);
+  const journal = await Journal.open(database).catch((error) => {
+    replicated.delete(database);
+    throw error;
+  });
+  const replication = new Replication(database, journal, options, () =>
+    replicated.delete(database),
+  );
+  database.onClose.push(() => replication.stop());
+  for (const collection of collections) {
+    collection.onClose.push(() => replication.stop());
+    rejectInexactValues(collection);
+  }
+  return replication;
+}
+
+function requireDatabase(collections: RxCollection[]): RxDatabase {
+  const database = collections[0]?.database;
+  if (database === undefined || collections.some((it) => it.database !== database)) {
+    throw new Error("collections must name at least one collection, all of the same database");
+  }
+  if (!(DEFRADB in database.storage)) {
+    throw new Error("the storage of the database must be wrapped by withDefraDB");
+  }
+  if (collections.some((it) => it.schema.jsonSchema.encrypted?.length)) {
+    throw new Error("fields that RxDB encrypts cannot be replicated: their copy would be readable");
+  }
+  if (database.multiInstance && globalThis.navigator?.locks === undefined) {
+    throw new Error("several tabs need Web Locks: without them, set multiInstance to false");
+  }
+  if (replicated.has(database)) {
+    throw new Error("the database is already replicated: pass all its collections in one call");
+  }
+  return database;
+}
+
+/** Makes a write fail if the storage would alter one of its values. */
+function rejectInexactValues(collection: RxCollection): void {
+  const names = fieldNamesOf(collection);
+  const check = (document: Values) => {
+    for (const name of names) {
+      requireExact(name, document[name]);
+    }
+  };
+  collection.preInsert(check, false);
+  collection.preSave(check, false);
+}

@@ -1,0 +1,102 @@
+import type { RxCollection, RxDatabase, RxJsonSchema } from "rxdb";
+import { map, type Observable } from "rxjs";
+import type { Values } from "./values.js";
+
+/** A difference between this database and the node that needs the application's attention. */
+export interface Problem {
+  id: string;
+  /**
+   * - `conflict`: the node has kept its values of `fields`, or no longer has the document.
+   * - `rejected`: nothing of the write was applied.
+   * - `uncertain`: the node no longer knows whether it has applied the write. It is not sent again.
+   * - `skipped`: a document of the node cannot be stored exactly, and is missing here.
+   */
+  kind: "conflict" | "rejected" | "uncertain" | "skipped";
+  /** The name of the collection on the node. */
+  collection: string;
+  /** The document's primary key; its DocID if it was skipped. */
+  key: string;
+  fields: string[];
+  /** The document before the write, as written, and on the node; null if it is absent. */
+  base: Values | null;
+  mine: Values | null;
+  theirs: Values | null;
+  /** The node's error code, such as `UNIQUE_VIOLATION`. */
+  code?: string;
+  message: string;
+}
+
+interface Item {
+  id: string;
+  isProblem: boolean;
+  json: string;
+}
+
+const NAME = "defradb_sync";
+
+const SCHEMA: RxJsonSchema<Item> = {
+  version: 0,
+  type: "object",
+  primaryKey: "id",
+  properties: {
+    id: { type: "string", maxLength: 100 },
+    isProblem: { type: "boolean" },
+    json: { type: "string" },
+  },
+  required: ["id", "isProblem", "json"],
+};
+
+/** Stores the feed position, the unacknowledged batch and the problems in a collection. */
+export class Journal {
+  private constructor(private readonly items: RxCollection<Item>) {}
+
+  static async open(database: RxDatabase): Promise<Journal> {
+    if (!(NAME in database.collections)) {
+      await database.addCollections({ [NAME]: { schema: SCHEMA } });
+    }
+    return new Journal(database.collections[NAME] as RxCollection<Item>);
+  }
+
+  /** Reads from the storage, because RxDB's cache may lack the last writes of another tab. */
+  async load<T>(id: string): Promise<T | undefined> {
+    const [item] = await this.items.storageInstance.findDocumentsById([id], false);
+    return item && JSON.parse(item.json);
+  }
+
+  save(id: string, state: object): Promise<void> {
+    return this.put({ id, isProblem: false, json: JSON.stringify(state) }, false);
+  }
+
+  report(problem: Problem): Promise<void> {
+    return this.put({ id: problem.id, isProblem: true, json: JSON.stringify(problem) }, false);
+  }
+
+  dismiss(id: string): Promise<void> {
+    return this.put({ id, isProblem: true, json: "" }, true);
+  }
+
+  problems$(): Observable<Problem[]> {
+    const query = this.items.find({ selector: { isProblem: true } });
+    return query.$.pipe(map((items) => items.map((item) => JSON.parse(item.json))));
+  }
+
+  private async put(item: Item, isDeleted: boolean): Promise<void> {
+    const storage = this.items.storageInstance;
+    const [previous] = await storage.findDocumentsById([item.id], true);
+    if ((previous?.json ?? "") === item.json) {
+      return;
+    }
+    const document = {
+      ...item,
+      _deleted: isDeleted,
+      _attachments: {},
+      _rev: "",
+      _meta: { lwt: 1 },
+    };
+    const [error] = (await storage.bulkWrite([{ previous, document }], NAME)).error;
+    const isDismissedTwice = isDeleted && error?.status === 409 && error.documentInDb._deleted;
+    if (error !== undefined && !isDismissedTwice) {
+      throw new Error(`RxDB has rejected a write to ${NAME} with status ${error.status}`);
+    }
+  }
+}

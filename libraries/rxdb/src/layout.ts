@@ -1,0 +1,100 @@
+import type { JsonSchema } from "rxdb";
+import { Field } from "./field.js";
+import { DOC_ID, type LocalCollection } from "./local.js";
+import type { CollectionDescription } from "./node.js";
+import type { Version } from "./storage.js";
+import { changedFields, type Values } from "./values.js";
+
+/** Maps the documents of an RxDB collection to those of a collection on the node. */
+export class Layout {
+  readonly fields: Field[];
+  readonly isProtected: boolean;
+  readonly hasProtectedFields: boolean;
+
+  /** Changes whenever the local documents must be loaded again. */
+  readonly fingerprint: string;
+
+  /** Throws if the two schemas do not fit. */
+  constructor(
+    private readonly local: LocalCollection,
+    description: CollectionDescription,
+  ) {
+    const { version, schema } = description;
+    const properties = local.schema.properties as Record<string, JsonSchema>;
+    this.fields = local.fieldNames.map((name) => {
+      const field = schema.Fields.find((each) => each.Name === name);
+      if (typeof field?.Kind !== "number") {
+        throw new Error(`${local.name}: the node stores no field "${name}"`);
+      }
+      const defaultValue = version.Fields.find((each) => each.Name === name)?.DefaultValue;
+      return new Field(name, properties[name] ?? {}, field.Kind, field.Typ, defaultValue);
+    });
+    const key = schema.Fields.find((field) => field.Name === local.primaryKey);
+    const isStringKey =
+      version.Key?.join() === local.primaryKey && [1, 11].includes(Number(key?.Kind));
+    if (local.primaryKey !== DOC_ID && !isStringKey) {
+      throw new Error(
+        `${local.name}: the primary key must be "${DOC_ID}", or the node's only @key, a String`,
+      );
+    }
+    this.isProtected = version.Policy !== null;
+    this.hasProtectedFields = (version.Policy?.Fields ?? []).some(({ Name }) =>
+      local.fieldNames.includes(Name),
+    );
+    this.fingerprint = JSON.stringify([version.VersionID, local.schema]);
+  }
+
+  /** Returns the primary key and the local values of a document of the node, or throws. */
+  decode(docID: string, received: Values): { id: string; version: Version } {
+    const values: Values = {};
+    for (const field of this.fields) {
+      const value = field.decode(received[field.name]);
+      if (value !== undefined) {
+        values[field.name] = value;
+      } else if (this.local.schema.required?.includes(field.name)) {
+        throw new Error(`${field.name}: the field is required, but has no value`);
+      }
+    }
+    const id = this.local.primaryKey === DOC_ID ? docID : values[this.local.primaryKey];
+    if (typeof id !== "string" || id === "") {
+      throw new Error(`${this.local.primaryKey}: the key is empty`);
+    }
+    return { id, version: { docID, values } };
+  }
+
+  /**
+   * Returns, as JSON text, the operation that takes a document from `base` to `values`. Throws if a
+   * value cannot be sent exactly.
+   */
+  operation(id: string, base: Version | null, values: Values | null): string {
+    const collection = this.local.name;
+    if (values === null) {
+      return JSON.stringify({ op: "delete", collection, docID: base?.docID });
+    }
+    if (base === null && this.local.primaryKey === DOC_ID) {
+      throw new Error(`a document cannot be inserted, because the primary key is ${DOC_ID}`);
+    }
+    const target = base
+      ? { op: "update", collection, docID: base.docID }
+      : { op: "upsert", collection, key: { [this.local.primaryKey]: id } };
+    // A new document also has its explicit nulls, which suppress defaults.
+    const names = base ? changedFields(base.values, values) : Object.keys(values);
+    const changed = this.fields.filter(
+      ({ name }) => name !== this.local.primaryKey && names.includes(name),
+    );
+    const replaced = base?.values ?? {};
+    const plain = changed.filter((field) => !field.isCounter);
+    const counters = changed.filter((field) => field.isCounter);
+    const members = [
+      JSON.stringify(target).slice(1, -1),
+      member("document", plain, (field) => field.encode(values[field.name])),
+      member("expected", base ? plain : [], (field) => field.encode(replaced[field.name])),
+      member("increments", counters, (it) => it.increment(replaced[it.name], values[it.name])),
+    ];
+    return `{${members.join()}}`;
+  }
+}
+
+function member(name: string, fields: Field[], text: (field: Field) => string): string {
+  return `"${name}":{${fields.map((field) => `"${field.name}":${text(field)}`).join()}}`;
+}

@@ -1,0 +1,121 @@
+import type { Field } from "./field.js";
+import type { Tracking, Version } from "./storage.js";
+import { changedFields, isEqual, isSameDocument, type Values } from "./values.js";
+
+/** A local document with its replication state. */
+export interface Entry extends Tracking {
+  /** The values that the application sees; null if the document is deleted or missing. */
+  values: Values | null;
+}
+
+/** The state of a document at the moment at which it was put into a batch. */
+export interface Write {
+  collection: string;
+  id: string;
+  /** Distinguishes this write from all others. */
+  uuid: string;
+  base: Version | null;
+  sent: Values | null;
+}
+
+/** What became of a write. */
+export type Outcome =
+  | { kind: "applied"; docID: string; conflicts: string[] }
+  | { kind: "rejected" | "uncertain"; code: string; message: string };
+
+export function hasEdits(entry: Entry): boolean {
+  return !isSameDocument(entry.values, entry.base?.values ?? null);
+}
+
+export function remoteOf(entry: Tracking): Version | null {
+  return entry.remote === undefined ? entry.base : entry.remote;
+}
+
+/**
+ * Returns a document after the node's state has arrived. A document with edits keeps its values
+ * until they have been sent, because it is unknown whether `remote` contains its increments.
+ */
+export function receive(entry: Entry, remote: Version | null, isInFlight: boolean): Entry {
+  return isInFlight || hasEdits(entry)
+    ? entryOf(entry.values, entry.base, remote, entry.settled)
+    : entryOf(remote?.values ?? null, remote, remote, entry.settled);
+}
+
+/**
+ * Returns a document after its write has ended. Edits that were made since the write stay unsent.
+ *
+ * @param remote the node's state at a moment after the write
+ */
+export function settle(
+  entry: Entry,
+  remote: Version | null,
+  write: Write,
+  outcome: Outcome,
+  fields: Field[],
+): Entry {
+  const { values } = entry;
+  const { sent, uuid } = write;
+  if (entry.settled === uuid) {
+    return entry;
+  }
+  if (isSameDocument(values, sent)) {
+    return entryOf(remote?.values ?? null, remote, remote, uuid);
+  }
+  const written = writtenVersion(write, outcome, remote);
+  if (values === null) {
+    return entryOf(null, written, remote, uuid);
+  }
+  if (sent === null || written === null || remote?.docID !== written.docID) {
+    return entryOf(values, written, remote, uuid);
+  }
+  const merged = { ...remote.values };
+  const base = { ...remote.values };
+  for (const field of fields.filter(({ name }) => changedFields(sent, values).includes(name))) {
+    const { name } = field;
+    if (field.isCounter) {
+      merged[name] = field.rebase(sent[name], values[name], remote.values[name]);
+    } else {
+      // The next write expects the last value that the user saw, so it detects later changes.
+      const isDefault = write.base === null && !(name in sent);
+      merged[name] = values[name];
+      base[name] = isDefault ? defaultOf(field) : written.values[name];
+    }
+  }
+  return entryOf(merged, { docID: remote.docID, values: base }, remote, uuid);
+}
+
+/**
+ * Returns the base with the part of a write that was applied. An uncertain write counts as applied,
+ * so that its increments are never sent twice.
+ */
+function writtenVersion(write: Write, outcome: Outcome, remote: Version | null): Version | null {
+  if (outcome.kind === "rejected") {
+    return write.base;
+  }
+  const docID = outcome.kind === "applied" ? outcome.docID : (write.base ?? remote)?.docID;
+  if (write.sent === null || docID === undefined) {
+    return null;
+  }
+  const values = { ...write.sent };
+  for (const name of outcome.kind === "applied" ? outcome.conflicts : []) {
+    values[name] = write.base?.values[name];
+  }
+  return { docID, values };
+}
+
+function defaultOf(field: Field): unknown {
+  try {
+    return field.decode(field.defaultValue);
+  } catch {
+    return null; // the next write then reports a conflict
+  }
+}
+
+function entryOf(
+  values: Values | null,
+  base: Version | null,
+  remote: Version | null,
+  settled: string | undefined,
+): Entry {
+  return { values, base, remote: isEqual(base, remote) ? undefined : remote, settled };
+}

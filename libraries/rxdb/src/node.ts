@@ -1,0 +1,180 @@
+import type { Values } from "./values.js";
+
+/** A bearer token, or a function that returns the current one before each request. */
+export type Token = string | (() => string | undefined | Promise<string | undefined>);
+
+/** A collection as `GET /collections` describes it. */
+export interface CollectionDescription {
+  version: {
+    Name: string;
+    VersionID: string;
+    Key?: string[];
+    Policy: { Fields?: { Name: string }[] } | null;
+    Fields: { Name: string; DefaultValue: unknown }[];
+  };
+  schema: { Fields: { Name: string; Kind: unknown; Typ: number }[] };
+}
+
+/** A page of the change feed. */
+export interface Page {
+  feedId: string;
+  lastSeq: number;
+  lastTime?: string;
+  newestSeq: number;
+  results: {
+    seq: number;
+    kind: "document" | "schema" | "access";
+    op: "create" | "update" | "delete";
+    collection: string;
+    docID: string;
+    deleted?: boolean;
+    after?: Values | null;
+  }[];
+}
+
+/** A line of a snapshot. */
+export type SnapshotLine =
+  { feedId: string; seq: number } | { docID: string; document: Values } | { end: true };
+
+/** The response to a batch of writes. */
+export interface BatchResponse {
+  user: string;
+  results: ({ docID: string; conflicts: string[] } | { code: string; error: string })[];
+}
+
+/** A request has failed. */
+export class NodeError extends Error {
+  /**
+   * @param status the HTTP status; 0 if no complete response has arrived
+   * @param code the node's error code, or an empty string
+   */
+  constructor(
+    message: string,
+    readonly status: number,
+    readonly code = "",
+  ) {
+    super(message);
+  }
+}
+
+/** The time after which a request without any sign of life is given up. */
+const IDLE_MS = 60_000;
+
+/** The slowest upload that is awaited. */
+const UPLOAD_CHARACTERS_PER_MS = 10;
+
+/** Calls the HTTP API of a node. */
+export class NodeApi {
+  /** @param stopped ends all requests */
+  constructor(
+    private readonly url: string,
+    private readonly token: Token | undefined,
+    private readonly stopped: AbortSignal,
+  ) {}
+
+  collections(): Promise<CollectionDescription[]> {
+    return this.json("collections");
+  }
+
+  changes(parameters: Record<string, string>, interrupt?: AbortSignal): Promise<Page> {
+    return this.json(`changes?${new URLSearchParams(parameters)}`, undefined, interrupt);
+  }
+
+  /** Returns the number of documents that the caller may read, unless its roles deny them all. */
+  async count(collection: string): Promise<number | undefined> {
+    const query = new URLSearchParams({ query: `{_count(${collection}:{})}` });
+    return (await this.json<{ data?: { _count: number } | null }>(`graphql?${query}`)).data?._count;
+  }
+
+  send(client: string, batch: number, operations: string): Promise<BatchResponse> {
+    const body = `{"client":"${client}","batch":${batch},"operations":[${operations}]}`;
+    return this.json("ingest/client", body);
+  }
+
+  /** Returns the lines of a snapshot in the groups in which they arrive. */
+  async *snapshot(collection: string): AsyncGenerator<SnapshotLine[]> {
+    let rest = "";
+    for await (const chunk of this.chunks(`changes/snapshot?collections=${collection}`)) {
+      const lines = chunk.split("\n");
+      lines[0] = rest + lines[0];
+      rest = lines.pop() ?? "";
+      yield lines.filter((line) => line !== "").map((line) => parse<SnapshotLine>(line));
+    }
+  }
+
+  private async json<T>(path: string, body?: string, interrupt?: AbortSignal): Promise<T> {
+    let text = "";
+    for await (const chunk of this.chunks(path, body, interrupt)) {
+      text += chunk;
+    }
+    return parse(text);
+  }
+
+  private async *chunks(path: string, body?: string, interrupt?: AbortSignal) {
+    const request = new AbortController();
+    const abort = () => request.abort();
+    for (const signal of [this.stopped, interrupt]) {
+      if (signal?.aborted) {
+        throw new NodeError("the request was cancelled", 0);
+      }
+      signal?.addEventListener("abort", abort);
+    }
+    let timer = setTimeout(abort, IDLE_MS + (body?.length ?? 0) / UPLOAD_CHARACTERS_PER_MS);
+    const unreachable = () => {
+      throw new NodeError(`${this.url} is unreachable, or lacks this site in --allowed-origins`, 0);
+    };
+    try {
+      const token = await this.currentToken(request.signal);
+      const response = await fetch(`${this.url.replace(/\/+$/, "")}/api/v0/${path}`, {
+        method: body === undefined ? "GET" : "POST",
+        headers: token ? { Authorization: `Bearer ${token}` } : {},
+        body,
+        cache: "no-store",
+        signal: request.signal,
+      }).catch(unreachable);
+      if (!response.ok || response.body === null) {
+        const failure = await response.json().catch(() => ({}));
+        const cause = response.status === 403 ? ": the token may be invalid or expired" : "";
+        const message =
+          failure?.error ?? `${this.url} has responded with ${response.status}${cause}`;
+        throw new NodeError(message, response.status, failure?.code);
+      }
+      const reader = response.body.getReader();
+      const decoder = new TextDecoder();
+      const next = () => reader.read().catch(unreachable);
+      for (let part = await next(); !part.done; part = await next()) {
+        clearTimeout(timer);
+        timer = setTimeout(abort, IDLE_MS);
+        yield decoder.decode(part.value, { stream: true });
+      }
+    } finally {
+      clearTimeout(timer);
+      this.stopped.removeEventListener("abort", abort);
+      interrupt?.removeEventListener("abort", abort);
+      abort();
+    }
+  }
+
+  private currentToken(signal: AbortSignal): Promise<string | undefined> {
+    return new Promise((resolve, reject) => {
+      signal.addEventListener("abort", () =>
+        reject(new NodeError("no token was provided in time", 0)),
+      );
+      Promise.resolve(typeof this.token === "function" ? this.token() : this.token).then(
+        resolve,
+        reject,
+      );
+    });
+  }
+}
+
+/** Parses JSON. Integers above 2^53 become `bigint` where the engine provides their digits. */
+function parse<T>(text: string): T {
+  if (!/\d{16}/.test(text)) {
+    return JSON.parse(text);
+  }
+  return JSON.parse(text, (_, value, context?: { source?: string }) => {
+    const source = context?.source ?? "";
+    return /^-?\d+$/.test(source) && !Number.isSafeInteger(value) ? BigInt(source) : value;
+  });
+}

@@ -1,0 +1,115 @@
+import {
+  type BulkWriteRow,
+  getPrimaryFieldOfPrimaryKey,
+  normalizeMangoQuery,
+  prepareQuery,
+  type RxDocumentData,
+  type RxStorage,
+  type RxStorageInstance,
+} from "rxdb";
+import type { Values } from "./values.js";
+
+/** A state of a document on the node. */
+export interface Version {
+  docID: string;
+  values: Values;
+}
+
+/**
+ * The replication state of a document. It is stored in the document's `_meta`, so that it changes
+ * atomically with the values. Null stands for a document that the node does not have.
+ */
+export interface Tracking {
+  /** The state to which the local edits were made. */
+  base: Version | null;
+  /** The node's latest state, if it differs from `base`. */
+  remote?: Version | null;
+  /** The UUID of the last write whose result has been merged. */
+  settled?: string;
+}
+
+export type Stored = RxDocumentData<Values>;
+type Instance = RxStorageInstance<Values, unknown, unknown>;
+type Row = BulkWriteRow<Values>;
+
+/** Names the state in `_meta`, the adapter's own writes, and the mark of a wrapped storage. */
+export const DEFRADB = "defradb";
+
+export function trackingOf(document: Stored | undefined): Tracking {
+  const text = document?._meta[DEFRADB];
+  return typeof text === "string" ? JSON.parse(text) : { base: null };
+}
+
+/**
+ * Prepares a storage for replication. It must be the innermost wrapper:
+ * `wrappedValidateAjvStorage({ storage: withDefraDB(getRxStorageDexie()) })`.
+ */
+export function withDefraDB<Internals, Options>(
+  storage: RxStorage<Internals, Options>,
+): RxStorage<Internals, Options> {
+  const wrapped: RxStorage<Internals, Options> = {
+    ...storage,
+    async createStorageInstance(parameters) {
+      const instance = await storage.createStorageInstance(parameters);
+      protectTracking(instance as unknown as Instance);
+      return instance;
+    },
+  };
+  return Object.assign(wrapped, { [DEFRADB]: true });
+}
+
+function protectTracking(instance: Instance): void {
+  const primaryKey = getPrimaryFieldOfPrimaryKey(instance.schema.primaryKey);
+  const bulkWrite = instance.bulkWrite.bind(instance);
+  const cleanup = instance.cleanup.bind(instance);
+  instance.bulkWrite = async (rows, context) =>
+    bulkWrite(
+      context === DEFRADB
+        ? rows.map((row) => withoutDeletedValues(row, primaryKey))
+        : await withStoredTracking(instance, rows, primaryKey),
+      context,
+    );
+  // A purged tombstone would take its unsent delete with it.
+  instance.cleanup = async (age) => (await hasUnsentDelete(instance)) || cleanup(age);
+}
+
+/** Removes the values of a document that the node has deleted, erased or hidden. */
+function withoutDeletedValues(row: Row, primaryKey: string): Row {
+  const { _deleted, _meta, _rev, _attachments } = row.document;
+  if (!_deleted) {
+    return row;
+  }
+  const { base, remote } = trackingOf(row.document);
+  const id = row.document[primaryKey];
+  return base || remote
+    ? row
+    : { ...row, document: { [primaryKey]: id, _deleted, _meta, _rev, _attachments } };
+}
+
+/** Keeps the replication state, which RxDB drops when a deleted key is inserted again. */
+async function withStoredTracking(instance: Instance, rows: Row[], primaryKey: string) {
+  const idOf = (document: Values) => document[primaryKey] as string;
+  const ids = rows
+    .filter((row) => row.previous && !(DEFRADB in row.document._meta))
+    .map((row) => idOf(row.document));
+  if (ids.length === 0) {
+    return rows;
+  }
+  const stored = await instance.findDocumentsById(ids, true);
+  const states = new Map(stored.map((document) => [idOf(document), document._meta[DEFRADB]]));
+  return rows.map((row): Row => {
+    const state = states.get(idOf(row.document));
+    return state === undefined
+      ? row
+      : {
+          ...row,
+          document: { ...row.document, _meta: { ...row.document._meta, [DEFRADB]: state } },
+        };
+  });
+}
+
+async function hasUnsentDelete(instance: Instance): Promise<boolean> {
+  const query = normalizeMangoQuery(instance.schema, { selector: { _deleted: { $eq: true } } });
+  const { documents } = await instance.query(prepareQuery(instance.schema, query));
+  return documents.some((document) => trackingOf(document).base !== null);
+}

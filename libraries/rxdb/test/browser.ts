@@ -1,0 +1,109 @@
+import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
+import { readFile } from "node:fs/promises";
+import { delimiter, join } from "node:path";
+import { it } from "node:test";
+import { type BrowserContext, chromium, type Page } from "playwright-core";
+import { serveExample } from "../example/server.js";
+import { eventually, node } from "./node.js";
+
+/** Returns the tasks that a page shows. */
+function shown(page: Page) {
+  return page.locator("#tasks li").evaluateAll((rows) =>
+    rows.map((row) => ({
+      title: row.querySelector<HTMLInputElement>(".title")?.value,
+      done: row.querySelector<HTMLInputElement>(".done")?.checked,
+      votes: Number(row.querySelector(".vote")?.textContent?.slice(2)),
+    })),
+  );
+}
+
+function task(page: Page, title: string) {
+  return page.locator("#tasks li", { has: page.locator(`.title[value="${title}"]`) });
+}
+
+async function add(page: Page, title: string): Promise<void> {
+  await page.getByLabel("New task").fill(title);
+  await page.getByLabel("New task").press("Enter");
+  await task(page, title).waitFor();
+}
+
+async function rename(page: Page, from: string, to: string): Promise<void> {
+  await task(page, from).getByLabel("Title").fill(to);
+  await page.keyboard.press("Enter");
+  await task(page, to).waitFor();
+}
+
+function awaitStatus(page: Page, text: string) {
+  return eventually(async () => assert.equal(await page.getByRole("status").textContent(), text));
+}
+
+export function browserTest(): void {
+  it("ends with equal data in two browsers, of which one was offline and reloaded", async (t) => {
+    await node.call("POST", "schema", await readFile("example/schema.graphql", "utf8"));
+    const site = await serveExample(node.url, node.pagePort);
+    t.after(site.close);
+    const executablePath = (process.env.PATH ?? "")
+      .split(delimiter)
+      .map((folder) => join(folder, "chromium"))
+      .find((file) => existsSync(file));
+    assert.ok(executablePath, "chromium is not on the PATH");
+    const browser = await chromium.launch({ executablePath });
+    t.after(() => browser.close());
+    const errors: Error[] = [];
+    const open = async (context: BrowserContext) => {
+      context.setDefaultTimeout(90_000);
+      const page = (await context.newPage()).on("pageerror", (error) => errors.push(error));
+      await page.goto(site.url);
+      return page;
+    };
+    const logIn = async (name: string) => {
+      const page = await open(await browser.newContext({ viewport: { width: 720, height: 400 } }));
+      await page.getByLabel("Token").fill(await node.apiKey(name));
+      await page.getByRole("button", { name: "Log in" }).click();
+      await awaitStatus(page, "live");
+      await page.evaluate(async () => void (await navigator.serviceWorker.ready));
+      return page;
+    };
+    const [ann, bob] = [await logIn("ann"), await logIn("bob")];
+    for (const title of ["Buy tea", "Fix the roof", "Call the bank"]) {
+      await add(ann, title);
+    }
+    await task(bob, "Call the bank").waitFor();
+
+    await bob.context().setOffline(true);
+    await bob.reload();
+    await awaitStatus(bob, "offline");
+    const secondTab = await open(bob.context());
+    for (const page of [bob, secondTab, ann]) {
+      await task(page, "Fix the roof").getByTitle("Vote").click();
+    }
+    await rename(bob, "Buy tea", "Buy green tea");
+    await add(secondTab, "Water <b>plants</b>");
+    await rename(ann, "Buy tea", "Buy black tea");
+    await task(ann, "Fix the roof").getByLabel("Done").check();
+    await task(ann, "Call the bank").getByText("Delete").click();
+    await awaitStatus(secondTab, "offline, 3 unsent");
+    await bob.reload();
+    await awaitStatus(bob, "offline, 3 unsent");
+    await awaitStatus(ann, "live");
+    await bob.context().setOffline(false);
+
+    await bob.getByText('Your title "Buy green tea" conflicts with "Buy black tea".').waitFor();
+    await awaitStatus(bob, "live");
+    await bob.screenshot({ path: "target/example.png" });
+    await secondTab.close(); // it has talked to the node since the reload of the first tab
+    await bob.getByText("Keep mine").click();
+    const expected = [
+      { title: "Buy green tea", done: false, votes: 0 },
+      { title: "Fix the roof", done: true, votes: 3 },
+      { title: "Water <b>plants</b>", done: false, votes: 0 },
+    ];
+    await eventually(async () => {
+      const rows = await node.query("{ Task(order: {id: ASC}) { title done votes } }");
+      const stored = rows.map((it) => ({ ...it, done: it.done ?? false, votes: it.votes ?? 0 }));
+      assert.deepEqual([stored, await shown(ann), await shown(bob)], Array(3).fill(expected));
+    });
+    assert.deepEqual(errors, []);
+  });
+}
