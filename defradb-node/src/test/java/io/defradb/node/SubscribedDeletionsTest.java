@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -29,6 +30,9 @@ import org.junit.jupiter.api.io.TempDir;
 class SubscribedDeletionsTest {
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  private static final String EVENTS = "text/event-stream";
+  private static final String UTF8_JSON = "application/json; charset=utf-8";
 
   private StaffNode staff;
   private String host;
@@ -136,31 +140,90 @@ class SubscribedDeletionsTest {
         .map(line -> line.replace("\"", ""));
   }
 
-  private String postAcceptingEvents(String body) throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://" + host + "/api/v0/graphql"))
-            .headers("Accept", "text/event-stream", "Content-Type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
-            .build();
-    return HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body().replace("\"", "");
+  private HttpRequest post(String body, String... headers) {
+    return HttpRequest.newBuilder(URI.create("http://" + host + "/api/v0/graphql"))
+        .headers(headers)
+        .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
+        .build();
+  }
+
+  private String response(String body, String... headers) throws Exception {
+    var response = HTTP.send(post(body, headers), HttpResponse.BodyHandlers.ofString());
+    return response.statusCode()
+        + " "
+        + response.headers().firstValue("Content-Type").orElseThrow()
+        + " "
+        + response.body().replace("\"", "");
   }
 
   @Test
-  void givenAPostThatAcceptsEvents_thenItsFormatChangesOnlyWithExtensions() throws Exception {
-    assertThat(postAcceptingEvents("{'query':'{__typename}'}"))
-        .isEqualTo("{data:{__typename:Query}}\n");
-    assertThat(postAcceptingEvents("{'query':'{__typename}','extensions':{}}"))
-        .isEqualTo("event: next\ndata: {data:{__typename:Query}}\n\nevent: complete\ndata:\n\n");
+  void givenAPostThatAcceptsEvents_thenOnlyTheSseClientAndResumingGetNamedEvents()
+      throws Exception {
+    String query = "{'query':'{__typename}','extensions':{}}";
+    String plain = "200 application/json {data:{__typename:Query}}\n";
+    String named =
+        "200 text/event-stream event: next\ndata: {data:{__typename:Query}}\n\n"
+            + "event: complete\ndata:\n\n";
+
+    assertThat(response(query, "Accept", EVENTS, "Content-Type", UTF8_JSON)).isEqualTo(plain);
+    assertThat(response(query.replace("{}", "{'after':'now'}"), "Accept", EVENTS)).isEqualTo(named);
+    Map<String, String> ofFetch =
+        Map.of("Origin", "http://" + host, "Sec-Fetch-Mode", "cors", "User-Agent", "Deno/2.1.0");
+    for (Map.Entry<String, String> header : ofFetch.entrySet()) {
+      String[] headers = {
+        header.getKey(), header.getValue(), "Accept", EVENTS, "Content-Type", UTF8_JSON
+      };
+      assertThat(response(query, headers)).as(header.getKey()).isEqualTo(named);
+      headers[5] = "application/json";
+      assertThat(response(query, headers)).as(header.getKey()).isEqualTo(plain);
+    }
+  }
+
+  @Test
+  void givenTheHeadersOfOkHttp_thenTheStreamHasTheBytesOfTheGoNode() throws Exception {
+    staff.addSchema("type Task {n: Int}");
+    HttpRequest request =
+        post(
+            "{'query':'subscription {Task(filter: {n: {_ne: 2}}) {n _deleted}}'}",
+            "Accept",
+            EVENTS,
+            "Content-Type",
+            UTF8_JSON,
+            "User-Agent",
+            "okhttp/4.12.0");
+    try (Stream<String> lines = HTTP.send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
+      delete("Task", staff.create("Task", "n:1"));
+      staff.create("Task", "n:2");
+
+      assertThat(lines.filter(line -> !line.isEmpty() && !line.startsWith(":")).limit(2))
+          .containsExactly(
+              "data: {\"data\":{\"Task\":[{\"_deleted\":false,\"n\":1}]}}",
+              "data: {\"data\":{\"Task\":[]}}");
+    }
+  }
+
+  @Test
+  void givenAClientThatAlsoAcceptsJson_thenItsErrorsKeepTheirFormat() throws Exception {
+    String invalid = "{'query':'{Nope}'}";
+    String type = "application/graphql-response+json";
+    String plain = response(invalid, "Accept", "application/json");
+
+    assertThat(plain).startsWith("200 application/json {errors:").endsWith("data:null}\n");
+    assertThat(response(invalid, "Accept", type + ",application/json;q=0.9")).isEqualTo(plain);
+    assertThat(response(invalid, "Accept", type + ", */*")).isEqualTo(plain);
+    assertThat(response(invalid, "Accept", type + ",application/json;q=0"))
+        .startsWith("400 " + type)
+        .contains("code:INVALID_REQUEST");
   }
 
   @Test
   void givenAnEventSource_thenItsEventsChangeOnlyOnRequest() throws Exception {
     staff.addSchema("type Chore {n: Int}");
     String query = "subscription {Chore {n _deleted}}";
+    String shown = "subscription {Chore(showDeleted: true) {n}}";
     String resumable = "&extensions=%7B%22after%22:%22now%22%7D";
     try (Stream<String> plain = eventSource(query, "", "");
-        Stream<String> asking =
-            eventSource("subscription {Chore(showDeleted: true) {_deleted}}", "", "");
+        Stream<String> showing = eventSource(shown, "", "");
         Stream<String> named = eventSource(query, resumable, "")) {
       String id = named.findFirst().orElseThrow().replace("id: ", "");
       delete("Chore", staff.create("Chore", "n:1"));
@@ -170,7 +233,10 @@ class SubscribedDeletionsTest {
           .containsExactly(
               "data: {data:{Chore:[{_deleted:false,n:1}]}}",
               "data: {data:{Chore:[{_deleted:false,n:2}]}}");
-      assertThat(asking.limit(2)).last().isEqualTo("data: {data:{Chore:[{_deleted:true}]}}");
+      assertThat(showing.limit(2)).last().isEqualTo("data: {data:{Chore:[{n:2}]}}");
+      try (Stream<String> resumed = eventSource(shown, resumable, id)) {
+        assertThat(resumed.limit(9).toList().get(8)).startsWith("data: {data:{Chore:[{n:1}]}");
+      }
       try (Stream<String> resumed = eventSource(query, resumable, id)) {
         List<String> lines = resumed.limit(9).toList();
         assertThat(lines.get(7)).isEqualTo("event: next");

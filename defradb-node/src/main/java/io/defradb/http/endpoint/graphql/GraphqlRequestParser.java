@@ -10,6 +10,7 @@ import io.defradb.json.JsonShape;
 import io.defradb.json.JsonType.Simple;
 import io.defradb.json.PlainJson;
 import io.defradb.v019.json.JsonBody;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,7 @@ final class GraphqlRequestParser {
           .with("variables", Simple.OBJECT);
 
   private static final String SSE_CLIENT_TYPE = "application/json; charset=utf-8";
+  private static final List<String> FETCH_AGENTS = List.of("Bun/", "Deno/", "node-fetch");
   private static final JsonNode NONE = JsonNodeFactory.instance.objectNode();
 
   private GraphqlRequestParser() {}
@@ -36,37 +38,50 @@ final class GraphqlRequestParser {
       String name = call.query("operationName");
       GraphqlRequest request =
           request(query, name == null ? "" : name, object(call.query("variables")));
-      String extensions = call.query("extensions");
-      // An EventSource of an existing program listens for unnamed events only.
-      return format == ResponseFormat.EVENTS && extensions == null
-          ? new GraphqlCall(request, ResponseFormat.PLAIN, null)
-          : new GraphqlCall(request, format, after(call, extensions(extensions, format)));
+      return graphqlCall(call, request, format, extensions(call.query("extensions"), format));
     }
     JsonMembers body = call.bodyJson(SHAPE);
     GraphqlRequest request =
         request(body.text("query"), body.text("operationName"), checked(body.get("variables")));
     JsonNode extensions = body.get("extensions");
-    // Existing programs accept an event stream, too. The client of graphql-sse names its charset.
-    if (format == ResponseFormat.EVENTS
-        && !extensions.isObject()
-        && !SSE_CLIENT_TYPE.equals(call.header("Content-Type"))) {
-      format = ResponseFormat.PLAIN;
-    }
-    return new GraphqlCall(
-        request,
-        format,
-        after(call, format == ResponseFormat.PLAIN ? extensions : checked(extensions)));
+    return graphqlCall(call, request, format, isStrict(format) ? checked(extensions) : extensions);
   }
 
-  /** Parses the parameter {@code extensions}. The Go node's format ignores an invalid one. */
+  /** Programs for the Go node accept an event stream too, and keep that node's format. */
+  private static GraphqlCall graphqlCall(
+      HttpCall call, GraphqlRequest request, ResponseFormat accepted, JsonNode extensions) {
+    String after = after(call, extensions);
+    boolean isPlain = accepted == ResponseFormat.EVENTS && after == null && !isSseClient(call);
+    return new GraphqlCall(request, isPlain ? ResponseFormat.PLAIN : accepted, after);
+  }
+
+  /**
+   * Returns whether a request has the headers of the {@code graphql-sse} client, which does not
+   * name its protocol. OkHttp and .NET send the same content type, so the request must also come
+   * from JavaScript's {@code fetch}, which never adds a charset to a given type.
+   */
+  private static boolean isSseClient(HttpCall call) {
+    String agent = call.header("User-Agent");
+    boolean isFetch =
+        call.header("Origin") != null // browsers
+            || call.header("Sec-Fetch-Mode") != null // Node.js
+            || (agent != null && FETCH_AGENTS.stream().anyMatch(agent::startsWith));
+    return isFetch && SSE_CLIENT_TYPE.equals(call.header("Content-Type"));
+  }
+
+  /** Returns whether a format rejects invalid extensions, which the Go node ignores. */
+  private static boolean isStrict(ResponseFormat format) {
+    return format == ResponseFormat.GRAPHQL_RESPONSE || format == ResponseFormat.LINES;
+  }
+
   private static JsonNode extensions(@Nullable String json, ResponseFormat format) {
     try {
       return object(json);
     } catch (DefraException invalid) {
-      if (format == ResponseFormat.PLAIN) {
-        return NONE;
+      if (isStrict(format)) {
+        throw invalid;
       }
-      throw invalid;
+      return NONE;
     }
   }
 

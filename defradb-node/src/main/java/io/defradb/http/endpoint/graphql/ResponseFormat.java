@@ -22,7 +22,9 @@ enum ResponseFormat {
   }
 
   /**
-   * Returns the format with the highest weight in an {@code Accept} header, the first of equals.
+   * Returns the format with the highest weight in an {@code Accept} header, the first of equals. A
+   * client that accepts JSON at all keeps the Go node's format, because existing programs use
+   * libraries that prefer other types.
    */
   static ResponseFormat preferred(@Nullable String accept) {
     ResponseFormat best = PLAIN;
@@ -30,6 +32,9 @@ enum ResponseFormat {
     for (String range : accept == null ? new String[0] : accept.split(",", -1)) {
       String[] parts = range.toLowerCase(Locale.ROOT).split(";", -1);
       ResponseFormat format = of(parts[0].strip());
+      if (format == PLAIN && weight(parts) > 0) {
+        return PLAIN;
+      }
       if (format != null && weight(parts) > bestWeight) {
         best = format;
         bestWeight = weight(parts);

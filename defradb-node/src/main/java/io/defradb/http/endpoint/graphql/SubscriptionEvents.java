@@ -48,11 +48,11 @@ final class SubscriptionEvents {
     this.select = select;
     this.principal = principal;
     this.queries = queries;
-    // Programs for the Go node select _deleted, and expect no deletions.
+    // Programs for the Go node expect no deletions, whatever they select.
     this.hasDeletions =
-        select.isDeletedShown()
-            || (format != EventFormat.PLAIN
-                && select.selections().stream().anyMatch(it -> isField(it, "_deleted")));
+        format != EventFormat.PLAIN
+            && (select.isDeletedShown()
+                || select.selections().stream().anyMatch(it -> isField(it, "_deleted")));
     var empty = new JsonWriter();
     beginEmpty(empty);
     this.emptyLength = empty.length();
