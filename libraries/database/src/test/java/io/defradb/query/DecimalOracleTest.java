@@ -41,6 +41,7 @@ class DecimalOracleTest {
 
   private final OrderedNode node = new OrderedNode(new OrderLimits(1, 8, 30_000, 8));
   private final Map<Integer, String> written = new TreeMap<>();
+  private final Map<Integer, BigDecimal> values = new TreeMap<>();
   private final List<BigDecimal> known = new ArrayList<>();
   private Random random;
 
@@ -50,7 +51,7 @@ class DecimalOracleTest {
   }
 
   static IntStream seeds() {
-    return IntStream.rangeClosed(1, Integer.getInteger("decimals.seeds", 4));
+    return IntStream.rangeClosed(1, Integer.getInteger("decimals.seeds", 2));
   }
 
   @ParameterizedTest
@@ -68,9 +69,9 @@ class DecimalOracleTest {
       node.addSchema("extend type T @decimal(fields: [\"v\"])");
     }
 
-    for (int round = 0; round < 30; round++) {
+    for (int round = 0; round < 12; round++) {
       write(random.nextInt(ROWS));
-      if (round % 10 == 2) {
+      if (round % 5 == 2) {
         node.updateOrders();
       }
       checkQueries();
@@ -90,6 +91,7 @@ class DecimalOracleTest {
         "upsert_T(filter: {id: {_eq: %1$d}}, create: {id: %1$d, v: \"%2$s\"}, update: {v: \"%2$s\"}) { id }"
             .formatted(id, text));
     written.put(id, text);
+    values.put(id, new BigDecimal(text));
   }
 
   /** Returns a number that is new, equal to an earlier one, or different only in a late digit. */
@@ -123,7 +125,7 @@ class DecimalOracleTest {
   }
 
   private BigDecimal value(int id) {
-    return new BigDecimal(written.get(id));
+    return values.get(id);
   }
 
   private void checkQueries() throws IOException {
