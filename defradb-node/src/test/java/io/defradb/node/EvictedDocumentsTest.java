@@ -55,12 +55,17 @@ class EvictedDocumentsTest {
           .hasMessageContainingAll("was evicted", docId, "p2p document sync");
     }
     assertThat(ingest("upsert", "s", "other").get("status").asText()).isEqualTo("created");
+    assertThatThrownBy(() -> ingest("truncate", "")).hasMessageContaining("has evicted");
+    assertThat(names(edge, "{Site{name}}")).containsExactly("other");
     sync("Site", docId);
     assertThat(ingest("upsert", "n", "third").get("status").asText()).isEqualTo("updated");
 
     await()
         .atMost(PATIENCE)
         .untilAsserted(() -> assertThat(names(hub, "{Site{name}}")).containsOnly("third", "other"));
+
+    assertThat(ingest("truncate", "").get("status").asText()).isEqualTo("truncated");
+    await().atMost(PATIENCE).until(() -> names(hub, "{Site{name}}").isEmpty());
   }
 
   @Test
@@ -109,15 +114,18 @@ class EvictedDocumentsTest {
 
   /** Sends one record as a sink does, and returns its result. */
   private JsonNode ingest(String operation, String code, String name) throws Exception {
+    String document = operation.equals("delete") ? "" : ",\"document\":{\"name\":\"" + name + "\"}";
+    return ingest(operation, ",\"key\":{\"code\":\"" + code + "\"}" + document);
+  }
+
+  private JsonNode ingest(String operation, String fields) throws Exception {
     String batch =
         """
         {"position":{"sink":"sites","clusterId":"c","topic":"sites","topicId":"t","partition":0},
          "digest":"d","operations":[
-           {"op":"%s","collection":"Site","offset":%d,"key":{"code":"%s"}%s}]}\
+           {"op":"%s","collection":"Site","offset":%d%s}]}\
         """;
-    String document = operation.equals("delete") ? "" : ",\"document\":{\"name\":\"" + name + "\"}";
-    byte[] body =
-        batch.formatted(operation, offset++, code, document).getBytes(StandardCharsets.UTF_8);
+    byte[] body = batch.formatted(operation, offset++, fields).getBytes(StandardCharsets.UTF_8);
     return edge.client().call("POST", "/ingest", body).at("/results/0");
   }
 

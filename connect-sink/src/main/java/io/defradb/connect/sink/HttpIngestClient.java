@@ -129,7 +129,7 @@ final class HttpIngestClient implements IngestClient {
               out,
               nodes,
               operation,
-              pendingRecord.offset(),
+              pendingRecord,
               batch,
               isShared ? recordId(batch, pendingRecord) : "");
         }
@@ -169,14 +169,14 @@ final class HttpIngestClient implements IngestClient {
       JsonGenerator out,
       SerializerProvider nodes,
       Operation operation,
-      long offset,
+      PendingRecord pendingRecord,
       Batch batch,
       String recordId)
       throws IOException {
     out.writeStartObject();
     out.writeStringField("op", operation.op());
     out.writeStringField("collection", operation.collection());
-    out.writeNumberField("offset", offset);
+    out.writeNumberField("offset", pendingRecord.offset());
     writeIfAny(out, "recordId", recordId);
     ObjectNode key = operation.key();
     if (key == null) {
@@ -202,6 +202,9 @@ final class HttpIngestClient implements IngestClient {
       write(out, nodes, operation.row());
     }
     SinkSettings own = settings.forTopic(batch.partition().topic());
+    if (own.isTruncateEnabled()) {
+      out.writeNumberField("time", pendingRecord.createdMillis());
+    }
     if (own.isEncrypting()) {
       out.writeBooleanField("encrypt", true);
     }

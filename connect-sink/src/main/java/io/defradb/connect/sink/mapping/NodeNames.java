@@ -50,6 +50,11 @@ public final class NodeNames {
     return RESERVED + field;
   }
 
+  /** Returns whether a field can have this name. */
+  static boolean isField(String name) {
+    return !FIELDS.contains(name) && !AGGREGATES.contains(name) && NAME.matcher(name).matches();
+  }
+
   /** Rejects a record whose field would get an invalid name. */
   static void requireField(String name) {
     require("field", name, FIELDS, "rename it (field.rename) or omit it (field.exclude.list)");

@@ -182,11 +182,11 @@ public final class RecordMapper {
           Map.of("Op", "t"));
     }
     Target target = names.of(record);
-    if (target == null || settings.isCreating() && shapes.find(target.collection()) == null) {
+    if (target == null) {
       return Optional.empty();
     }
-    LOG.warn(
-        "The record at offset {} of {} truncates {}. If the topic has other partitions, their records are not ordered with it",
+    LOG.info(
+        "The record at offset {} of {} truncates {}",
         record.originalKafkaOffset(),
         record.originalTopic(),
         target.collection());

@@ -51,12 +51,18 @@ final class SchemaEvolver {
     return now == null ? settings.isCreating() : settings.isEvolving() && !now.has(field);
   }
 
-  /** Returns whether the collection has a field, or gets it from a record with this key. */
+  /**
+   * Returns whether the collection has the field of a foreign key, or gets it from a record with
+   * this key. A declared relation is also set from a column whose name no field can have.
+   */
   boolean wouldHave(String collection, @Nullable RecordFields key, String field) {
     CollectionSchema known = collectionCatalog.find(collection);
     CollectionSchema now =
         known != null && known.has(field) ? known : collectionCatalog.refresh(collection);
-    return now == null || now.has(field) || isGrowing(now, key) || isOfCreatedRelation(field);
+    return now == null
+        || now.has(field)
+        || isOfCreatedRelation(field)
+        || isGrowing(now, key) && NodeNames.isField(field);
   }
 
   /**

@@ -3,6 +3,7 @@ package io.defradb.connect.sink.write;
 import io.defradb.connect.sink.mapping.Operation;
 import io.defradb.connect.sink.mapping.UnmappableRecordException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,15 @@ public record PendingRecord(
   /** Returns the partition in the original topic, before any transform. */
   public static TopicPartition partition(SinkRecord record) {
     return new TopicPartition(record.originalTopic(), record.originalKafkaPartition());
+  }
+
+  /**
+   * Returns the time that the producer gave to the record; 0 if there is none. The times of brokers
+   * do not show the order of records in different partitions.
+   */
+  public long createdMillis() {
+    Long time = record.timestamp();
+    return time != null && record.timestampType() == TimestampType.CREATE_TIME ? time : 0;
   }
 
   boolean isTruncate() {

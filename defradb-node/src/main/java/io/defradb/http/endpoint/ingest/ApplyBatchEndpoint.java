@@ -57,7 +57,7 @@ final class ApplyBatchEndpoint implements Endpoint {
           "unchanged":{"type":"array","items":{"type":"string"}},
           "kept":{"type":"array","items":{"type":"string"}},"version":{"type":"string"},
           "formerKey":{"type":"object"},"deleteFormer":{"type":"boolean"}}},
-          "encrypt":{"type":"boolean"},"recordId":{"type":"string"},
+          "encrypt":{"type":"boolean"},"recordId":{"type":"string"},"time":{"type":"integer"},
           "encryptFields":{"type":"array","items":{"type":"string"}}}}}}}\
           """;
 

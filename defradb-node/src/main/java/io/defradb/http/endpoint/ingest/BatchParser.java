@@ -205,6 +205,7 @@ final class BatchParser {
     Set<String> encryptedFields = Set.of();
     SourceRow row = SourceRow.UNKNOWN;
     String recordId = "";
+    Long time = null;
     while (json.nextToken() == JsonToken.FIELD_NAME) {
       String name = json.currentName();
       json.nextToken();
@@ -222,6 +223,7 @@ final class BatchParser {
         case "encryptFields" -> encryptedFields = texts(name);
         case "row" -> row = row();
         case "recordId" -> recordId = text(name);
+        case "time" -> time = number(name);
         default -> throw unknown("operation", name);
       }
     }
@@ -235,7 +237,8 @@ final class BatchParser {
         relations,
         new EncryptionChoice(isEncrypted, encryptedFields),
         row,
-        recordId);
+        recordId,
+        time);
   }
 
   private SourceRow row() throws IOException {

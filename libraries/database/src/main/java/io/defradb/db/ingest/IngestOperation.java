@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param row the row of the source; only used if the target is a key
  * @param recordId identifies the record, so that its increments count once however many nodes apply
  *     it; empty: none
+ * @param time when the source wrote the record, in epoch milliseconds; 0: unknown; {@code null}:
+ *     the record is not compared with truncates
  */
 public record IngestOperation(
     Kind kind,
@@ -28,7 +30,8 @@ public record IngestOperation(
     Map<String, Bytes> relations,
     EncryptionChoice encryption,
     SourceRow row,
-    String recordId) {
+    String recordId,
+    @Nullable Long time) {
   public IngestOperation {
     relations = Map.copyOf(relations);
   }
@@ -44,7 +47,18 @@ public record IngestOperation(
       Map<String, Bytes> relations,
       EncryptionChoice encryption,
       SourceRow row) {
-    this(kind, collection, offset, target, document, increments, relations, encryption, row, "");
+    this(
+        kind,
+        collection,
+        offset,
+        target,
+        document,
+        increments,
+        relations,
+        encryption,
+        row,
+        "",
+        null);
   }
 
   /** Creates an operation without a description of its row. */

@@ -41,7 +41,7 @@ public record IngestResult(String feedId, long offset, List<Outcome> outcomes) {
   /**
    * The result of one operation.
    *
-   * @param docId {@code null} for a duplicate and for a completed truncate
+   * @param docId {@code null} for a duplicate and for a truncate that has nothing left to delete
    */
   public record Outcome(long offset, Status status, @Nullable DocId docId) {}
 

@@ -37,6 +37,7 @@ final class OperationApplier {
   private final DocumentWriter writer;
   private final SourceTables tables;
   private final KeyChanges keyChanges;
+  private final TruncateOrder order;
   private final DuplicateRowCheck duplicates;
   private final DocumentReader documents;
 
@@ -54,10 +55,16 @@ final class OperationApplier {
     this.writer = transaction.writer(principal);
     this.tables = new SourceTables(entries, documents, partition);
     this.keyChanges = new KeyChanges(entries);
+    this.order = new TruncateOrder(entries, transaction.local(), partition);
     this.duplicates = new DuplicateRowCheck(finder, snapshot.documents(principal));
   }
 
   Outcome apply(IngestOperation operation) {
+    order.check(operation);
+    if (operation.kind() == Kind.TRUNCATE
+        && transaction.catalog().activeByName(operation.collection()).isEmpty()) {
+      return new Outcome(operation.offset(), Status.ABSENT, null);
+    }
     IngestCollection collection =
         collections.computeIfAbsent(operation.collection(), this::collection);
     if (operation.target() instanceof ByKey target) {

@@ -125,6 +125,16 @@ class SinkRelationsTest extends SharedNode {
   }
 
   @Test
+  void givenSchemaEvolution_whenAForeignKeyCannotNameAField_thenItStillSetsItsDeclaredRelation() {
+    addSchema("type $TC { id: Int town: String } type $T { id: Int buyer: $TC }");
+    run(customers.insert(1L, "Bonn"), CREATING);
+    orders.column("buyer-no", OPTIONAL_INT32_SCHEMA).insert(10, 1);
+
+    assertThat(run(orders, "schema.evolution=basic;relation.fields=buyer-no:buyer.id")).isEmpty();
+    assertThat(request("{ $T { buyer { town } } }")).isEqualTo("[{'buyer':{'town':'Bonn'}}]");
+  }
+
+  @Test
   void givenAColumnWithTheRelationsName_thenTheRecordIsRejectedAndNothingIsCreated() {
     orders.columns("id", INT32_SCHEMA, "buyer", "no").insert(10, "Ann", "1");
 

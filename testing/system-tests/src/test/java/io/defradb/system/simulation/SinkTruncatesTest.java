@@ -6,7 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.connect.sink.SinkRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A sink follows the truncate of a table on request, once and in order. */
 class SinkTruncatesTest extends SharedNode {
@@ -66,6 +72,52 @@ class SinkTruncatesTest extends SharedNode {
         .asString()
         .contains("other topics or tables");
     assertThat(request("{ _count($T: {}) }")).isEqualTo("2");
+  }
+
+  @Test
+  void givenRowsOfAnotherPartition_whenAnEarlierTruncateArrives_thenItIsRejectedAndTheyStay() {
+    table.truncate().insert(1, "Bonn");
+
+    assertThat(runPartition(1, 1)).isEmpty();
+    assertThat(runPartition(0, 0)).singleElement().asString().contains("one partition");
+    assertThat(request("{ $T { id } }")).isEqualTo("[{'id':1}]");
+  }
+
+  @ParameterizedTest(name = "The collection exists: {0}")
+  @ValueSource(booleans = {false, true})
+  void givenATruncate_whenAnotherPartitionFollows_thenOnlyItsEarlierRowsAreRejected(
+      boolean exists) {
+    if (exists) {
+      addSchema("type $T { id: Int town: String generation: Int }");
+    }
+    table.insert(1, "Bonn").insert(2, "Rome").delete(2).truncate().insert(3, "Oslo");
+
+    assertThat(runPartition(0, 3)).isEmpty();
+    assertThat(runPartition(1, 0, 1, 2, 4))
+        .hasSize(2)
+        .allMatch(reason -> reason.contains("older than a truncate"));
+    assertThat(request("{ $T { id } }")).isEqualTo("[{'id':3}]");
+  }
+
+  /** Writes some of the table's events as the records of a partition. Returns the dead letters. */
+  private List<String> runPartition(int partition, int... events) {
+    List<SinkRecord> records = new ArrayList<>();
+    for (int number : events) {
+      SinkRecord event = table.records().get(number);
+      records.add(
+          new SinkRecord(
+              event.topic(),
+              partition,
+              event.keySchema(),
+              event.key(),
+              event.valueSchema(),
+              event.value(),
+              records.size(),
+              1000L + number,
+              TimestampType.CREATE_TIME));
+    }
+    return SinkRun.over(
+        records, settings(ENABLED + ";delete.enabled=true;collection.name.format=$T"));
   }
 
   private JsonNode ingest(String operations) {
