@@ -10,17 +10,24 @@ import io.defradb.db.log.ByteSource;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Sha256;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the last batch of one client, as {@code docs/formats/keys.md} describes. Clients are
- * spread over 4,096 buckets by a hash. A full bucket drops the client that has been idle longest,
- * so the number of receipts is bounded without a counter that all registrations would share.
+ * spread over 4,096 buckets by a hash. A full bucket drops a client, so the number of receipts is
+ * bounded without a counter that all registrations would share.
  */
 final class ClientReceipts {
   static final int BUCKET_CLIENTS_MAX = 32;
+
+  private static final int OWNER_FROM = 2;
+  private static final int OWNER_TO = 16;
 
   /** Messages can contain values, which an erasure would miss here, so they are not stored. */
   private static final String REPEATED = "the operation was rejected when it was first sent";
@@ -38,10 +45,12 @@ final class ClientReceipts {
     this.bucket = new byte[] {key[0], key[1]};
   }
 
-  /** Returns the key of a client. Its first two bytes are the bucket. */
+  /** Returns the key of a client. It begins with the bucket and a hash of the principal. */
   static byte[] key(Principal principal, String client) {
     byte[] key = Sha256.hash(new ByteSink().text(principal.did()).text(client).toBytes());
     key[0] &= 0x0f;
+    byte[] owner = Sha256.hash(new ByteSink().text(principal.did()).toBytes());
+    System.arraycopy(owner, OWNER_FROM, key, OWNER_FROM, OWNER_TO - OWNER_FROM);
     return key;
   }
 
@@ -54,14 +63,26 @@ final class ClientReceipts {
     return new Receipt(in.varint(), in.varint(), in.prefixed(), in.list(ClientReceipts::result));
   }
 
-  /** Makes room for a new client. */
+  /**
+   * Makes room for a new client. The principals with the most clients in the bucket lose the one
+   * that has been idle longest, so a caller that registers many clients displaces its own.
+   */
   void evictIfFull() {
     List<LocalState.Entry> entries = local.list(Space.CLIENT_RECEIPT, bucket);
-    if (entries.size() >= BUCKET_CLIENTS_MAX) {
-      entries.stream()
-          .min(Comparator.comparingLong(entry -> new ByteSource(entry.value()).varint()))
-          .ifPresent(oldest -> local.delete(Space.CLIENT_RECEIPT, oldest.key()));
+    if (entries.size() < BUCKET_CLIENTS_MAX) {
+      return;
     }
+    Map<Bytes, Integer> counts = new HashMap<>(Map.of(owner(key), 1));
+    entries.forEach(entry -> counts.merge(owner(entry.key()), 1, Integer::sum));
+    int most = Collections.max(counts.values());
+    entries.stream()
+        .filter(entry -> counts.getOrDefault(owner(entry.key()), 0) == most)
+        .min(Comparator.comparingLong(entry -> new ByteSource(entry.value()).varint()))
+        .ifPresent(oldest -> local.delete(Space.CLIENT_RECEIPT, oldest.key()));
+  }
+
+  private static Bytes owner(byte[] key) {
+    return Bytes.wrap(Arrays.copyOfRange(key, OWNER_FROM, OWNER_TO));
   }
 
   void put(ClientBatch batch, List<ClientResult> results, Instant time) {

@@ -98,7 +98,8 @@ final class ClientWriteApplier {
   }
 
   private Applied update(IngestCollection collection, StoredDocument stored, Write write) {
-    Map<String, Value> expected = values(collection, write.expected());
+    Bytes json = write.expected();
+    Map<String, Value> expected = json == null ? Map.of() : collection.parseStored(json);
     var changes = new LinkedHashMap<>(increments(collection, write));
     List<String> conflicts = new ArrayList<>();
     for (Map.Entry<String, Value> field : values(collection, write.document()).entrySet()) {

@@ -114,6 +114,12 @@ final class IngestCollection {
     return document;
   }
 
+  /** Parses values as the node has returned them, also those that it would reject in a write. */
+  Map<String, Value> parseStored(Bytes json) {
+    return DocumentJson.parse(
+        json.unsafeArray(), name -> version.valueKind(field(name)).asStored());
+  }
+
   /** Parses the amounts to add. Omits zeros, which change nothing. */
   Map<String, Value> parseIncrements(Bytes json) {
     Map<String, Value> increments = parse(json);

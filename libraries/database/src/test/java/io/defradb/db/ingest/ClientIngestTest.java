@@ -30,11 +30,7 @@ class ClientIngestTest {
   @Test
   void givenAFullBucket_whenAClientRegisters_thenOnlyTheLongestIdleOneIsForgotten() {
     List<String> clients =
-        Stream.iterate(0, i -> i + 1)
-            .map(i -> "client" + i)
-            .filter(ClientIngestTest::isInFirstBucket)
-            .limit(ClientReceipts.BUCKET_CLIENTS_MAX + 1)
-            .toList();
+        inFirstBucket(Principal.ANONYMOUS, ClientReceipts.BUCKET_CLIENTS_MAX + 1);
     clients.subList(0, ClientReceipts.BUCKET_CLIENTS_MAX).forEach(client -> send(client, 0));
     send(clients.get(0), 1);
 
@@ -48,13 +44,37 @@ class ClientIngestTest {
         .forEach(client -> assertThat(send(client, 2)).isEmpty());
   }
 
-  private static boolean isInFirstBucket(String client) {
-    byte[] key = ClientReceipts.key(Principal.ANONYMOUS, client);
+  @Test
+  void givenACallerThatRegistersManyClients_thenTheIdleClientOfAnotherUserStays() {
+    var ann = new Principal("did:oidc:ann");
+    String idle = inFirstBucket(ann, 1).get(0);
+    send(ann, idle, 0);
+
+    List<String> many = inFirstBucket(Principal.ANONYMOUS, ClientReceipts.BUCKET_CLIENTS_MAX);
+    many.forEach(client -> send(client, 0));
+
+    assertThat(send(ann, idle, 1)).isEmpty();
+    assertThatThrownBy(() -> send(many.get(0), 1)).hasMessageContaining("does not know");
+  }
+
+  private static List<String> inFirstBucket(Principal principal, int count) {
+    return Stream.iterate(0, i -> i + 1)
+        .map(i -> "client" + i)
+        .filter(client -> isInFirstBucket(ClientReceipts.key(principal, client)))
+        .limit(count)
+        .toList();
+  }
+
+  private static boolean isInFirstBucket(byte[] key) {
     return key[0] == 0 && key[1] == 0;
   }
 
   private List<ClientResult> send(String client, long number) {
+    return send(Principal.ANONYMOUS, client, number);
+  }
+
+  private List<ClientResult> send(Principal principal, String client, long number) {
     return ingest.apply(
-        new ClientBatch(client, number, Bytes.utf8("digest"), List.of()), Principal.ANONYMOUS);
+        new ClientBatch(client, number, Bytes.utf8("digest"), List.of()), principal);
   }
 }
