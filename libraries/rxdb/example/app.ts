@@ -40,11 +40,12 @@ function showProblem(problem: Problem): HTMLElement {
   const row = copyOf("#problem");
   const canKeep = kind === "conflict" && theirs !== null;
   const quote = (value: unknown) => JSON.stringify(value ?? null);
+  const subject = problem.key && `${quote((mine ?? problem.base)?.title ?? problem.key)}: `;
   find(".text", row).textContent = canKeep
     ? fields
         .map((it) => `Your ${it} ${quote(mine?.[it])} conflicts with ${quote(theirs[it])}.`)
         .join(" ")
-    : `${quote((mine ?? problem.base)?.title ?? problem.key)}: ${problem.message}`;
+    : subject + problem.message;
   find(".mine", row).hidden = !canKeep;
   find(".mine", row).onclick = async () => {
     const task = await tasks.findOne(problem.key).exec();

@@ -10,9 +10,10 @@ export interface Problem {
    * - `rejected`: nothing of the write was applied.
    * - `uncertain`: the node no longer knows whether it has applied the write. It is not sent again.
    * - `skipped`: a document of the node cannot be stored exactly, and is missing here.
+   * - `restored`: the node was restored or replaced, and may have lost acknowledged writes.
    */
-  kind: "conflict" | "rejected" | "uncertain" | "skipped";
-  /** The name of the collection on the node. */
+  kind: "conflict" | "rejected" | "uncertain" | "skipped" | "restored";
+  /** The name of the collection on the node. It is empty for `restored`, as is the key. */
   collection: string;
   /** The document's primary key; its DocID if it was skipped. */
   key: string;

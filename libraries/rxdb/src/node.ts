@@ -47,11 +47,13 @@ export class NodeError extends Error {
   /**
    * @param status the HTTP status; 0 if no complete response has arrived
    * @param code the node's error code, or an empty string
+   * @param feed the entries that the node has, if a position in the change feed is gone
    */
   constructor(
     message: string,
     readonly status: number,
     readonly code = "",
+    readonly feed?: { feedId: string; oldestSeq: number },
   ) {
     super(message);
   }
@@ -133,11 +135,7 @@ export class NodeApi {
         signal: request.signal,
       }).catch(unreachable);
       if (!response.ok || response.body === null) {
-        const failure = await response.json().catch(() => ({}));
-        const cause = response.status === 403 ? ": the token may be invalid or expired" : "";
-        const message =
-          failure?.error ?? `${this.url} has responded with ${response.status}${cause}`;
-        throw new NodeError(message, response.status, failure?.code);
+        throw await this.failureOf(response);
       }
       const reader = response.body.getReader();
       const decoder = new TextDecoder();
@@ -153,6 +151,23 @@ export class NodeApi {
       interrupt?.removeEventListener("abort", abort);
       abort();
     }
+  }
+
+  private async failureOf(response: Response): Promise<NodeError> {
+    const { status } = response;
+    const text = await response.text().catch(() => "");
+    try {
+      const { error, code, feedId, oldestSeq } = JSON.parse(text);
+      if (typeof error === "string") {
+        return new NodeError(error, status, code, feedId && { feedId, oldestSeq });
+      }
+    } catch {
+      // The node rejects tokens in plain text, and a proxy may send a page of its own.
+    }
+    const message = text.startsWith("forbidden")
+      ? `${this.url} has rejected the token: ${text.trim()}`
+      : `${this.url} has responded with ${status}`;
+    return new NodeError(message, status);
   }
 
   private currentToken(signal: AbortSignal): Promise<string | undefined> {

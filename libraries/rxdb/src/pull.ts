@@ -1,5 +1,5 @@
 import type { Inbox } from "./inbox.js";
-import type { Journal } from "./journal.js";
+import type { Journal, Problem } from "./journal.js";
 import { Layout } from "./layout.js";
 import { type NodeApi, NodeError, type Page } from "./node.js";
 import type { Values } from "./values.js";
@@ -9,6 +9,18 @@ const RESETS_MAX = 3;
 
 /** The age from which a snapshot is loaded again, because counts miss changes that cancel out. */
 const SNAPSHOT_AGE_MAX_MS = 24 * 3600_000;
+
+const RESTORED: Problem = {
+  id: "restored",
+  kind: "restored",
+  collection: "",
+  key: "",
+  fields: [],
+  base: null,
+  mine: null,
+  theirs: null,
+  message: "the node was restored or replaced, and may have lost changes that it had acknowledged",
+};
 
 /** A completed snapshot of a collection. */
 interface Snapshot {
@@ -131,6 +143,9 @@ export class Pull {
   private async reset(error: unknown): Promise<void> {
     if (!(error instanceof NodeError && ["FEED_GONE", "MISSING_ROLE"].includes(error.code))) {
       throw error;
+    }
+    if (error.code === "FEED_GONE" && !hasExpired(this.state.position, error)) {
+      await this.journal.report(RESTORED);
     }
     this.state = { snapshots: {} };
     await this.describe();
@@ -268,6 +283,14 @@ export class Pull {
 
 function positionOf(page: Page) {
   return { feedId: page.feedId, seq: page.lastSeq, time: page.lastTime };
+}
+
+/** Returns whether a position is gone only because the node has removed old entries. */
+function hasExpired(position: State["position"], { feed }: NodeError): boolean {
+  return (
+    position === undefined ||
+    (feed?.feedId === position.feedId && position.seq < feed.oldestSeq - 1)
+  );
 }
 
 /** Returns the milliseconds since a time, also if the clock has been set back. */

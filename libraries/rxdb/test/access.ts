@@ -47,7 +47,7 @@ export function accessTests(): void {
 
       token = node.oidcToken("ann", -3600);
       await device.documents.insert({ id: "a", title: "a", votes: 1 });
-      await assert.rejects(device.sync(), /expired/i);
+      await assert.rejects(device.sync(), /rejected the token: .*expired/);
       token = node.oidcToken("bob");
       await assert.rejects(device.sync(), /belongs to did:oidc:ann/);
       assert.deepEqual(await onNode(type), []);
@@ -81,6 +81,46 @@ export function accessTests(): void {
       await node.call("POST", "roles/editor/principals", grant);
       await eventually(() => device.sync());
       assert.deepEqual(await device.all(), await onNode(type));
+    });
+
+    it("replicates two collections, and continues with one if the other is denied", async (t) => {
+      const [type, secondType] = [await addType(), await addType()];
+      await node.call("PUT", "roles/both", { read: [type, secondType], write: ["*"] });
+      const ann = await Device.start(t, type, { secondType });
+      const token = await node.apiKey("both", "both");
+      const bob = await Device.start(t, type, { secondType, token });
+      const second = async (device: Device) =>
+        (await device.second.find().exec()).map((it) => it.toMutableJSON());
+      await ann.sync();
+      await ann.disconnect();
+      await ann.documents.insert({ id: "a", title: "one", votes: 1 });
+      await ann.second.insert({ id: "a", title: "two", votes: 2 });
+      ann.onWritten = () => false;
+      await assert.rejects(ann.sync());
+      await ann.reload();
+      ann.onWritten = () => true;
+      await eventually(() => ann.sync());
+
+      const expected = [
+        [{ id: "a", title: "one", votes: 1 }],
+        [{ id: "a", title: "two", votes: 2 }],
+      ];
+      assert.deepEqual([await onNode(type), await onNode(secondType)], expected);
+      await eventually(async () =>
+        assert.deepEqual([await bob.all(), await second(bob)], expected),
+      );
+
+      await node.call("PUT", "roles/both", { read: [secondType], write: ["*"] });
+      await (await ann.second.findOne("a").exec(true)).incrementalPatch({ votes: 3 });
+      await ann.sync();
+      await eventually(() => bob.sync());
+
+      assert.deepEqual((await bob.status()).denied, [type]);
+      assert.deepEqual(
+        [await bob.all(), await second(bob)],
+        [[], [{ id: "a", title: "two", votes: 3 }]],
+      );
+      assert.deepEqual([await ann.problems(), await bob.problems()], [[], []]);
     });
 
     it("empties the database of a user who has lost the last role", async (t) => {

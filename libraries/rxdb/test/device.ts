@@ -8,6 +8,7 @@ import {
   createRxDatabase,
   type JsonSchema,
   type RxCollection,
+  type RxCollectionCreator,
   type RxDatabase,
 } from "rxdb";
 import { RxDBCleanupPlugin } from "rxdb/plugins/cleanup";
@@ -53,11 +54,14 @@ export interface Settings {
   properties?: Record<string, JsonSchema>;
   /** The version of the RxDB schema, 0 or 1. */
   version?: number;
+  /** The node's type for {@link Device.second}. */
+  secondType?: string;
 }
 
-/** A database with one collection, which reaches the node through a proxy that can fail. */
+/** A database with one or two collections, which reaches the node through a proxy that can fail. */
 export class Device {
   documents!: RxCollection<Values>;
+  second!: RxCollection<Values>;
   replication!: Replication;
 
   /** Runs when the node has responded to writes. If it returns false, the response is lost. */
@@ -154,26 +158,22 @@ export class Device {
       storage: wrappedValidateAjvStorage({ storage: withDefraDB(getRxStorageMemory()) }),
     });
     const text = { type: "string" };
-    const { documents } = await this.database.addCollections({
-      documents: {
-        schema: {
-          version,
-          type: "object",
-          primaryKey,
-          properties: {
-            id: KEY,
-            title: text,
-            note: text,
-            votes: { type: "number" },
-            ...properties,
-          },
-          required: [primaryKey, "title"],
-        },
-        migrationStrategies: version === 0 ? {} : { 1: (document) => document },
+    const creator: RxCollectionCreator<Values> = {
+      schema: {
+        version,
+        type: "object",
+        primaryKey,
+        properties: { id: KEY, title: text, note: text, votes: { type: "number" }, ...properties },
+        required: [primaryKey, "title"],
       },
-    });
-    this.documents = documents;
-    const collections = { [this.type]: documents };
+      migrationStrategies: version === 0 ? {} : { 1: (document) => document },
+    };
+    this.documents = (await this.database.addCollections({ documents: creator })).documents;
+    const collections = { [this.type]: this.documents };
+    if (this.settings.secondType !== undefined) {
+      this.second = (await this.database.addCollections({ second: creator })).second;
+      collections[this.settings.secondType] = this.second;
+    }
     this.replication = await replicateDefraDB({ url: this.url, collections, token, recheckMs });
   }
 

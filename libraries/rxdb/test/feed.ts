@@ -33,6 +33,7 @@ export function feedTests(): void {
       assert.deepEqual(await onNode(type), await bob.all());
       await ann.sync();
       assert.deepEqual(await ann.all(), await bob.all());
+      assert.deepEqual([await ann.problems(), await bob.problems()], [[], []]);
     });
 
     it("continues with a node that was restored from an older copy", async (t) => {
@@ -72,9 +73,10 @@ export function feedTests(): void {
         [await ann.all(), await late.all(), await unsure.all()],
         Array(3).fill(expected),
       );
+      const kinds = async (device: Device) => (await device.problems()).map((it) => it.kind).sort();
       assert.deepEqual(
-        (await unsure.problems()).map((it) => it.kind),
-        ["uncertain"],
+        [await kinds(ann), await kinds(late), await kinds(unsure)],
+        [["restored"], ["restored"], ["restored", "uncertain"]],
       );
     });
   });

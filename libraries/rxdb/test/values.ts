@@ -51,6 +51,31 @@ export function valueTests(): void {
       assert.match(text, /"total":9007199254740995}/);
     });
 
+    it("keeps the digits of decimals, and replaces values from before a declaration", async (t) => {
+      const properties = { price: TEXT, born: TEXT };
+      const { type, ann, bob } = await twoDevices(t, "price: String born: DateTime", {
+        properties,
+      });
+      await ann.patch("a", { price: "unknown", born: "2000-01-02T03:04:05Z" });
+      await ann.sync();
+      const directives = '@decimal(fields: ["price"]) @logical(field: "born", type: "date")';
+      await node.call("POST", "schema", `extend type ${type} ${directives}`);
+      const values = { price: "12345678901234567890.10", born: "2000-01-02T00:00:00Z" };
+
+      for (const edit of [values, { price: "free" }, { born: "2001-01-01T12:00:00Z" }]) {
+        await ann.patch("a", edit);
+        await ann.sync();
+      }
+
+      await bob.sync();
+      const expected = [{ id: "a", title: "first", votes: 1, ...values }];
+      assert.deepEqual([await ann.all(), await bob.all()], [expected, expected]);
+      assert.deepEqual((await ann.problems()).map((it) => `${it.kind} ${it.fields}`).sort(), [
+        "rejected born",
+        "rejected price",
+      ]);
+    });
+
     it("rejects a local value that would be altered", async (t) => {
       const properties = { data: {}, size: { type: "number" }, at: TEXT };
       const { ann } = await twoDevices(t, "data: JSON size: Int at: DateTime", { properties });
