@@ -53,13 +53,19 @@ class StreamedExportTest {
           "POST",
           "/schema",
           "type Author { name: String @index books: [Book] } type Book { text: String price: Float @default(float: 0.1) author: Author }");
-      call(from, "POST", "/schema", "extend type Book { year: Int }");
+      call(from, "POST", "/schema", "extend type Book { year: Int cost: String @decimal }");
       String author =
           ask(from, "mutation{create_Author(input:{name:'Ann'}){_docID}}")
               .replaceAll("(?s).*(bae-[\\w-]+).*", "$1");
       String text =
           IntStream.range(0, 300_000).mapToObj(Integer::toString).collect(Collectors.joining());
-      ask(from, "mutation{create_Book(input:{author:'" + author + "',text:'" + text + "'}){year}}");
+      ask(
+          from,
+          "mutation{create_Book(input:{author:'"
+              + author
+              + "',cost:8.750,text:'"
+              + text
+              + "'}){year}}");
 
       byte[] export = cli(from).run("client backup export -" + flag).ok().out();
       assertThat(cli(to).run(Arrays.copyOf(export, export.length - 9), IMPORT).error())
@@ -70,6 +76,7 @@ class StreamedExportTest {
       String query = "{Author{_docID name books{_docID text price year}}}";
       assertThat(ask(to, query).equals(ask(from, query))).isTrue();
       assertThat(ask(to, query).contains(text)).isTrue();
+      assertThat(ask(to, "{_sum(Book:{field:cost})}")).contains("8.750");
       assertThat(call(to, "GET", "/schema", "")).isEqualTo(call(from, "GET", "/schema", ""));
       assertThat(call(to, "GET", "/collections/Author/indexes", "")).contains("\"name\"");
     }

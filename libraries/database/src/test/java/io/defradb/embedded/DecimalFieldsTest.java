@@ -148,12 +148,26 @@ class DecimalFieldsTest {
 
     assertThat(
             query(
-                "{ Shop(filter: {_alias: {s: {_gt: 0.2}}}, order: {_alias: {s: DESC}}) { s: _sum(sales: {field: total}) } }"))
+                "{ Shop(filter: {_alias: {s: {_gt: \"0.2\"}}}, order: {_alias: {s: DESC}}) { s: _sum(sales: {field: total}) } }"))
         .isEqualTo("{'Shop':[{'s':'10.2'},{'s':'9.20'}]}");
 
     db.addSchema("type Fee { n: Int }");
     assertThat(db.execute("{ _sum(Sale: {field: total}, Fee: {field: n}) }").json())
         .contains("cannot be aggregated together");
+  }
+
+  @Test
+  void givenAnOperandOfAnAlias_thenItIsExactOrRejected() {
+    db.addSchema("type Sale { total: String @decimal }");
+    List.of("0.1", "7", "9007199254740993").forEach(it -> sales.create(Map.of("total", it)));
+    String request = "{ Sale(filter: {_alias: {t: {_in: [%s]}}}) { t: total } }";
+
+    assertThat(query(request.formatted("7"))).isEqualTo("{'Sale':[{'t':'7'}]}");
+    assertThat(query(request.formatted("9007199254740993"))).contains("9007199254740993");
+    assertThat(query(request.formatted("\"0.10\""))).isEqualTo("{'Sale':[{'t':'0.1'}]}");
+    assertThat(query(request.formatted("\"0.10000000000000001\""))).isEqualTo("{'Sale':[]}");
+    assertThat(db.execute(request.formatted("0.10000000000000001")).json())
+        .contains("write a decimal as a string");
   }
 
   @ParameterizedTest

@@ -38,7 +38,7 @@ final class ColumnUnits {
             (name, entry) -> {
               String scale = parameter(entry, "scale");
               if (!scale.isEmpty()
-                  && DECIMAL_TYPES.contains(sourceType(entry))
+                  && isOfDecimalColumn(entry)
                   && shape.kinds().get(name) == FieldKind.STRING) {
                 units.put(name, "scale " + scale);
               }
@@ -74,6 +74,11 @@ final class ColumnUnits {
               }
             });
     return names;
+  }
+
+  /** Returns whether Debezium has marked a value as coming from a decimal column. */
+  static boolean isOfDecimalColumn(RecordFields.Entry entry) {
+    return DECIMAL_TYPES.contains(sourceType(entry));
   }
 
   /** Returns whether a string looks like a fraction, and its schema does not say what it is. */

@@ -29,10 +29,12 @@ final class FieldTypes {
     return entry.schema() == null ? ofValue(entry.value()) : ofSchema(entry.schema());
   }
 
-  /** Returns whether a value has one of the logical types of decimals. */
+  /** Returns whether a value has a logical type of decimals, or comes from a numeric column. */
   static boolean isDecimal(RecordFields.Entry entry) {
     String name = entry.schema() == null ? null : entry.schema().name();
-    return DECIMAL.equals(name) || VARIABLE_DECIMAL.equals(name);
+    return DECIMAL.equals(name)
+        || VARIABLE_DECIMAL.equals(name)
+        || ColumnUnits.isOfDecimalColumn(entry);
   }
 
   /** Returns the type for a counter, which must be numeric; Decimals become Float64. */

@@ -260,7 +260,7 @@ final class SchemaEvolver {
             (name, entry) -> {
               // A key stays a plain String, because its digits decide the DocID.
               if (kinds.get(name) == FieldKind.STRING
-                  && (FieldTypes.isDecimal(entry) || types.isNumeric(entry))
+                  && FieldTypes.isDecimal(entry)
                   && (key == null || !key.has(name))) {
                 decimals.add(name);
               }

@@ -71,12 +71,6 @@ record TypeDeclarations(SinkSettings settings) {
     return types;
   }
 
-  /** Returns whether a value gets the type of a number, even if it is sent as a string. */
-  boolean isNumeric(RecordFields.Entry entry) {
-    LogicalType type = settings.areTypesDeclared() ? LogicalTypes.of(entry.schema()) : null;
-    return type != null && type.base() == Base.NUMERIC;
-  }
-
   private @Nullable LogicalType type(
       CollectionSchema shape, String name, RecordFields.Entry entry) {
     FieldKind kind = shape.kinds().get(name);

@@ -7,6 +7,7 @@ import io.defradb.document.InputText;
 import io.defradb.document.Value;
 import io.defradb.document.ValueConverter;
 import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.query.filter.FilterOperator.OperandType;
 import io.defradb.request.Filter.Condition;
 
@@ -15,6 +16,8 @@ import io.defradb.request.Filter.Condition;
  * no number is neither equal to, less than, nor greater than a number.
  */
 final class DecimalTests {
+  private static final double CONSECUTIVE_DOUBLES_END = 0x1p53;
+
   private DecimalTests() {}
 
   /** Compiles a comparison. Throws INVALID_VALUE if an operand is no number. */
@@ -41,16 +44,31 @@ final class DecimalTests {
     return FieldTests.of(FieldKind.STRING, new Condition.Compare(operator.name(), operand), rules);
   }
 
-  /** Returns the key of an operand. Operands of {@code _alias} are JSON, which has doubles. */
   private static Value key(Value operand) {
     Object input =
         operand instanceof Value.Float64 number
-            ? Decimals.messageText(number.value())
+            ? (Object) exactInteger(number.value())
             : ValueConverter.input(operand);
     try {
       return DecimalStrings.sortKey(ValueConverter.EXACT.value(FieldKind.DECIMAL, input));
     } catch (DefraException rejected) {
       throw rejected.with("Value", InputText.excerpt(input));
     }
+  }
+
+  /**
+   * Returns the integer of an operand below {@code _alias}, where numbers are doubles. A fraction
+   * is rejected, because 0.1 and 0.10000000000000001 are the same double.
+   */
+  private static long exactInteger(double number) {
+    if (number != Math.rint(number) || Math.abs(number) >= CONSECUTIVE_DOUBLES_END) {
+      throw new DefraException(
+          ErrorCode.INVALID_VALUE,
+          "below _alias, this number may have lost digits: write a decimal as a string, such as"
+              + " \"8.75\"",
+          "Value",
+          Decimals.messageText(number));
+    }
+    return (long) number;
   }
 }

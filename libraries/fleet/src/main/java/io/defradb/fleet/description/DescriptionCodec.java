@@ -227,7 +227,9 @@ final class DescriptionCodec {
   }
 
   private static Operand operand(JsonNode operand) {
-    FieldKind kind = FieldKind.bySdl(text(operand, "kind"));
+    String name = text(operand, "kind");
+    FieldKind kind =
+        name.equals(FieldKind.DECIMAL.sdl()) ? FieldKind.DECIMAL : FieldKind.bySdl(name);
     if (kind == null) {
       throw new IllegalArgumentException("unknown kind of an operand");
     }

@@ -3,6 +3,7 @@ package io.defradb.fleet.description;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.defradb.document.DateTimes;
 import io.defradb.document.FieldKind;
+import io.defradb.document.ValueConverter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.text.Quotation;
@@ -84,6 +85,7 @@ public record Operand(String text, FieldKind kind, boolean isPattern) {
         switch (kind) {
           case INT -> integer(value);
           case FLOAT32, FLOAT64 -> decimal(value);
+          case DECIMAL -> exactDecimal(value);
           case BOOLEAN -> value.matches("(?i)true|false") ? value.toLowerCase(Locale.ROOT) : null;
           case DATE_TIME -> time(value);
           case BLOB -> isPattern || value.matches("[0-9a-fA-F]+") ? quoted(value) : null;
@@ -114,6 +116,15 @@ public record Operand(String text, FieldKind kind, boolean isPattern) {
     double number = Double.parseDouble(value);
     double max = kind == FieldKind.FLOAT32 ? Float.MAX_VALUE : Double.MAX_VALUE;
     return Math.abs(number) <= max ? Double.toString(number) : null;
+  }
+
+  private static @Nullable String exactDecimal(String value) {
+    try {
+      ValueConverter.EXACT.value(FieldKind.DECIMAL, value);
+      return quoted(value);
+    } catch (DefraException notDecimal) {
+      return null;
+    }
   }
 
   private static @Nullable String time(String value) {

@@ -32,7 +32,8 @@ final class FilterReader {
     type = draft.name();
     for (CollectionDraft.Field field : draft.fields()) {
       if (field.kind() instanceof SchemaFieldKind.Scalar scalar) {
-        kinds.put(field.name(), scalar.kind());
+        boolean isDecimal = draft.identity().decimals().contains(field.name());
+        kinds.put(field.name(), isDecimal ? FieldKind.DECIMAL : scalar.kind());
       } else if (!field.kind().isArray()) {
         kinds.put(RelationSides.keyName(field.name()), FieldKind.ID);
       }
@@ -102,7 +103,8 @@ final class FilterReader {
         && JSON_LITERAL.matcher(value.text()).matches()) {
       json.append(value.text());
     } else {
-      var operand = new Operand(value.text(), kind, isPattern);
+      boolean isText = isPattern && kind == FieldKind.DECIMAL;
+      var operand = new Operand(value.text(), isText ? FieldKind.STRING : kind, isPattern);
       String constant = value.check(operand::sample);
       if (operand.isVariable()) {
         pieces.add(json.toString());

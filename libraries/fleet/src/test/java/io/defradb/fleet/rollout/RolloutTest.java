@@ -376,6 +376,27 @@ class RolloutTest {
   }
 
   @Test
+  void givenALabelForADecimal_thenItKeepsItsDigitsOrSelectsNothing() {
+    String yaml =
+        file("type A { d: String @decimal }")
+            + """
+            flows:
+              - {collection: A, direction: up, filter: "d >= ${label.d}"}
+              - {collection: A, direction: down, filter: {d: {_like: "1%"}}}
+            """;
+    Description description = Description.decode(hub.prepare(yaml).next().encode());
+
+    Access access = description.access("device", "d", Map.of("d", "0.10000000000000001"), "A");
+    assertThat(access.up()).contains("{\"d\":{\"_ge\":\"0.10000000000000001\"}}");
+    assertThat(access.down()).contains("{\"d\":{\"_like\":\"1%\"}}");
+    assertThat(description.access("device", "d", Map.of("d", "1,5"), "A").up()).isEmpty();
+    assertThat(description.problems("device", Map.of("d", "1,5")))
+        .singleElement()
+        .asString()
+        .contains("${label.d}", "not a valid Decimal");
+  }
+
+  @Test
   void givenRolesAndGroupsWithoutFlows_whenAsked_thenRightsAndLabelsDecide() {
     Description description =
         hub.prepare(

@@ -214,6 +214,25 @@ class TableChangesTest {
     assertThat(sums.toString()).isEqualTo("{\"gross\":\"70.1\",\"net\":\"71.25\"}");
   }
 
+  /** Debezium sends such strings with the settings of the PostgreSQL sample. */
+  @Test
+  void givenNumericColumnsAsStrings_thenTheyAreNumbersAndTheKeyCanBeDeclaredLater() {
+    Schema numeric =
+        SchemaBuilder.string().parameter("__debezium.source.column.type", "NUMERIC").build();
+    table.columns("id", numeric).column("net", numeric);
+    table.insert("10", "8.75").insert("9", "62.50").insert("11", "NAN");
+
+    assertThat(run(table)).singleElement().asString().contains("net", "NAN", "a decimal");
+    assertThat(query("{ %s(order: {net: ASC}) { net } }").findValuesAsText("net"))
+        .containsExactly("8.75", "62.50");
+
+    addSchema("extend type %s @decimal(fields: [\"id\"])");
+
+    assertThat(run(table.update("9", "1.00"))).isEmpty();
+    assertThat(query("{ %s(order: {id: ASC}) { net } }").findValuesAsText("net"))
+        .containsExactly("1.00", "8.75");
+  }
+
   @Test
   void givenADecimalKey_whenItsScaleChanges_thenTheRowIsNotDuplicated() {
     table.columns("id", Decimal.schema(1), "name").insert(new BigDecimal("1.5"), "a");
