@@ -34,7 +34,7 @@ packages: newer-jdk
 # The connectors, and the libraries with their sources and Javadoc. With Node.js, the adapter for RxDB, too.
 libraries:
 	mvn -q -B -ntp -DskipTests -Dquick -Dmaven.javadoc.skip=false -Dcyclonedx.skip=false \
-	  -pl connect-source,connect-sink,libraries/junit,libraries/spring-boot-starter -am package
+	  -pl connect-source,connect-sink,connect-iceberg,libraries/junit,libraries/spring-boot-starter -am package
 	@tools/distribution/src/release/libraries tools/distribution/target/packages
 	@tools/distribution/src/release/rxdb tools/distribution/target/packages
 

@@ -31,6 +31,7 @@
     <module>libraries/connect-settings</module>
     <module>connect-source</module>
     <module>connect-sink</module>
+    <module>connect-iceberg</module>
     <module>streams-examples</module>
     <module>streams-examples/lake</module>
     <module>streams-examples/iceberg</module>
@@ -62,6 +63,7 @@
     <acme4j.version>4.0.0</acme4j.version>
     <asm.version>9.11.1</asm.version>
     <aws-lightweight-client.version>0.1.24</aws-lightweight-client.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <bouncycastle.version>1.86</bouncycastle.version>
     <chicory.version>1.7.5</chicory.version>
     <dbus-java.version>5.2.2</dbus-java.version>
@@ -71,6 +73,8 @@
     <graphql-java.version>26.0</graphql-java.version>
     <grpc.version>1.86.0</grpc.version>
     <guava.version>33.7.2-jre</guava.version>
+    <hadoop.version>3.4.3</hadoop.version>
+    <iceberg.version>1.12.0</iceberg.version>
     <jackson.version>2.22.4</jackson.version>
     <jackson-3.version>3.1.9</jackson-3.version>
     <jna.version>5.19.1</jna.version>
@@ -85,6 +89,7 @@
     <nimbus-jose.version>10.11.1</nimbus-jose.version>
     <parquet.version>1.17.1</parquet.version>
     <picocli.version>4.7.7</picocli.version>
+    <postgresql.version>42.7.7</postgresql.version>
     <protobuf.version>4.36.2</protobuf.version>
     <react.version>18.3.1</react.version>
     <rocksdb.version>11.8.1</rocksdb.version>
@@ -102,17 +107,14 @@
     <awaitility.version>4.3.0</awaitility.version>
     <debezium.version>3.5.0.Final</debezium.version>
     <groovy.version>4.0.27</groovy.version>
-    <hadoop.version>3.4.3</hadoop.version>
     <h2.version>2.4.240</h2.version>
     <hibernate.version>7.1.0.Final</hibernate.version>
-    <iceberg.version>1.12.0</iceberg.version>
     <mongo-kafka.version>2.0.1</mongo-kafka.version>
     <japicmp.version>0.27.0</japicmp.version>
     <jmh.version>1.37</jmh.version>
     <jazzer.version>0.24.0</jazzer.version>
     <junit.version>6.1.3</junit.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
-    <postgresql.version>42.7.7</postgresql.version>
     <selenium.version>4.52.0</selenium.version>
     <swagger-parser.version>2.1.25</swagger-parser.version>
     <testcontainers.version>2.0.5</testcontainers.version>

@@ -34,6 +34,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Also brings Iceberg's readers, and what its own sink needs at run time. -->
+      <groupId>io.defradb</groupId>
+      <artifactId>connect-iceberg</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.defradb</groupId>
       <artifactId>streams-examples</artifactId>
       <scope>test</scope>
@@ -242,38 +249,6 @@
     </dependency>
     <dependency>
       <groupId>org.apache.iceberg</groupId>
-      <artifactId>iceberg-data</artifactId>
-      <version>${iceberg.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <!-- Another file format. -->
-          <groupId>org.apache.orc</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.iceberg</groupId>
-      <artifactId>iceberg-parquet</artifactId>
-      <version>${iceberg.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- Iceberg's local catalog and Parquet's files speak its file system. -->
-      <groupId>org.apache.hadoop</groupId>
-      <artifactId>hadoop-client-api</artifactId>
-      <version>${hadoop.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.hadoop</groupId>
-      <artifactId>hadoop-client-runtime</artifactId>
-      <version>${hadoop.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.iceberg</groupId>
       <artifactId>iceberg-kafka-connect-transforms</artifactId>
       <version>${iceberg.version}</version>
       <scope>test</scope>
@@ -333,6 +308,9 @@
           <additionalClasspathElements>
             <additionalClasspathElement>${project.build.directory}/scripting/debezium-scripting.jar</additionalClasspathElement>
           </additionalClasspathElements>
+          <environmentVariables>
+            <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
+          </environmentVariables>
         </configuration>
         <executions>
           <execution>

@@ -1,6 +1,5 @@
 package io.defradb.iceberg;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.text.ControlCharacters;
 import java.io.IOException;
@@ -10,7 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.hadoop.conf.Configuration;
+import org.apache.iceberg.Table;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.hadoop.HadoopCatalog;
 import picocli.CommandLine;
@@ -57,19 +56,20 @@ public final class IcebergCommand {
       // Hadoop does not decode escapes: the first release created the folder a%20b for "a b".
       Path escaped = Path.of(folder.toUri().getRawPath());
       return new HadoopCatalog(
-          new Configuration(), "file:" + (Files.isDirectory(escaped) ? escaped : folder));
+          DurableFileSystem.configuration(),
+          "file:" + (Files.isDirectory(escaped) ? escaped : folder));
     }
 
-    UpsertTable open(HadoopCatalog catalog) {
-      return UpsertTable.open(catalog, TableIdentifier.parse(table));
+    TableFolder open(HadoopCatalog catalog, String topic) {
+      return new TableFolder(catalog, TableIdentifier.parse(table), topic);
     }
 
     /** Opens the table for reading, without creating it. */
-    UpsertTable openExisting(HadoopCatalog catalog) {
+    Table openExisting(HadoopCatalog catalog) {
       if (!catalog.tableExists(TableIdentifier.parse(table))) {
         throw new TableException("There is no table " + table + " in " + warehouse, null);
       }
-      return open(catalog);
+      return catalog.loadTable(TableIdentifier.parse(table));
     }
   }
 
@@ -108,7 +108,11 @@ public final class IcebergCommand {
       try (HadoopCatalog catalog = place.catalog();
           var writer =
               new TableWriter(
-                  brokers, topic, place.open(catalog), documents, Duration.ofSeconds(seconds))) {
+                  TableWriter.consumer(brokers),
+                  topic,
+                  place.open(catalog, topic),
+                  documents,
+                  Duration.ofSeconds(seconds))) {
         if (isOnce) {
           writer.runOnce();
         } else {
@@ -143,7 +147,7 @@ public final class IcebergCommand {
     @Override
     public Integer call() throws IOException {
       try (HadoopCatalog catalog = place.catalog()) {
-        for (ObjectNode document : place.openExisting(catalog).documents(new ObjectMapper())) {
+        for (ObjectNode document : TableDocuments.of(place.openExisting(catalog))) {
           spec.commandLine().getOut().println(ControlCharacters.escape(document.toString()));
         }
       }

@@ -1,7 +1,6 @@
 /**
- * An example application that writes change events from Kafka to an Iceberg table with the current
- * documents of a DefraDB collection. It reads the documented record format (JSON with schemas) and
- * is independent of the connector's code. The entry point is {@link
+ * A command line that writes one topic to an Iceberg table in a local folder, with the table writer
+ * of the Iceberg connector and without Kafka Connect. The entry point is {@link
  * io.defradb.iceberg.IcebergCommand}.
  */
 @NullMarked

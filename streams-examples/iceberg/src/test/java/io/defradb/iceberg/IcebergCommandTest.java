@@ -37,7 +37,7 @@ class IcebergCommandTest {
     place.warehouse = warehouse.resolve(folder);
     place.table = "demo.users";
     try (HadoopCatalog catalog = place.catalog()) {
-      place.open(catalog);
+      place.open(catalog, "defradb.User");
     }
 
     assertThat(place.warehouse.resolve("demo/users/metadata")).isDirectory();
@@ -51,7 +51,7 @@ class IcebergCommandTest {
     former.warehouse = warehouse.resolve("a%20b");
     former.table = "demo.users";
     try (HadoopCatalog catalog = former.catalog()) {
-      former.open(catalog);
+      former.open(catalog, "defradb.User");
     }
     former.warehouse = warehouse.resolve("a b");
     assertThat(new CommandLine(new IcebergCommand()).execute(arguments(former))).isZero();

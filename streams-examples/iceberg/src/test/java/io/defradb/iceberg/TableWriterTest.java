@@ -1,15 +1,17 @@
 package io.defradb.iceberg;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.hadoop.conf.Configuration;
+import java.util.stream.Stream;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.hadoop.HadoopCatalog;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -23,27 +25,32 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A topic whose records expire: it then begins after the last offset of any kind. */
+/** Writes a local table from a topic whose offsets have gaps, and whose records expire. */
 @Tag("slow")
 class TableWriterTest {
   private static final String TOPIC = "defradb.User";
   private static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);
+  private static final TableIdentifier NAME = TableIdentifier.of("lake", "users");
   private static final String CREATED =
       """
-      {"schema":{"fields":[{"type":"struct","field":"after","fields":[]}]},
-       "payload":{"op":"c","after":{},"source":{"docID":"a","feedId":"f","seq":1}}}\
+      {"schema":{"type":"struct","fields":[
+         {"field":"op","type":"string"},{"field":"ts_ms","type":"int64"},
+         {"field":"after","type":"struct","fields":[{"field":"name","type":"string"},{"field":"photo","type":"bytes"}]},
+         {"field":"source","type":"struct","fields":[
+           {"field":"docID","type":"string"},{"field":"feedId","type":"string"},{"field":"seq","type":"int64"}]}]},
+       "payload":{"op":"c","ts_ms":1,"after":{"name":"Ann","photo":"AQI="},"source":{"docID":"a","feedId":"f","seq":1}}}\
       """;
 
   private final MockConsumer<byte[], byte[]> consumer = new MockConsumer<>("none");
   @TempDir Path warehouse;
   private HadoopCatalog catalog;
-  private UpsertTable table;
+  private TableFolder table;
   private TableWriter writer;
 
   @BeforeEach
   void open() {
-    catalog = new HadoopCatalog(new Configuration(), warehouse.toUri().toString());
-    table = UpsertTable.open(catalog, TableIdentifier.of("lake", "users"));
+    catalog = new HadoopCatalog(DurableFileSystem.configuration(), warehouse.toUri().toString());
+    table = new TableFolder(catalog, NAME, TOPIC);
     consumer.updatePartitions(TOPIC, List.of(new PartitionInfo(TOPIC, 0, null, null, null)));
     consumer.updateBeginningOffsets(Map.of(PARTITION, 0L));
     writer = new TableWriter(consumer, TOPIC, table, 1_000, Duration.ofHours(1));
@@ -60,7 +67,7 @@ class TableWriterTest {
   void givenAMarkerAfterTheLastRecord_whenWritten_thenThePositionIsBehindIt() throws Exception {
     write(() -> send(0, CREATED), () -> consumer.seek(PARTITION, 2));
 
-    assertThat(table.position().offsets()).containsEntry(0, 2L);
+    assertThat(table.offsets()).containsEntry(0, 2L);
   }
 
   @Test
@@ -71,7 +78,37 @@ class TableWriterTest {
     consumer.updateBeginningOffsets(Map.of(PARTITION, 2L));
     write(() -> send(2, CREATED));
 
-    assertThat(table.position().offsets()).containsEntry(0, 3L);
+    assertThat(table.offsets()).containsEntry(0, 3L);
+  }
+
+  @Test
+  void givenAnErasure_whenWritten_thenTheFolderHasNoDataFile() throws Exception {
+    write(() -> send(0, CREATED));
+    assertThat(TableDocuments.of(catalog.loadTable(NAME)))
+        .map(Object::toString)
+        .containsExactly("{\"_docID\":\"a\",\"name\":\"Ann\",\"photo\":\"AQI=\"}");
+    Files.writeString(
+        warehouse.resolve("lake/users/data/00000-0-of-a-killed-writer.parquet"), "Ann");
+    var erasure =
+        new ConsumerRecord<byte[], byte[]>(
+            TOPIC, 0, 1, "{\"docID\":\"a\"}".getBytes(StandardCharsets.UTF_8), null);
+    erasure.headers().add("defradb.erased", new byte[0]);
+
+    write(() -> consumer.addRecord(erasure));
+
+    assertThat(TableDocuments.of(catalog.loadTable(NAME))).isEmpty();
+    try (Stream<Path> files = Files.walk(warehouse)) {
+      assertThat(files.filter(file -> file.toString().endsWith(".parquet")))
+          .singleElement()
+          .matches(file -> file.getParent().endsWith("_erased"));
+    }
+  }
+
+  @Test
+  void givenAnEventWithoutItsSchema_whenRead_thenTheErrorNamesWhereAndWhatIsNeeded() {
+    assertThatThrownBy(() -> write(() -> send(14, "{\"op\":\"c\",\"after\":{}}")))
+        .isInstanceOf(TableException.class)
+        .hasMessageContainingAll("defradb.User-0 at offset 14", "schemas.enable");
   }
 
   /** Runs the writer for as many polls as there are steps, each of which precedes one. */

@@ -56,7 +56,7 @@ class ReleaseLibrariesTest {
   @Test
   void givenARelease_whenAZipIsDownloaded_thenItsChecksumIsBesideIt() throws Exception {
     List<Path> zips = files(release, ".zip");
-    assertThat(zips).hasSize(3);
+    assertThat(zips).hasSize(4);
     for (Path zip : zips) {
       assertThat(Path.of(zip + ".sha256"))
           .hasContent(digest("SHA-256", zip) + "  " + zip.getFileName());
@@ -66,7 +66,7 @@ class ReleaseLibrariesTest {
   @Test
   void givenAConnector_whenItsSbomIsRead_thenItHasItsLibrariesButNotKafka() throws Exception {
     List<Path> sboms = files(release, ".cdx.json");
-    assertThat(sboms).hasSize(2);
+    assertThat(sboms).hasSize(3);
     for (Path sbom : sboms) {
       assertThat(Files.readString(sbom)).contains("jackson-core").doesNotContain("kafka-clients");
     }

@@ -1,0 +1,205 @@
+package io.defradb.connect.iceberg;
+
+import io.defradb.connect.iceberg.event.Change;
+import io.defradb.connect.iceberg.event.ChangeEvents;
+import io.defradb.connect.iceberg.event.RejectedRecordException;
+import io.defradb.connect.iceberg.metrics.IcebergMetrics;
+import io.defradb.connect.iceberg.settings.IcebergSettings;
+import io.defradb.connect.iceberg.table.Batch;
+import io.defradb.connect.iceberg.table.CurrentStateTable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.sink.SinkRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Collects the records of one topic in a task, and commits them to the topic's table. */
+final class TopicSink {
+  private static final Logger LOG = LoggerFactory.getLogger(TopicSink.class);
+  private static final Duration IDLE_MAINTENANCE_INTERVAL = Duration.ofMinutes(10);
+
+  private final String name;
+  private final CurrentStateTable table;
+  private final Duration interval;
+  private final DeadLetters deadLetters;
+  private final IcebergMetrics metrics;
+  private final Retries writes;
+  private final Retries upkeep;
+  private final Batch batch = new Batch();
+
+  /** The partitions that were resumed at a stored offset, and have delivered no record since. */
+  private final Set<Integer> resumed = new HashSet<>();
+
+  private OptionalLong oldestNanos = OptionalLong.empty();
+  private long maintenanceDueNanos = System.nanoTime();
+
+  TopicSink(
+      String name,
+      CurrentStateTable table,
+      IcebergSettings settings,
+      DeadLetters deadLetters,
+      IcebergMetrics metrics) {
+    this.name = name;
+    this.table = table;
+    this.interval = settings.commitInterval();
+    this.deadLetters = deadLetters;
+    this.metrics = metrics;
+    Runnable onFailure =
+        () -> {
+          metrics.countRetry();
+          table.unload();
+        };
+    this.writes = new Retries("Writing the table " + name, settings.retryTimeout(), onFailure);
+    this.upkeep = new Retries("Maintaining the table " + name, settings.retryTimeout(), onFailure);
+  }
+
+  /** Begins partitions, and returns their first offsets; empty if the table is unavailable. */
+  Map<TopicPartition, Long> open(List<TopicPartition> partitions) {
+    Map<TopicPartition, Long> starts = new HashMap<>();
+    writes.attempt(
+        () -> {
+          Map<Integer, Long> stored = table.offsets();
+          for (TopicPartition partition : partitions) {
+            long start = stored.getOrDefault(partition.partition(), 0L);
+            batch.open(partition.partition(), start);
+            starts.put(partition, start);
+            if (start > 0) {
+              resumed.add(partition.partition());
+            }
+          }
+          return true;
+        });
+    return starts;
+  }
+
+  /**
+   * Adds a record to the batch. Returns false if the table is unavailable.
+   *
+   * @param isRepeated whether the record may have been taken before
+   */
+  boolean take(SinkRecord record, boolean isRepeated) {
+    if (!isNew(record, isRepeated)) {
+      return true;
+    }
+    try {
+      Change change = ChangeEvents.parse(record);
+      if (change != null) {
+        if (!table.isPreparedFor(change)
+            && !writes.attempt(
+                () -> {
+                  table.prepareFor(change);
+                  return true;
+                })) {
+          return false;
+        }
+        table.check(change);
+        batch.add(change);
+      }
+      metrics.countRecord();
+    } catch (RejectedRecordException e) {
+      deadLetters.report(record, e);
+    }
+    batch.advance(record.originalKafkaPartition(), record.originalKafkaOffset() + 1);
+    if (oldestNanos.isEmpty()) {
+      oldestNanos = OptionalLong.of(System.nanoTime());
+    }
+    return true;
+  }
+
+  private boolean isNew(SinkRecord record, boolean isRepeated) {
+    int partition = record.originalKafkaPartition();
+    long offset = record.originalKafkaOffset();
+    long expected = batch.next(partition);
+    boolean isFirst = resumed.remove(partition);
+    if (offset < expected && (isFirst || !isRepeated)) {
+      throw new ConnectException(
+          String.format(
+              "The table %s has %s-%d up to offset %d, but the topic continues at %d: it was created again. Drop the table",
+              name, record.originalTopic(), partition, expected, offset));
+    }
+    if (isFirst && offset > expected + 1) { // One offset may be the marker of a transaction.
+      LOG.warn(
+          "The table {} continues {}-{} at offset {} instead of {}. If retention has removed the records between,"
+              + " the table lacks their changes",
+          name,
+          record.originalTopic(),
+          partition,
+          offset,
+          expected);
+    }
+    return offset >= expected;
+  }
+
+  boolean isDue() {
+    return oldestNanos.isPresent()
+        && System.nanoTime() - oldestNanos.getAsLong() >= interval.toNanos();
+  }
+
+  /** Commits the batch, and returns whether it was not empty and is now in the table. */
+  boolean commit(BooleanSupplier hasTime) {
+    if (oldestNanos.isEmpty() || !writes.attempt(() -> table.write(batch, hasTime))) {
+      return false;
+    }
+    oldestNanos = OptionalLong.empty();
+    maintenanceDueNanos = System.nanoTime();
+    return true;
+  }
+
+  /**
+   * Does the maintenance that is due. It takes at least one step, so that a backlog cannot stop it.
+   */
+  void maintain(BooleanSupplier hasTime) {
+    if (System.nanoTime() - maintenanceDueNanos >= 0
+        && upkeep.attempt(() -> maintainFor(hasTime))) {
+      maintenanceDueNanos = System.nanoTime() + IDLE_MAINTENANCE_INTERVAL.toNanos();
+    }
+  }
+
+  private boolean maintainFor(BooleanSupplier hasTime) throws IOException {
+    while (table.maintain()) {
+      if (!hasTime.getAsBoolean()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Ends partitions after one attempt to commit, which spares their next owner the work. */
+  void close(List<TopicPartition> partitions) {
+    try {
+      commit(() -> false);
+    } catch (ConnectException e) {
+      LOG.warn("Committing to the table {} before a rebalance or stop failed", name, e);
+    }
+    for (TopicPartition partition : partitions) {
+      batch.close(partition.partition());
+      resumed.remove(partition.partition());
+    }
+    if (batch.starts().isEmpty()) {
+      table.unload();
+    }
+  }
+
+  /** Returns the offsets up to which the table is known to have each open partition. */
+  Map<Integer, Long> committed() {
+    return batch.starts();
+  }
+
+  long bufferedBytes() {
+    return batch.bytes();
+  }
+
+  /** Returns the {@link System#nanoTime} at which the oldest record of the batch arrived. */
+  OptionalLong oldestNanos() {
+    return oldestNanos;
+  }
+}

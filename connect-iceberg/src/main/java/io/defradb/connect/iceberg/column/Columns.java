@@ -1,0 +1,133 @@
+package io.defradb.connect.iceberg.column;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.iceberg.Schema;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.UpdateSchema;
+import org.apache.iceberg.types.Type;
+import org.apache.iceberg.types.TypeUtil;
+import org.apache.iceberg.types.Types;
+import org.apache.iceberg.types.Types.NestedField;
+import org.apache.kafka.connect.data.Field;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Derives the columns of a table from the Connect schema of a collection's documents. They are the
+ * DocID, the change that wrote the row, and the document's fields.
+ */
+public final class Columns {
+  public static final String DOC_ID = "_docID";
+  public static final String FEED = "__feed";
+  public static final String SEQ = "__seq";
+  public static final String CID = "__cid";
+
+  /** The columns of every table, whatever its documents are. */
+  public static final Schema OWN =
+      new Schema(
+          NestedField.required(1, DOC_ID, Types.StringType.get()),
+          NestedField.required(2, FEED, Types.StringType.get()),
+          NestedField.required(3, SEQ, Types.LongType.get()),
+          NestedField.required(4, CID, Types.StringType.get()));
+
+  private Columns() {}
+
+  /** Returns the columns of a new table for documents with these fields. */
+  public static Schema of(List<Field> fields) {
+    List<NestedField> columns = new ArrayList<>(OWN.columns());
+    var lastId = new AtomicInteger(OWN.highestFieldId());
+    names(fields, OWN)
+        .forEach(
+            (field, name) -> {
+              Type type = type(field.schema(), lastId);
+              if (type != null) {
+                columns.add(NestedField.optional(lastId.incrementAndGet(), name, type));
+              }
+            });
+    return new Schema(columns);
+  }
+
+  /** Adds the columns that a table lacks, and widens those that are too narrow for the fields. */
+  public static void evolve(Table table, List<Field> fields) {
+    Schema before = table.schema();
+    UpdateSchema update = table.updateSchema();
+    OWN.columns().forEach(own -> evolve(update, before, own.name(), own.type()));
+    names(fields, before)
+        .forEach(
+            (field, name) -> {
+              Type type = type(field.schema(), new AtomicInteger());
+              if (type != null) {
+                evolve(update, before, name, type);
+              }
+            });
+    if (!update.apply().sameSchema(before)) {
+      update.commit();
+    }
+  }
+
+  private static void evolve(UpdateSchema update, Schema table, String name, Type wanted) {
+    NestedField column = table.asStruct().field(name);
+    if (column == null) {
+      update.addColumn(null, name, wanted);
+    } else {
+      widen(update, name, column.type(), wanted);
+    }
+  }
+
+  private static void widen(UpdateSchema update, String path, Type present, Type wanted) {
+    if (present.isListType() && wanted.isListType()) {
+      widen(
+          update,
+          path + ".element",
+          present.asListType().elementType(),
+          wanted.asListType().elementType());
+    } else if (wanted.isPrimitiveType()
+        && TypeUtil.isPromotionAllowed(present, wanted.asPrimitiveType())) {
+      update.updateColumn(path, wanted.asPrimitiveType());
+    }
+  }
+
+  /**
+   * Returns the column of each field except the DocID. It has the field's name, unless that equals
+   * another column's name when ignoring case, as most engines do. Then it begins with three
+   * underscores. Existing columns keep their names.
+   */
+  static Map<Field, String> names(List<Field> fields, Schema table) {
+    Set<String> taken = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    OWN.columns().forEach(column -> taken.add(column.name()));
+    Set<String> unused = new HashSet<>();
+    for (NestedField column : table.columns()) {
+      taken.add(column.name());
+      if (OWN.findField(column.name()) == null) {
+        unused.add(column.name());
+      }
+    }
+    Map<Field, String> names = new LinkedHashMap<>();
+    for (Field field : fields) {
+      if (!field.name().equals(DOC_ID)) {
+        String column = field.name();
+        while (!unused.remove(column) && !taken.add(column)) {
+          column = "___" + column;
+        }
+        names.put(field, column);
+      }
+    }
+    return names;
+  }
+
+  private static @Nullable Type type(
+      org.apache.kafka.connect.data.Schema field, AtomicInteger lastId) {
+    if (field.type() == org.apache.kafka.connect.data.Schema.Type.ARRAY) {
+      Type element = type(field.valueSchema(), lastId);
+      return element == null ? null : Types.ListType.ofOptional(lastId.incrementAndGet(), element);
+    }
+    FieldType scalar = FieldType.of(field);
+    return scalar == null ? null : scalar.type();
+  }
+}

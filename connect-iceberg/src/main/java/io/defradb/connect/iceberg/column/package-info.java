@@ -1,0 +1,9 @@
+/**
+ * Maps the fields of documents to the columns of Iceberg tables. {@link
+ * io.defradb.connect.iceberg.column.Columns} derives the columns, and {@link
+ * io.defradb.connect.iceberg.column.RowMapping} converts the values.
+ */
+@NullMarked
+package io.defradb.connect.iceberg.column;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,101 @@
+package io.defradb.connect.iceberg.event;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.util.Map;
+import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.sink.SinkRecord;
+import org.jspecify.annotations.Nullable;
+
+/** Parses the envelopes and tombstones that the DefraDB source connector writes. */
+public final class ChangeEvents {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private ChangeEvents() {}
+
+  /**
+   * Returns the change of a record, or null for an ordinary tombstone, which follows its delete.
+   *
+   * @throws RejectedRecordException if the record is not a change event with its schema
+   */
+  public static @Nullable Change parse(SinkRecord record) {
+    if (hasHeader(record, "defradb.docID")) {
+      // The events of a document whose key changes are in several partitions, without an order.
+      throw new RejectedRecordException(
+          "its key is not the DocID: remove message.key.columns from the source connector");
+    }
+    int partition = record.originalKafkaPartition();
+    long offset = record.originalKafkaOffset();
+    boolean isErasure = hasHeader(record, "defradb.erased");
+    if (record.value() == null) { // Compaction may have removed the delete event of an erasure.
+      return isErasure ? new Change.Erasure(partition, offset, docId(record.key())) : null;
+    }
+    Struct source = required(record.value(), "source", Struct.class);
+    String docId = required(source, "docID", String.class);
+    if (isErasure) {
+      return new Change.Erasure(partition, offset, docId);
+    }
+    boolean isDelete = required(record.value(), "op", String.class).equals("d");
+    return new Change.Write(
+        partition,
+        offset,
+        docId,
+        required(source, "feedId", String.class),
+        hasHeader(record, "defradb.group") || hasHeader(record, "defradb.partial"),
+        required(source, "seq", Long.class),
+        required(record.value(), "ts_ms", Long.class),
+        field(source, "cid") instanceof String cid ? cid : "",
+        isDelete ? null : required(record.value(), "after", Struct.class));
+  }
+
+  private static boolean hasHeader(SinkRecord record, String name) {
+    return record.headers().lastWithName(name) != null;
+  }
+
+  private static <T> T required(Object struct, String name, Class<T> type) {
+    Object value = field(struct, name);
+    if (!type.isInstance(value)) {
+      throw new RejectedRecordException(
+          "it is not a change event with its schema (no field "
+              + name
+              + "): the source connector needs"
+              + " output.format=envelope, and JSON needs value.converter.schemas.enable=true");
+    }
+    return type.cast(value);
+  }
+
+  private static @Nullable Object field(Object value, String name) {
+    return value instanceof Struct struct && struct.schema().field(name) != null
+        ? struct.getWithoutDefault(name)
+        : null;
+  }
+
+  /** Returns the DocID in a key, whichever converter has read it. */
+  private static String docId(@Nullable Object key) {
+    if (key != null && field(key, "docID") instanceof String docId) {
+      return docId;
+    }
+    JsonNode json = json(key);
+    JsonNode docId = (json.has("payload") ? json.path("payload") : json).path("docID");
+    if (!docId.isTextual()) {
+      throw new RejectedRecordException(
+          "the key of an erasure has no field docID: check key.converter");
+    }
+    return docId.textValue();
+  }
+
+  private static JsonNode json(@Nullable Object key) {
+    try {
+      if (key instanceof String text) {
+        return JSON.readTree(text);
+      }
+      if (key instanceof byte[] bytes) {
+        return JSON.readTree(bytes);
+      }
+      return key instanceof Map<?, ?> ? JSON.valueToTree(key) : JSON.missingNode();
+    } catch (IOException notJson) {
+      return JSON.missingNode();
+    }
+  }
+}

@@ -1,0 +1,26 @@
+package io.defradb.connect.iceberg.metrics;
+
+/** The metrics of one task of the Iceberg connector. */
+public interface IcebergMXBean {
+  long getTotalNumberOfRecordsTaken();
+
+  long getTotalNumberOfDeadLetters();
+
+  long getTotalNumberOfCommits();
+
+  /** Returns how often work was planned again, because another writer had committed first. */
+  long getTotalNumberOfConflicts();
+
+  long getTotalNumberOfCompactions();
+
+  /** Returns how often erased documents were removed from the history of a table. */
+  long getTotalNumberOfPurges();
+
+  /** Returns how often the catalog or the storage has failed. */
+  long getTotalNumberOfRetries();
+
+  long getBufferedBytes();
+
+  /** Returns for how long the oldest change that is not committed has waited in the task. */
+  long getMilliSecondsUncommitted();
+}

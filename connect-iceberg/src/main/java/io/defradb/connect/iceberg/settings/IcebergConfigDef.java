@@ -1,0 +1,172 @@
+package io.defradb.connect.iceberg.settings;
+
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigDef.Importance;
+import org.apache.kafka.common.config.ConfigDef.Type;
+import org.jspecify.annotations.Nullable;
+
+/** Defines the settings of the Iceberg connector, with their defaults and documentation. */
+public final class IcebergConfigDef {
+  static final String TABLES = "iceberg.tables";
+  static final String AUTO_CREATE = "iceberg.tables.auto-create-enabled";
+  static final String EVOLVE_SCHEMA = "iceberg.tables.evolve-schema-enabled";
+  static final String PARTITION_BY = "iceberg.tables.default-partition-by";
+  static final String SNAPSHOTS_MAX = "iceberg.tables.max-snapshots";
+  static final String CATALOG = "iceberg.catalog";
+  static final String CATALOG_TYPE = "iceberg.catalog.type";
+  static final String CATALOG_URI = "iceberg.catalog.uri";
+  static final String WAREHOUSE = "iceberg.catalog.warehouse";
+  static final String COMMIT_INTERVAL = "iceberg.control.commit.interval-ms";
+  static final String RETRY_TIMEOUT = "iceberg.retry.timeout-ms";
+  static final String BUFFER_BYTES = "iceberg.buffer-bytes";
+  static final String KEY_CACHE_BYTES = "iceberg.key-cache-bytes";
+
+  private final ConfigDef definition = new ConfigDef();
+  private String group = "";
+
+  private IcebergConfigDef() {}
+
+  public static ConfigDef create() {
+    var keys = new IcebergConfigDef();
+    keys.defineTables();
+    keys.defineCatalog();
+    keys.defineCommits();
+    return keys.definition;
+  }
+
+  private void defineTables() {
+    group = "Tables";
+    define(
+        TABLES,
+        Type.LIST,
+        ConfigDef.NO_DEFAULT_VALUE,
+        null,
+        Importance.HIGH,
+        "Tables as `namespace.table`. `${collection}` is the part of the topic after its last dot, and `${topic}`"
+            + " the topic with `_` for `.` and `-`. A topic gets the first table whose"
+            + " `iceberg.table.TABLE.route-regex` matches it or is not set.");
+    define(
+        AUTO_CREATE,
+        Type.BOOLEAN,
+        true,
+        null,
+        Importance.MEDIUM,
+        "Whether missing tables and namespaces are created. `iceberg.tables.auto-create-props.*` are the properties of new tables.");
+    define(
+        EVOLVE_SCHEMA,
+        Type.BOOLEAN,
+        true,
+        null,
+        Importance.MEDIUM,
+        "Whether columns are added and widened. Otherwise a record with a value that has no column is rejected.");
+    define(
+        PARTITION_BY,
+        Type.STRING,
+        "",
+        null,
+        Importance.MEDIUM,
+        "Partitioning of new tables, such as `state, month(opened), bucket(_docID, 8)`; also `year`, `day`, `hour` and"
+            + " `truncate`. `iceberg.table.TABLE.partition-by` replaces it for one table.");
+    define(
+        SNAPSHOTS_MAX,
+        Type.INT,
+        200,
+        ConfigDef.Range.atLeast(1),
+        Importance.LOW,
+        "Number of snapshots of a table above which the oldest expire, whatever their age.");
+  }
+
+  private void defineCatalog() {
+    group = "Catalog";
+    define(
+        CATALOG_TYPE,
+        Type.STRING,
+        "rest",
+        ConfigDef.ValidString.in("rest", "jdbc"),
+        Importance.HIGH,
+        "Kind of catalog. Every `iceberg.catalog.*` setting is passed to Iceberg's catalog and storage clients.");
+    define(
+        CATALOG_URI,
+        Type.STRING,
+        ConfigDef.NO_DEFAULT_VALUE,
+        null,
+        Importance.HIGH,
+        "Address of the REST catalog, or JDBC URL. The plugin has the driver for PostgreSQL.");
+    define(
+        WAREHOUSE,
+        Type.STRING,
+        "",
+        null,
+        Importance.HIGH,
+        "Location of new tables of a JDBC catalog, such as `s3://bucket/lake`, or the warehouse of a REST catalog.");
+    define(
+        CATALOG,
+        Type.STRING,
+        "iceberg",
+        null,
+        Importance.LOW,
+        "Name of the catalog. Readers of a JDBC catalog must use the same name.");
+    secret("jdbc.password", "Password of the database user `iceberg.catalog.jdbc.user`.");
+    secret("credential", "OAuth client of a REST catalog, as `id:secret`.");
+    secret("token", "Bearer token of a REST catalog.");
+    secret(
+        "s3.secret-access-key",
+        "Secret of `iceberg.catalog.s3.access-key-id`; empty: the catalog's or the worker's AWS credentials.");
+  }
+
+  private void defineCommits() {
+    group = "Commits";
+    define(
+        COMMIT_INTERVAL,
+        Type.LONG,
+        60_000L,
+        ConfigDef.Range.between(0, 86_400_000),
+        Importance.MEDIUM,
+        "Milliseconds for which a task collects changes before it commits them.");
+    define(
+        BUFFER_BYTES,
+        Type.LONG,
+        64L << 20,
+        ConfigDef.Range.atLeast(1),
+        Importance.LOW,
+        "Heap of a task for collected changes. A full buffer is committed at once.");
+    define(
+        KEY_CACHE_BYTES,
+        Type.LONG,
+        64L << 20,
+        ConfigDef.Range.atLeast(0),
+        Importance.LOW,
+        "Heap of a task for finding the rows that a commit replaces, at 16 bytes per row. Each commit reads the DocIDs of the files that do not fit.");
+    define(
+        RETRY_TIMEOUT,
+        Type.LONG,
+        900_000L,
+        ConfigDef.Range.atLeast(0),
+        Importance.LOW,
+        "Milliseconds for which failures of the catalog or the storage are retried before the task fails.");
+  }
+
+  private void secret(String property, String meaning) {
+    define(CATALOG + "." + property, Type.PASSWORD, "", null, Importance.LOW, meaning);
+  }
+
+  private void define(
+      String name,
+      Type type,
+      Object fallback,
+      ConfigDef.@Nullable Validator validator,
+      Importance importance,
+      String meaning) {
+    definition.define(
+        name,
+        type,
+        fallback,
+        validator,
+        importance,
+        meaning,
+        group,
+        definition.names().size(),
+        ConfigDef.Width.NONE,
+        name);
+  }
+}

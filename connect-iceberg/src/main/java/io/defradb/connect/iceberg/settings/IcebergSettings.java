@@ -1,0 +1,173 @@
+package io.defradb.connect.iceberg.settings;
+
+import io.defradb.connect.iceberg.column.Partitioning;
+import io.defradb.connect.iceberg.table.TableOptions;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.catalog.TableIdentifier;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigException;
+
+/** The validated settings of an Iceberg connector. */
+public final class IcebergSettings {
+  private static final String CATALOG_PREFIX = IcebergConfigDef.CATALOG + ".";
+  private static final String PROPERTIES_PREFIX = "iceberg.tables.auto-create-props.";
+  private static final Pattern TABLE_SETTING =
+      Pattern.compile("iceberg\\.table\\.(.+)\\.(route-regex|partition-by)");
+
+  private final Map<String, String> originals;
+  private final AbstractConfig config;
+  private final Map<String, Pattern> routes = new HashMap<>();
+  private final Map<String, Partitioning> partitionings = new HashMap<>();
+  private final Partitioning defaultPartitioning;
+
+  /**
+   * Reads the settings.
+   *
+   * @throws ConfigException if one is invalid
+   */
+  public IcebergSettings(Map<String, String> settings) {
+    originals = new HashMap<>(settings);
+    originals.values().removeIf(Objects::isNull);
+    config = new AbstractConfig(IcebergConfigDef.create(), originals, false);
+    defaultPartitioning = parse(IcebergConfigDef.PARTITION_BY, Partitioning::parse);
+    originals.keySet().forEach(this::readTableSetting);
+    if (tables().isEmpty() || !tables().stream().allMatch(IcebergSettings::isTableName)) {
+      throw invalid(
+          IcebergConfigDef.TABLES,
+          "each table needs the form namespace.table, and only ${collection} and ${topic} are replaced");
+    }
+    if (config
+        .getString(IcebergConfigDef.CATALOG_URI)
+        .toLowerCase(Locale.ROOT)
+        .contains("password=")) {
+      throw invalid(
+          IcebergConfigDef.CATALOG_URI,
+          "errors would show its password: use iceberg.catalog.jdbc.password");
+    }
+    if (config.getString(IcebergConfigDef.CATALOG_TYPE).equals("jdbc")
+        && config.getString(IcebergConfigDef.WAREHOUSE).isEmpty()) {
+      throw invalid(IcebergConfigDef.WAREHOUSE, "a JDBC catalog needs it");
+    }
+    if (!originals
+        .getOrDefault(PROPERTIES_PREFIX + TableProperties.FORMAT_VERSION, "2")
+        .equals("2")) {
+      throw invalid(PROPERTIES_PREFIX + TableProperties.FORMAT_VERSION, "only 2 is supported");
+    }
+  }
+
+  /**
+   * Reads a setting of one table, and rejects settings of Iceberg's own sink that have no effect.
+   */
+  private void readTableSetting(String name) {
+    Matcher setting = TABLE_SETTING.matcher(name);
+    if (!setting.matches()) {
+      if (name.startsWith("iceberg.")
+          && !config.values().containsKey(name)
+          && !name.startsWith(CATALOG_PREFIX)
+          && !name.startsWith(PROPERTIES_PREFIX)) {
+        throw invalid(name, "this connector has no such setting");
+      }
+    } else if (setting.group(2).equals("partition-by")) {
+      partitionings.put(setting.group(1), parse(name, Partitioning::parse));
+    } else if (tables().contains(setting.group(1))) {
+      routes.put(setting.group(1), parse(name, Pattern::compile));
+    } else {
+      throw invalid(name, "the table is not in " + IcebergConfigDef.TABLES);
+    }
+  }
+
+  /** Returns the table of a topic, or throws if no route matches the topic. */
+  public TableIdentifier tableOf(String topic) {
+    for (String table : tables()) {
+      Pattern route = routes.get(table);
+      if (route == null || route.matcher(topic).matches()) {
+        return TableIdentifier.parse(expand(table, topic));
+      }
+    }
+    throw invalid(IcebergConfigDef.TABLES, "no route-regex matches the topic " + topic);
+  }
+
+  public TableOptions optionsOf(TableIdentifier table) {
+    return new TableOptions(
+        config.getBoolean(IcebergConfigDef.AUTO_CREATE),
+        config.getBoolean(IcebergConfigDef.EVOLVE_SCHEMA),
+        partitionings.getOrDefault(table.toString(), defaultPartitioning),
+        withPrefix(PROPERTIES_PREFIX),
+        config.getInt(IcebergConfigDef.SNAPSHOTS_MAX),
+        false);
+  }
+
+  public String catalogName() {
+    return config.getString(IcebergConfigDef.CATALOG);
+  }
+
+  /** Returns the properties for Iceberg's catalog, which contain secrets. */
+  public Map<String, String> catalogProperties() {
+    Map<String, String> properties = withPrefix(CATALOG_PREFIX);
+    properties.values().removeIf(String::isEmpty);
+    properties.put("type", config.getString(IcebergConfigDef.CATALOG_TYPE));
+    return properties;
+  }
+
+  public Duration commitInterval() {
+    return Duration.ofMillis(config.getLong(IcebergConfigDef.COMMIT_INTERVAL));
+  }
+
+  public Duration retryTimeout() {
+    return Duration.ofMillis(config.getLong(IcebergConfigDef.RETRY_TIMEOUT));
+  }
+
+  public long bufferBytes() {
+    return config.getLong(IcebergConfigDef.BUFFER_BYTES);
+  }
+
+  public long keyCacheBytes() {
+    return config.getLong(IcebergConfigDef.KEY_CACHE_BYTES);
+  }
+
+  private List<String> tables() {
+    return config.getList(IcebergConfigDef.TABLES);
+  }
+
+  private static boolean isTableName(String table) {
+    return expand(table, "topic").matches("[^.${}]+(\\.[^.${}]+)+");
+  }
+
+  private static String expand(String table, String topic) {
+    return table
+        .replace("${collection}", topic.substring(topic.lastIndexOf('.') + 1))
+        .replace("${topic}", topic.replaceAll("[.-]", "_"));
+  }
+
+  private Map<String, String> withPrefix(String prefix) {
+    Map<String, String> found = new HashMap<>();
+    originals.forEach(
+        (name, value) -> {
+          if (name.startsWith(prefix)) {
+            found.put(name.substring(prefix.length()), value);
+          }
+        });
+    return found;
+  }
+
+  private <T> T parse(String name, Function<String, T> parser) {
+    try {
+      return parser.apply(originals.getOrDefault(name, ""));
+    } catch (IllegalArgumentException e) {
+      throw invalid(name, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static ConfigException invalid(String name, String problem) {
+    return new ConfigException(name + ": " + problem);
+  }
+}

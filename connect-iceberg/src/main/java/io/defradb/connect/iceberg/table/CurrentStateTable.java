@@ -1,0 +1,194 @@
+package io.defradb.connect.iceberg.table;
+
+import io.defradb.connect.iceberg.column.Columns;
+import io.defradb.connect.iceberg.column.RowMapping;
+import io.defradb.connect.iceberg.event.Change;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.apache.iceberg.catalog.Catalog;
+import org.apache.iceberg.catalog.TableIdentifier;
+import org.apache.iceberg.exceptions.NoSuchNamespaceException;
+import org.apache.iceberg.exceptions.NoSuchTableException;
+import org.apache.iceberg.types.Types.NestedField;
+import org.apache.kafka.connect.data.Field;
+import org.apache.kafka.connect.data.Schema;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An Iceberg table with the current documents of the collection in one topic. A method that fails
+ * because of the catalog or the storage may be called again. Not thread-safe.
+ */
+public final class CurrentStateTable {
+  private static final int MAPPINGS_MAX = 100;
+
+  private final Supplier<Catalog> catalog;
+  private final TableIdentifier name;
+  private final String topic;
+  private final TableOptions options;
+  private final KeyCache cache;
+  private final TableCounters counters;
+  private final Maintenance maintenance;
+  private final Map<Schema, RowMapping> mappings = new HashMap<>();
+  private @Nullable Commits commits;
+
+  public CurrentStateTable(
+      Supplier<Catalog> catalog,
+      TableIdentifier name,
+      String topic,
+      TableOptions options,
+      KeyCache cache,
+      TableCounters counters) {
+    this.catalog = catalog;
+    this.name = name;
+    this.topic = topic;
+    this.options = options;
+    this.cache = cache;
+    this.counters = counters;
+    this.maintenance = new Maintenance(options, counters);
+  }
+
+  /** Creates the table without columns for fields, unless it exists. */
+  public void createIfMissing() {
+    loadOrCreate(List.of());
+  }
+
+  /** Returns the next offset of each partition from which the table has records. */
+  public Map<Integer, Long> offsets() {
+    Commits table = load();
+    if (table == null) {
+      return Map.of();
+    }
+    TableVersion version = table.latest();
+    requireTopic(version, topic);
+    return version.position().offsets();
+  }
+
+  /** Returns whether {@link #prepareFor} has nothing to do. */
+  public boolean isPreparedFor(Change change) {
+    Schema document = schemaOf(change);
+    return document == null || mappings.containsKey(document);
+  }
+
+  /** Creates the table for a change, or adds the columns of its new fields. */
+  public void prepareFor(Change change) throws IOException {
+    Schema document = schemaOf(change);
+    if (document != null && !mappings.containsKey(document)) {
+      RowMapping mapping =
+          loadOrCreate(document.fields()).retry(version -> evolve(version, document.fields()));
+      if (mappings.size() == MAPPINGS_MAX) {
+        mappings.clear();
+      }
+      mappings.put(document, mapping);
+    }
+  }
+
+  /**
+   * Checks the change for which the table was just prepared.
+   *
+   * @throws RejectedRecordException if the table cannot store the change
+   */
+  public void check(Change change) {
+    if (change instanceof Change.Write write && write.document() != null) {
+      Objects.requireNonNull(mappings.get(write.document().schema())).row(write);
+    }
+  }
+
+  /**
+   * Commits and empties a batch of checked changes. Erasures first rewrite files, which can take
+   * several calls.
+   *
+   * @param hasTime asked after each file that an erasure has rewritten
+   * @return whether the batch is done
+   */
+  public boolean write(Batch batch, BooleanSupplier hasTime) throws IOException {
+    mappings.clear(); // Other programs may have changed the columns.
+    for (Change change : batch.changes()) {
+      prepareFor(change);
+    }
+    Commits table = load();
+    if (table == null) { // The batch has only deletes, and there are no rows yet.
+      batch.discardChanges();
+      return true;
+    }
+    var upsert = new Upsert(table, topic, batch, cache);
+    Upsert.Outcome outcome = upsert.step();
+    while (outcome == Upsert.Outcome.ERASING) {
+      if (!hasTime.getAsBoolean()) {
+        return false;
+      }
+      outcome = upsert.step();
+    }
+    if (outcome == Upsert.Outcome.COMMITTED) {
+      counters.commits().incrementAndGet();
+    }
+    batch.markCommitted();
+    return true;
+  }
+
+  /** Does one step of maintenance, and returns whether another one may be due. */
+  public boolean maintain() throws IOException {
+    Commits table = load();
+    return table != null && maintenance.step(table);
+  }
+
+  /** Releases the table's memory. The next call loads the table from the catalog again. */
+  public void unload() {
+    if (commits != null) {
+      cache.retain(commits.live().name(), location -> false);
+    }
+    commits = null;
+    mappings.clear();
+  }
+
+  static void requireTopic(TableVersion version, String topic) {
+    String owner = version.position().topic();
+    if (owner != null && !owner.equals(topic)) {
+      throw version.unusable(
+          "has the topic " + owner + ": the topic " + topic + " needs a table of its own");
+    }
+  }
+
+  private static @Nullable Schema schemaOf(Change change) {
+    return change instanceof Change.Write write && write.document() != null
+        ? write.document().schema()
+        : null;
+  }
+
+  private RowMapping evolve(TableVersion version, List<Field> fields) {
+    requireTopic(version, topic);
+    if (options.isEvolved()) {
+      Columns.evolve(version.table(), fields);
+    }
+    for (NestedField own : Columns.OWN.columns()) {
+      if (!own.type().equals(version.table().schema().findType(own.name()))) {
+        throw version.unusable("needs the column " + own.name() + " of type " + own.type());
+      }
+    }
+    return new RowMapping(fields, version.table().schema());
+  }
+
+  private Commits loadOrCreate(List<Field> fields) {
+    Commits table = load();
+    if (table == null) {
+      table = new Commits(NewTable.create(catalog.get(), name, fields, options), counters);
+      commits = table;
+    }
+    return table;
+  }
+
+  private @Nullable Commits load() {
+    if (commits == null) {
+      try {
+        commits = new Commits(catalog.get().loadTable(name), counters);
+      } catch (NoSuchTableException | NoSuchNamespaceException e) {
+        return null;
+      }
+    }
+    return commits;
+  }
+}

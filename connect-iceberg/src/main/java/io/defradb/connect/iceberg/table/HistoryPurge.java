@@ -1,0 +1,97 @@
+package io.defradb.connect.iceberg.table;
+
+import java.io.IOException;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.iceberg.ContentFile;
+import org.apache.iceberg.ExpireSnapshots;
+import org.apache.iceberg.ManifestContent;
+import org.apache.iceberg.ManifestFile;
+import org.apache.iceberg.ManifestFiles;
+import org.apache.iceberg.ManifestReader;
+import org.apache.iceberg.ManifestWriter;
+import org.apache.iceberg.PartitionSpec;
+import org.apache.iceberg.RewriteManifests;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.io.OutputFile;
+
+/**
+ * Completes erasures, after their rows have left the current data files. It removes the other
+ * copies: column bounds in manifests, earlier snapshots, and unused files. The position records
+ * completion last, so the next writer repeats an interrupted purge.
+ */
+final class HistoryPurge {
+  private HistoryPurge() {}
+
+  static boolean isDue(TableVersion version) {
+    return version.position().purged() < version.position().erasedCount();
+  }
+
+  static void run(Commits commits, OrphanRemoval orphans) throws IOException {
+    TableVersion clean = commits.retry(HistoryPurge::dropDeletedEntries);
+    long firstKept = clean.table().currentSnapshot().sequenceNumber();
+    ExpireSnapshots expiry = commits.live().expireSnapshots().expireOlderThan(0);
+    for (Snapshot snapshot : clean.table().snapshots()) {
+      if (snapshot.sequenceNumber() < firstKept) {
+        expiry.expireSnapshotId(snapshot.snapshotId());
+      }
+    }
+    expiry.commit();
+    orphans.run();
+    commits.update(position -> position.withPurged(clean.position().erasedCount()));
+  }
+
+  /** Rewrites manifests with entries of removed files, which keep bounds and partition values. */
+  private static TableVersion dropDeletedEntries(TableVersion version) throws IOException {
+    Table table = version.table();
+    Set<String> refs = new TreeSet<>(table.refs().keySet());
+    refs.remove("main");
+    if (!refs.isEmpty()) {
+      throw version.unusable(
+          "keeps erased documents in the tags or branches "
+              + refs
+              + ": remove them, and restart the writer");
+    }
+    RewriteManifests rewrite = table.rewriteManifests();
+    for (ManifestFile manifest : table.currentSnapshot().allManifests(table.io())) {
+      if (manifest.hasDeletedFiles()) {
+        rewrite.deleteManifest(manifest);
+        if (manifest.hasAddedFiles() || manifest.hasExistingFiles()) {
+          rewrite.addManifest(copy(version, manifest));
+        }
+      }
+    }
+    version.commit(rewrite, version.position());
+    return version;
+  }
+
+  private static ManifestFile copy(TableVersion version, ManifestFile manifest) throws IOException {
+    Table table = version.table();
+    PartitionSpec spec = Objects.requireNonNull(table.specs().get(manifest.partitionSpecId()));
+    OutputFile file = table.io().newOutputFile(version.newManifestLocation());
+    return manifest.content() == ManifestContent.DATA
+        ? copy(
+            manifest,
+            ManifestFiles.read(manifest, table.io(), table.specs()),
+            ManifestFiles.write(2, spec, file, null))
+        : copy(
+            manifest,
+            ManifestFiles.readDeleteManifest(manifest, table.io(), table.specs()),
+            ManifestFiles.writeDeleteManifest(2, spec, file, null));
+  }
+
+  private static <F extends ContentFile<F>> ManifestFile copy(
+      ManifestFile manifest, ManifestReader<F> liveEntries, ManifestWriter<F> writer)
+      throws IOException {
+    try (liveEntries;
+        writer) {
+      for (F file : liveEntries) {
+        writer.existing(
+            file, manifest.snapshotId(), file.dataSequenceNumber(), file.fileSequenceNumber());
+      }
+    }
+    return writer.toManifestFile();
+  }
+}

@@ -1,0 +1,133 @@
+package io.defradb.connect.iceberg.table;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.apache.iceberg.ContentFile;
+import org.apache.iceberg.ManifestContent;
+import org.apache.iceberg.ManifestFile;
+import org.apache.iceberg.ManifestFiles;
+import org.apache.iceberg.ManifestReader;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.TableMetadataParser;
+import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.io.FileInfo;
+import org.apache.iceberg.io.SupportsPrefixOperations;
+import org.apache.iceberg.util.PropertyUtil;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes the files that no snapshot uses, such as those of killed writers and of conflicts. It
+ * relies on no clock. It lists the files, begins a new epoch, in which no writer commits a listed
+ * file, and deletes those that are still unused. Other programs do not know epochs, so only files
+ * with our mark in their names are deleted.
+ */
+final class OrphanRemoval {
+  private static final Logger LOG = LoggerFactory.getLogger(OrphanRemoval.class);
+  private static final Pattern ICEBERG_FILE =
+      Pattern.compile("/(data|metadata)/[^/.][^/]*\\.(parquet|avro)$");
+
+  private final Commits commits;
+  private final boolean ownsFolder;
+
+  OrphanRemoval(Commits commits, boolean ownsFolder) {
+    this.commits = commits;
+    this.ownsFolder = ownsFolder;
+  }
+
+  void run() throws IOException {
+    TableVersion version = commits.latest();
+    Map<String, String> orphans = list(version);
+    orphans.keySet().removeAll(usedNames(commits.latest()));
+    orphans
+        .values()
+        .removeIf(location -> isMetadata(location) && !describes(version.table(), location));
+    if (orphans.isEmpty()) {
+      return;
+    }
+    commits.update(Position::inNextEpoch);
+    orphans.keySet().removeAll(usedNames(commits.latest()));
+    orphans.values().forEach(version.table().io()::deleteFile);
+    LOG.info("Deleted {} unused files of the table {}", orphans.size(), version.table().name());
+  }
+
+  /** Returns the locations of the files that may be deleted, by their unique names. */
+  private Map<String, String> list(TableVersion version) {
+    Table table = version.table();
+    if (!(table.io() instanceof SupportsPrefixOperations storage)) {
+      throw version.unusable("has a FileIO that cannot list files: set iceberg.catalog.io-impl");
+    }
+    Set<String> folders = new HashSet<>(Set.of(table.location()));
+    for (String property :
+        List.of(TableProperties.WRITE_DATA_LOCATION, TableProperties.WRITE_METADATA_LOCATION)) {
+      folders.add(table.properties().getOrDefault(property, table.location()));
+    }
+    boolean deletesMetadata =
+        PropertyUtil.propertyAsBoolean(
+            table.properties(), TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED, false);
+    Map<String, String> files = new HashMap<>();
+    for (String folder : folders) {
+      for (FileInfo file : storage.listPrefix(folder.endsWith("/") ? folder : folder + "/")) {
+        String location = file.location();
+        if (version.isOwnFile(name(location))
+            || (deletesMetadata && isMetadata(location))
+            || (ownsFolder && ICEBERG_FILE.matcher(location).find())) {
+          files.put(name(location), location);
+        }
+      }
+    }
+    return files;
+  }
+
+  private static Set<String> usedNames(TableVersion version) throws IOException {
+    Table table = version.table();
+    Set<String> names = new HashSet<>();
+    names.add(name(version.metadata().metadataFileLocation()));
+    version.metadata().previousFiles().forEach(file -> names.add(name(file.file())));
+    table.partitionStatisticsFiles().forEach(file -> names.add(name(file.path())));
+    for (Snapshot snapshot : table.snapshots()) {
+      names.add(name(snapshot.manifestListLocation()));
+      Position position = Position.of(table, snapshot);
+      if (position != null && position.erased() != null) {
+        names.add(name(position.erased().location()));
+      }
+      for (ManifestFile manifest : snapshot.allManifests(table.io())) {
+        if (names.add(name(manifest.path()))) {
+          try (ManifestReader<?> files =
+              manifest.content() == ManifestContent.DATA
+                  ? ManifestFiles.read(manifest, table.io(), table.specs())
+                  : ManifestFiles.readDeleteManifest(manifest, table.io(), table.specs())) {
+            for (ContentFile<?> file : files) {
+              names.add(name(file.location()));
+            }
+          }
+        }
+      }
+    }
+    return names;
+  }
+
+  private static boolean isMetadata(String location) {
+    return location.endsWith(".metadata.json");
+  }
+
+  /** Returns whether a metadata file belongs to the table. A renamed table can share its folder. */
+  private static boolean describes(Table table, String location) {
+    try {
+      return table.uuid().toString().equals(TableMetadataParser.read(table.io(), location).uuid());
+    } catch (RuntimeException e) {
+      LOG.debug("The metadata file {} cannot be read, and stays", location, e);
+      return false;
+    }
+  }
+
+  private static String name(String location) {
+    return location.substring(location.lastIndexOf('/') + 1);
+  }
+}

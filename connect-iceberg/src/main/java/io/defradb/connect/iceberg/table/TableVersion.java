@@ -1,0 +1,142 @@
+package io.defradb.connect.iceberg.table;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import org.apache.iceberg.BaseTable;
+import org.apache.iceberg.DeleteFile;
+import org.apache.iceberg.FileScanTask;
+import org.apache.iceberg.HasTableOperations;
+import org.apache.iceberg.ManifestFile;
+import org.apache.iceberg.ManifestFiles;
+import org.apache.iceberg.ManifestReader;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.SnapshotSummary;
+import org.apache.iceberg.SnapshotUpdate;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.io.CloseableIterable;
+import org.apache.iceberg.util.SnapshotUtil;
+import org.jspecify.annotations.Nullable;
+
+/** One version of a table, on which one commit is planned. Not thread-safe. */
+final class TableVersion {
+  private final PinnedOperations operations;
+  private final Table table;
+  private final Position position;
+  private @Nullable Map<String, FileScanTask> files;
+
+  /** Reads the latest version of a table from its catalog. */
+  TableVersion(Table live) {
+    operations = new PinnedOperations(((HasTableOperations) live).operations(), live.name());
+    table = new BaseTable(operations, live.name(), report -> {});
+    if (metadata().formatVersion() != 2) {
+      throw unusable("has the format version " + metadata().formatVersion() + ", but needs 2");
+    }
+    position = findPosition();
+  }
+
+  /** Returns the newest position. Snapshots of other programs, such as compactions, have none. */
+  private Position findPosition() {
+    for (Snapshot snapshot : SnapshotUtil.currentAncestors(table)) {
+      Position found = Position.of(table, snapshot);
+      if (found != null) {
+        return found;
+      }
+    }
+    if (table.currentSnapshot() != null) {
+      throw unusable(
+          "has snapshots, but none says how far its topic was read: another program has"
+              + " filled the table or expired that snapshot");
+    }
+    return Position.START;
+  }
+
+  /** Returns the table, whose updates commit only on this version. */
+  Table table() {
+    return table;
+  }
+
+  TableMetadata metadata() {
+    return operations.current();
+  }
+
+  Position position() {
+    return position;
+  }
+
+  /** Returns the data files by location, each with the delete files that apply to it. */
+  Map<String, FileScanTask> files() throws IOException {
+    if (files == null) {
+      Map<String, FileScanTask> planned = new LinkedHashMap<>();
+      try (CloseableIterable<FileScanTask> tasks = table.newScan().planFiles()) {
+        tasks.forEach(task -> planned.put(task.file().location(), task));
+      }
+      files = planned;
+    }
+    return files;
+  }
+
+  /** Returns the delete files that apply to no data file once {@code removed} are gone. */
+  List<DeleteFile> obsoleteDeletes(Set<String> removed) throws IOException {
+    Set<String> needed = new HashSet<>();
+    files()
+        .forEach(
+            (location, task) -> {
+              if (!removed.contains(location)) {
+                task.deletes().forEach(file -> needed.add(file.location()));
+              }
+            });
+    List<DeleteFile> obsolete = new ArrayList<>();
+    Snapshot snapshot = table.currentSnapshot();
+    if (Integer.toString(needed.size())
+        .equals(snapshot.summary().get(SnapshotSummary.TOTAL_DELETE_FILES_PROP))) {
+      return obsolete;
+    }
+    for (ManifestFile manifest : snapshot.deleteManifests(table.io())) {
+      try (ManifestReader<DeleteFile> deletes =
+          ManifestFiles.readDeleteManifest(manifest, table.io(), table.specs())) {
+        for (DeleteFile file : deletes) {
+          if (!needed.contains(file.location())) {
+            obsolete.add(file);
+          }
+        }
+      }
+    }
+    return obsolete;
+  }
+
+  boolean isOwnFile(String fileName) {
+    return operations.isMarked(fileName);
+  }
+
+  /** Returns a new location among the data files. {@code folder} is empty, or ends with a slash. */
+  String newDataLocation(String folder, String suffix) {
+    return table
+        .locationProvider()
+        .newDataLocation(folder + operations.marked(UUID.randomUUID() + suffix));
+  }
+
+  String newManifestLocation() {
+    return operations.metadataFileLocation(UUID.randomUUID() + ".avro");
+  }
+
+  /**
+   * Commits an update of {@link #table()} together with the next position.
+   *
+   * @throws ConflictException if this version is no longer the latest
+   */
+  void commit(SnapshotUpdate<?> update, Position next) {
+    update.set(Position.PROPERTY, next.toJson());
+    update.commit();
+  }
+
+  UnusableTableException unusable(String problem) {
+    return new UnusableTableException(table.name(), problem);
+  }
+}

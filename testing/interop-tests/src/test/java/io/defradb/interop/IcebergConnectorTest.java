@@ -1,0 +1,363 @@
+package io.defradb.interop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.defradb.client.DefraClient;
+import io.defradb.node.DefraNode;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.apache.iceberg.CatalogUtil;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.catalog.Catalog;
+import org.apache.iceberg.catalog.TableIdentifier;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the Iceberg connector with the manual's sample, from a node to an S3 server. A worker that
+ * is killed writes to a JDBC catalog in PostgreSQL, and a second worker to a REST catalog. The long
+ * run has {@code -Diceberg.kills=20}.
+ */
+@Tag("slow")
+class IcebergConnectorTest {
+  private static final Path HOME =
+      Path.of(System.getProperty("defradb.home", "../..")).toAbsolutePath().normalize();
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final TableIdentifier CUSTOMERS = TableIdentifier.of("lake", "Customer");
+  private static final TableIdentifier TYPES = TableIdentifier.of("lake", "Typed");
+  private static final TableIdentifier IN_REST = TableIdentifier.of("lake", "customers");
+  private static final String TYPED_EVENT =
+      """
+      {"schema":{"type":"struct","fields":[{"field":"op","type":"string"},{"field":"ts_ms","type":"int64"},
+        {"field":"source","type":"struct","fields":[
+          {"field":"docID","type":"string"},{"field":"feedId","type":"string"},{"field":"seq","type":"int64"}]},
+        {"field":"after","type":"struct","fields":[
+          {"field":"amount","type":"bytes","name":"org.apache.kafka.connect.data.Decimal","parameters":{"scale":"2"}},
+          {"field":"day","type":"int32","name":"io.debezium.time.Date"},
+          {"field":"at","type":"int64","name":"io.debezium.time.MicroTime"},
+          {"field":"local","type":"int64","name":"io.debezium.time.MicroTimestamp"},
+          {"field":"id","type":"string","name":"io.debezium.data.Uuid"}]}]},
+       "payload":{"op":"c","ts_ms":1,"source":{"docID":"a","feedId":"f","seq":1},"after":{
+         "amount":"A2s=","day":1,"at":1000001,"local":1000001,"id":"f79c3e09-677c-4bbd-a479-3f349cb785e7"}}}
+      """;
+  private static final Map<String, String> TYPED_ROW =
+      Map.of(
+          "_docID",
+          "a",
+          "amount",
+          "8.75",
+          "day",
+          "1970-01-02",
+          "at",
+          "00:00:01.000001",
+          "local",
+          "1970-01-01T00:00:01.000001",
+          "id",
+          "f79c3e09-677c-4bbd-a479-3f349cb785e7");
+
+  private final Random random = new Random(1);
+  private final List<String> docIds = new ArrayList<>();
+  private String fields = "_docID name state age score seen tags";
+  private int created;
+  @TempDir Path folder;
+
+  @Test
+  void givenKillsAPatchAndAnErasure_whenTheTablesAreRead_thenThreeReadersEqualTheNode()
+      throws Exception {
+    boolean isInstalled =
+        Files.isExecutable(SeaweedServer.PROGRAM) && Files.isExecutable(IcebergReaders.PYTHON);
+    assumeTrue(isInstalled, "needs SeaweedFS, PyIceberg and DuckDB: run .ci/install");
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+    try (var s3 = new SeaweedServer(place("s3"));
+        var postgres = new PostgresServer(place("postgres"));
+        DefraNode node = DefraNode.start(ChangeTopic.config(place("node")));
+        var cluster = new ConnectTestCluster(place("kafka"))) {
+      String url = "http://127.0.0.1:" + node.httpAddress().getPort();
+      DefraClient client = DefraClient.connect(url);
+      client.addSchema(
+          "type Customer { name: String state: String age: Int score: Float seen: DateTime tags: [String] }");
+      IntStream.range(0, 10).forEach(i -> change(client));
+      cluster.start("source", source(url));
+      sendTypedEvent(cluster.address());
+      postgres.create("lake").close();
+      s3.createBuckets("lake", "tables");
+      Map<String, String> jdbc = jdbcSink(s3, postgres);
+      Map<String, String> rest = restSink(s3);
+      Catalog jdbcCatalog = catalog(jdbc);
+      Catalog restCatalog = catalog(rest);
+      jdbcCatalog.tableExists(CUSTOMERS);
+      try (var worker =
+          new WorkerProcess(HOME, place("worker"), cluster.address(), withSecretsInAFile(jdbc))) {
+        int kills = Integer.getInteger("iceberg.kills", 1);
+        for (int kill = 0; kill < kills; kill++) {
+          changeUntilCommits(client, jdbcCatalog, worker);
+          worker.killAndRestart();
+          if (kill == kills / 2) {
+            cluster.start("rest", rest);
+            client.patchSchema(
+                "[{\"op\":\"add\",\"path\":\"/Customer/Fields/-\",\"value\":{\"Name\":\"city\",\"Kind\":\"String\"}}]");
+            fields += " city";
+          }
+        }
+        client.graphql(
+            "mutation { update_Customer(filter: {age: {_lt: 30}}, input: {city: \"Bonn\"}) { _docID } }",
+            Map.of());
+        String erasedName = eraseOne(client);
+        IntStream.range(0, 5).forEach(i -> change(client));
+        List<Map<String, String>> documents = documents(client);
+        List<Table> tables = new ArrayList<>();
+        eventually(
+            () -> {
+              worker.requireHealth();
+              cluster.requireHealth("rest");
+              assertThat(jdbcCatalog.tableExists(TYPES) && restCatalog.tableExists(IN_REST))
+                  .isTrue();
+              tables.clear();
+              tables.addAll(
+                  List.of(
+                      jdbcCatalog.loadTable(CUSTOMERS),
+                      restCatalog.loadTable(IN_REST),
+                      jdbcCatalog.loadTable(TYPES)));
+              for (int i = 0; i < 2; i++) {
+                assertThat(tables.get(i).currentSnapshot()).isNotNull();
+                assertThat(tables.get(i).currentSnapshot().summary().get("defradb.position"))
+                    .contains("\"purged\":1");
+                assertRows("Java", IcebergReaders.byJava(tables.get(i)), documents);
+              }
+              assertRows("Java", IcebergReaders.byJava(tables.get(2)), List.of(TYPED_ROW));
+            });
+        worker.close();
+        cluster.delete("rest");
+        tables.forEach(Table::refresh);
+
+        var read = IcebergReaders.byPython(tables, s3, folder);
+        for (int i = 0; i < tables.size(); i++) {
+          for (String reader : List.of("PyIceberg", "DuckDB")) {
+            assertRows(reader, read.get(i).get(reader), i < 2 ? documents : List.of(TYPED_ROW));
+          }
+        }
+        for (Table table : tables.subList(0, 2)) {
+          assertThat(IcebergReaders.inAllFiles(table, "name"))
+              .contains(documents.get(0).get("name"))
+              .doesNotContain(erasedName);
+          System.out.printf(
+              "%s after %d kills and %d documents: %s%n",
+              table.name(), kills, documents.size(), table.currentSnapshot());
+        }
+        assertThat(worker.log()).doesNotContain(SeaweedServer.SECRET);
+      } finally {
+        ((Closeable) jdbcCatalog).close();
+        ((Closeable) restCatalog).close();
+      }
+    }
+  }
+
+  /** Changes documents until the worker has committed a few times, and is probably at it again. */
+  private void changeUntilCommits(DefraClient client, Catalog catalog, WorkerProcess worker) {
+    Supplier<Long> commits =
+        () -> {
+          Snapshot snapshot =
+              catalog.tableExists(CUSTOMERS)
+                  ? catalog.loadTable(CUSTOMERS).currentSnapshot()
+                  : null;
+          return snapshot == null ? 0 : snapshot.sequenceNumber();
+        };
+    long goal = commits.get() + 2 + random.nextInt(4);
+    eventually(
+        () -> {
+          worker.requireHealth();
+          change(client);
+          assertThat(commits.get()).isGreaterThanOrEqualTo(goal);
+        });
+  }
+
+  /** Creates documents, moves one to another partition of the table, and sometimes deletes one. */
+  private void change(DefraClient client) {
+    var mutation = new StringBuilder();
+    if (docIds.size() > 5) {
+      mutation.append(
+          "u: update_Customer(docID: \"%s\", input: {state: \"%s\", age: %d}) { _docID }"
+              .formatted(docIds.get(random.nextInt(docIds.size())), state(), random.nextInt(100)));
+      if (random.nextInt(3) == 0) {
+        mutation.append(
+            "d: delete_Customer(docID: \"%s\") { _docID }"
+                .formatted(docIds.remove(random.nextInt(docIds.size()))));
+      }
+    }
+    String input =
+        "{name: \"n%d\", state: \"%s\", age: %d, score: 1.5, seen: \"2026-01-02T03:04:05.123456Z\", tags: [\"ä\", null]}";
+    mutation.append(
+        ("c: create_Customer(input: [" + input + ", " + input + "]) { _docID }")
+            .formatted(
+                created++, state(), random.nextInt(100), created++, state(), random.nextInt(100)));
+    try {
+      docIds.addAll(
+          client
+              .graphql("mutation { " + mutation + " }", Map.of())
+              .path("c")
+              .findValuesAsText("_docID"));
+    } catch (InterruptedException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private String state() {
+    return random.nextBoolean() ? "north" : "south east";
+  }
+
+  private String eraseOne(DefraClient client) throws Exception {
+    String docId = docIds.remove(0);
+    String name =
+        client
+            .graphql("{ Customer(docID: \"" + docId + "\") { name } }", Map.of())
+            .at("/Customer/0/name")
+            .textValue();
+    client.call(
+        "POST",
+        "/erasure/orders",
+        JSON.writeValueAsBytes(Map.of("collection", "Customer", "docIDs", List.of(docId))));
+    return name;
+  }
+
+  private List<Map<String, String>> documents(DefraClient client) throws InterruptedException {
+    List<Map<String, String>> documents = new ArrayList<>();
+    for (JsonNode document :
+        client.graphql("{ Customer { " + fields + " } }", Map.of()).path("Customer")) {
+      Map<String, String> row = new HashMap<>();
+      document
+          .properties()
+          .forEach(
+              field ->
+                  row.put(
+                      field.getKey(),
+                      String.valueOf(JSON.convertValue(field.getValue(), Object.class))));
+      documents.add(row);
+    }
+    return documents;
+  }
+
+  private static void assertRows(
+      String reader, List<Map<String, String>> rows, List<Map<String, String>> expected) {
+    rows.forEach(row -> row.keySet().removeIf(column -> column.startsWith("__")));
+    assertThat(rows).as(reader).containsExactlyInAnyOrderElementsOf(expected);
+  }
+
+  /** Awaits an assertion. A read fails if an erasure deletes its files meanwhile. */
+  private static void eventually(ThrowingRunnable assertion) {
+    await()
+        .pollInSameThread()
+        .atMost(Duration.ofMinutes(5))
+        .pollInterval(Duration.ofMillis(400))
+        .ignoreExceptionsMatching(e -> !(e instanceof IllegalStateException))
+        .untilAsserted(assertion);
+  }
+
+  private static Map<String, String> source(String url) {
+    return Map.of(
+        "connector.class", "io.defradb.connect.source.DefraSourceConnector",
+        "defradb.url", url,
+        "topic.prefix", "defradb",
+        "topic.creation.default.partitions", "3",
+        "topic.creation.default.replication.factor", "1",
+        "poll.interval.ms", "50");
+  }
+
+  private static void sendTypedEvent(String broker) throws Exception {
+    try (var producer =
+        new KafkaProducer<>(
+            Map.<String, Object>of("bootstrap.servers", broker),
+            new StringSerializer(),
+            new StringSerializer())) {
+      producer.send(new ProducerRecord<>("defradb.Typed", "{\"docID\":\"a\"}", TYPED_EVENT)).get();
+    }
+  }
+
+  private static Map<String, String> sample(SeaweedServer s3) throws IOException {
+    Map<String, String> settings = new HashMap<>();
+    JSON.readTree(HOME.resolve("config/connect/iceberg-sink.json").toFile())
+        .path("config")
+        .properties()
+        .forEach(setting -> settings.put(setting.getKey(), setting.getValue().asText()));
+    settings.put("name", "iceberg");
+    settings.put("iceberg.catalog.s3.endpoint", s3.s3Address());
+    settings.put("iceberg.catalog.s3.secret-access-key", SeaweedServer.SECRET);
+    return settings;
+  }
+
+  private static Map<String, String> jdbcSink(SeaweedServer s3, PostgresServer postgres)
+      throws IOException {
+    Map<String, String> settings = sample(s3);
+    settings.put("iceberg.catalog.uri", "jdbc:postgresql://127.0.0.1:" + postgres.port() + "/lake");
+    settings.put("iceberg.catalog.jdbc.user", "postgres");
+    settings.put("iceberg.catalog.jdbc.password", "unchecked");
+    settings.put("iceberg.table.lake.Customer.partition-by", "state, month(seen)");
+    settings.put("iceberg.control.commit.interval-ms", "0");
+    settings.put("consumer.override.session.timeout.ms", "6000");
+    settings.put("consumer.override.heartbeat.interval.ms", "500");
+    return settings;
+  }
+
+  private static Map<String, String> restSink(SeaweedServer s3) throws IOException {
+    Map<String, String> settings = sample(s3);
+    settings.keySet().removeIf(name -> name.startsWith("iceberg.catalog.jdbc."));
+    settings.put("tasks.max", "1");
+    settings.put("topics.regex", "defradb\\.Customer");
+    settings.put("iceberg.tables", IN_REST.toString());
+    settings.put("iceberg.control.commit.interval-ms", "2000");
+    settings.put("iceberg.catalog.type", "rest");
+    settings.put("iceberg.catalog.uri", s3.catalogAddress());
+    settings.put("iceberg.catalog.warehouse", "s3://tables");
+    settings.put("iceberg.catalog.prefix", "tables");
+    settings.put("iceberg.catalog.rest.auth.type", "sigv4");
+    settings.put("iceberg.catalog.rest.signing-name", "s3");
+    settings.put("iceberg.catalog.rest.signing-region", "us-east-1");
+    settings.put("iceberg.catalog.rest.access-key-id", SeaweedServer.KEY);
+    settings.put("iceberg.catalog.rest.secret-access-key", SeaweedServer.SECRET);
+    return settings;
+  }
+
+  private Map<String, String> withSecretsInAFile(Map<String, String> sink) throws IOException {
+    Path file =
+        Files.writeString(folder.resolve("lake.properties"), "secret=" + SeaweedServer.SECRET);
+    Map<String, String> settings = new HashMap<>(sink);
+    settings.put("iceberg.catalog.s3.secret-access-key", "${file:" + file + ":secret}");
+    return settings;
+  }
+
+  private static Catalog catalog(Map<String, String> sink) {
+    Map<String, String> properties =
+        new HashMap<>(Map.of("io-impl", "org.apache.iceberg.aws.s3.S3FileIO"));
+    sink.forEach(
+        (name, value) -> {
+          if (name.startsWith("iceberg.catalog.")) {
+            properties.put(name.substring("iceberg.catalog.".length()), value);
+          }
+        });
+    return CatalogUtil.buildIcebergCatalog("iceberg", properties, null);
+  }
+
+  private Path place(String name) throws IOException {
+    return Files.createDirectory(folder.resolve(name));
+  }
+}
