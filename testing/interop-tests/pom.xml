@@ -34,13 +34,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Also brings Iceberg's readers, and what its own sink needs at run time. -->
-      <groupId>io.defradb</groupId>
-      <artifactId>connect-iceberg</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.defradb</groupId>
       <artifactId>streams-examples</artifactId>
       <scope>test</scope>
@@ -245,6 +238,13 @@
       <groupId>org.apache.iceberg</groupId>
       <artifactId>iceberg-kafka-connect</artifactId>
       <version>${iceberg.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- Also brings Iceberg's readers, and what its own sink needs at run time. -->
+      <groupId>io.defradb</groupId>
+      <artifactId>connect-iceberg</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
