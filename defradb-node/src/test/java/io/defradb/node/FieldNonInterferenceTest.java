@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -90,6 +91,24 @@ class FieldNonInterferenceTest {
         withDocuments += response.contains("name=\"e") ? 1 : 0;
       }
       assertThat(withDocuments).isGreaterThan(operations.size() / 10);
+    }
+  }
+
+  @Test
+  void givenHiddenValues_whenARowIsComparedWithThem_thenARightGuessFailsLikeAWrongOne()
+      throws Exception {
+    String path = "/collections/Employee?skipEqual=true";
+    try (var staff = StaffNode.withTypes(root, "@key")) {
+      staff.relate("POST", staff.create("Employee", "name:'a',salary:7"), "colleague", "*");
+      staff.create("Employee", "name:'b',age:7");
+      for (String row : List.of("{'name':'a','salary':%s}", "{'name':'b','age':%s}")) {
+        assertThat(staff.ok("POST", path, row.formatted(7))).contains("\"Existing\":1");
+        for (String wrong : List.of("8", "null")) {
+          assertThat(staff.call(COLLEAGUE, "POST", path, row.formatted(7)).body())
+              .contains("error")
+              .isEqualTo(staff.call(COLLEAGUE, "POST", path, row.formatted(wrong)).body());
+        }
+      }
     }
   }
 

@@ -98,6 +98,14 @@ class ImportExportTest {
   }
 
   @Test
+  void givenAKeyAndEveryKindOfValue_whenImportedTwice_thenTheRowsExist() throws IOException {
+    String copy = files.add(ALL_KINDS.replaceFirst("n: Int", "n: Int @key"));
+    String file = files.export(source, "--format csv --filter {\"n\":{\"_lt\":0}}");
+    files.load(copy, file, "").ok();
+    assertThat(counts(files.load(copy, file, "").ok())).containsExactly(4, 0, 4, 0);
+  }
+
+  @Test
   void givenAPipeOfGzip_thenItIsImported_unlessItIsTruncated() throws IOException {
     String copy = files.add(ALL_KINDS);
     byte[] packed = files.cli.run("client export --gzip --format csv -c " + source).ok().out();

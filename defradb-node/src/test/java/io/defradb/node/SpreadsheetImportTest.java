@@ -55,6 +55,7 @@ class SpreadsheetImportTest {
         "Prices, in euros\n\nname;price;day\nZoë;1.234,5;31.01.2024\nBob;-2;01.02.2024\n",
         "name;price;day\nZoë;1\u00a0234,5;31 Jan 2024\nBob;\u22122;February 1, 2024\n",
         "name,price,day\nZoë,\"1,234.5\",1/31/2024 12:00 AM\nBob,-2,2/1/2024\n",
+        "name;price;day\nZoë;\" 1.234,5 \";\" 01/31/2024\"\nBob;-2\u00a0;\" 02/01/2024\"\n",
         "name,price,day\nZoë,1.2345E+03,2024/01/31\nBob,(2),2024-02-01 00:00:00+0000\n");
   }
 
@@ -80,6 +81,9 @@ class SpreadsheetImportTest {
     String dates = "name,price,day\nZoë,1234.5,%s\nBob,-2,%s\n";
     return Stream.of(
         arguments(PLAIN + "Total,1232.5,\n", "line 4 looks like a row of totals", "--skip-last 1"),
+        arguments(PLAIN + "Total (2 items),$5,\n", "line 4 looks like", "--skip-last 1"),
+        arguments(PLAIN + ",1232.5,\n", "line 4 looks like", "--skip-last 1"),
+        arguments(PLAIN + "Sum,1232.5,\n\nSource: us,,\n", "--skip-last 2 skips", "--skip-last 2"),
         arguments(PLAIN.substring(15), "instead of a name", "--columns name,price,day"),
         arguments("by,Ann,today\n" + PLAIN, "could be line 1 or line 2", "--skip 1"),
         arguments(PLAIN.replace("price", "cost"), "no field for \"cost\"", "--rename cost=price"),
@@ -107,6 +111,7 @@ class SpreadsheetImportTest {
           """
           Float    | 1.234      | 2,5        | --decimal , | 1234
           Float    | 1,234      | 2.5        | --decimal . | 1234
+          Float    | " 1,234 "  | " 2,5 "    | --decimal , | 1.234
           DateTime | 01/02/2024 | 13/02/2024 | --dates dmy | 2024-02-01T00:00:00Z
           DateTime | 01/02/2024 | 02/13/2024 | --dates mdy | 2024-01-02T00:00:00Z
           """)
@@ -131,6 +136,50 @@ class SpreadsheetImportTest {
         .contains("\"1.125\" in line 2", "--decimal");
     assertThat(files.load(name, "day\n13/01/2024\n01/13/2024\n", "").error())
         .contains("in line 2", "in line 3", "--dates");
+  }
+
+  @Test
+  void givenThousandsWithPointsBetweenCommas_thenTheyAreNotReadAsFractions() throws IOException {
+    for (String name : List.of(files.add("n: Int"), files.add("n: Float"), files.newName())) {
+      String file = "n\n1.000\n750\n";
+      assertThat(files.load(name, file, "--create").error()).contains("line 2", "--decimal ,");
+      files.load(name, file, "--create --decimal ,").ok();
+      assertThat(files.documents(name, "n")).containsExactly("{'n':1000}", "{'n':750}");
+    }
+    String name = files.add("n: Float");
+    assertThat(files.load(name, "n\n1.125\n750\n", "").ok().err()).contains("a decimal point");
+    assertThat(files.documents(name, "n")).containsExactly("{'n':1.125}", "{'n':750}");
+  }
+
+  @Test
+  void givenIdsThatASpreadsheetHasRounded_thenTheyAreReported() throws IOException {
+    String file = "ean\n40063813\n4.00638E+12\n";
+    String name = files.newName();
+    assertThat(files.load(name, file, "--create").error()).contains("line 3", "rounded");
+    files.load(name, file, "--create --types ean:Float").ok();
+    assertThat(files.documents(name, "ean")).contains("{'ean':4006380000000}");
+    assertThat(files.load(files.add("ean: String"), file, "").ok().err())
+        .contains("Warning", "line 3", "rounded");
+  }
+
+  @Test
+  void givenFormattedCells_whenInferred_thenTheyAreConvertedOrExplained() throws IOException {
+    String file = "paid;share;name;code\nWAHR;5 %;Vero; 7\nFALSCH;12 %;Vero; 8\n";
+    String name = files.newName();
+    assertThat(files.load(name, file, "--create --verbatim").ok().err())
+        .contains("share is a String because of \"5 %\" in line 2");
+    assertThat(files.documents(name, "paid share name code"))
+        .contains("{'code':' 7','name':'Vero','paid':true,'share':'5 %'}");
+  }
+
+  @Test
+  void givenQuotesBetweenTabs_thenEmptyCellsAndLineBreaksAreKept() throws IOException {
+    String name = files.add("a: String b: String c: String");
+    files.load(name, "a\tb\tc\r\n\"x\r\ny\"\t\t\"z\"\r\n\t\t\"w\"\r\n", "").ok();
+    assertThat(files.documents(name, "a b c"))
+        .containsExactly("{'a':'x\\r\\ny','b':null,'c':'z'}", "{'a':null,'b':null,'c':'w'}");
+    assertThat(files.load(name, "a,b,c\n1,2,3\n\"Big\" Joe,5,6\n", "").error())
+        .contains("after line 2", "text after a closing quote");
   }
 
   @Test
@@ -179,6 +228,9 @@ class SpreadsheetImportTest {
           Int      | 1.5              | not an integer
           Float    | 12 kg            | not a number
           Float    | 9007199254740993 | would become
+          Float    | ($1,234.50)      | currency or percent sign
+          Float    | 12,5 %           | currency or percent sign
+          DateTime | 3 Mai 2024       | not a date such as
           Boolean  | maybe            | neither true nor false
           Int      | 1;               | is 3 instead of 2
           """)
@@ -218,6 +270,7 @@ class SpreadsheetImportTest {
           """
           a,b/1,2/3/4/5              | --delimiter
           name/Smith, Jo/Doe, Jane   | --skip 0 or --skip 1
+          a,,,d/w,x,y,z/s,t,u,v      | --skip 0 or --skip 1
           item,weight/,kg/a,1/b,2    | could be a unit
           item,item!/a,b             | both fill the field item
           """)

@@ -83,6 +83,9 @@ public record DateText(
 
   private static @Nullable DateText of(
       int first, int second, int third, boolean isOrdered, boolean hasCentury, String rest) {
+    if (isOrdered && second == 0) { // the name of the month is not English
+      return null;
+    }
     if (rest.isEmpty()) {
       return new DateText(first, second, third, isOrdered, hasCentury, LocalTime.MIDNIGHT, "", "");
     }

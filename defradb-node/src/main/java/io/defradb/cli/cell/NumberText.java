@@ -15,6 +15,10 @@ public record NumberText(String digits, Form form) {
   private static final Pattern WITH_POINT = pattern('.', ',');
   private static final Pattern WITH_COMMA = pattern(',', '.');
 
+  private static final Pattern SYMBOL = Pattern.compile("\\h{0,20}+[\\p{Sc}%]\\h*+");
+  private static final Pattern ABBREVIATED =
+      Pattern.compile("\\d(?:[.,]\\d{1,5})?E\\+(?:1[1-9]|2\\d)");
+
   /** Says how certainly a text is meant as a number. */
   public enum Form {
     PLAIN,
@@ -76,6 +80,23 @@ public record NumberText(String digits, Form form) {
       return new NumberText(digits, Form.PADDED);
     }
     return new NumberText(digits, isDoubtful && fraction == null ? Form.DOUBTFUL : Form.PLAIN);
+  }
+
+  /** Returns whether a text is a number with either decimal mark. */
+  public static boolean isNumber(String text) {
+    return parse(text, '.') != null || parse(text, ',') != null;
+  }
+
+  /** Returns whether a text is a number with a currency or percent sign. */
+  public static boolean hasSymbol(String text) {
+    return text.length() <= LENGTH_MAX
+        && text.chars().anyMatch(c -> c == '%' || Character.getType(c) == Character.CURRENCY_SYMBOL)
+        && isNumber(SYMBOL.matcher(text).replaceFirst(""));
+  }
+
+  /** Returns whether a text has the form to which spreadsheets round long IDs: 4.00638E+12. */
+  public static boolean isAbbreviated(String text) {
+    return text.contains("E+") && ABBREVIATED.matcher(text).matches();
   }
 
   private static boolean isPlainInteger(String text) {

@@ -1,5 +1,6 @@
 package io.defradb.cli.load;
 
+import io.defradb.cli.cell.BooleanText;
 import io.defradb.cli.cell.Cell;
 import io.defradb.cli.cell.DateReader;
 import io.defradb.cli.cell.ExtendedJson;
@@ -14,15 +15,10 @@ import io.defradb.document.Value;
 import io.defradb.document.ValueConverter;
 import io.defradb.error.DefraException;
 import java.math.BigDecimal;
-import java.util.Locale;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the values of one column for its field, by the node's own rules. */
 record ColumnReader(Field field, char decimalMark, DateReader dates) {
-  private static final Set<String> TRUE = Set.of("true", "t", "yes", "y", "1", "wahr", "vrai");
-  private static final Set<String> FALSE = Set.of("false", "f", "no", "n", "0", "falsch", "faux");
-
   /** Spreadsheets abbreviate integers from this many digits on. */
   private static final int ABBREVIATED_DIGITS = 12;
 
@@ -34,7 +30,7 @@ record ColumnReader(Field field, char decimalMark, DateReader dates) {
     }
     Object input;
     try {
-      input = given instanceof Cell cell ? ofText(cell.text()) : ofJson(given);
+      input = given instanceof Cell cell ? ofCell(cell) : ofJson(given);
     } catch (DefraException wrong) {
       String text = given instanceof Cell cell ? cell.text() : String.valueOf(given);
       throw new CommandException(
@@ -53,12 +49,12 @@ record ColumnReader(Field field, char decimalMark, DateReader dates) {
     return field.kind() == FieldKind.STRING ? value.toString() : value;
   }
 
-  private @Nullable Object ofText(String text) {
+  private @Nullable Object ofCell(Cell written) {
     FieldKind kind = field.kind();
     if (kind == FieldKind.STRING || kind == FieldKind.BLOB) {
-      return text;
+      return written.text();
     }
-    String cell = text.strip();
+    String cell = written.bare();
     if (cell.isEmpty()) {
       return null;
     }
@@ -66,7 +62,7 @@ record ColumnReader(Field field, char decimalMark, DateReader dates) {
       return number(cell);
     }
     return switch (kind) {
-      case BOOLEAN -> bool(cell.toLowerCase(Locale.ROOT));
+      case BOOLEAN -> bool(cell);
       case DATE_TIME -> dates.read(cell);
       case ID -> cell;
       default -> json(cell);
@@ -75,6 +71,10 @@ record ColumnReader(Field field, char decimalMark, DateReader dates) {
 
   private Object number(String text) {
     NumberText number = NumberText.parse(text, decimalMark);
+    if (number == null && NumberText.hasSymbol(text)) {
+      throw new CommandException(
+          "has a currency or percent sign: format the column as plain numbers, and save it again");
+    }
     if (number == null) {
       throw new CommandException(
           "is not a number with a decimal %s; --null names texts that mean no value"
@@ -95,10 +95,11 @@ record ColumnReader(Field field, char decimalMark, DateReader dates) {
   }
 
   private static Boolean bool(String word) {
-    if (!TRUE.contains(word) && !FALSE.contains(word)) {
+    Boolean value = BooleanText.parse(word);
+    if (value == null) {
       throw new CommandException("is neither true nor false");
     }
-    return TRUE.contains(word);
+    return value;
   }
 
   private static @Nullable Object json(String text) {

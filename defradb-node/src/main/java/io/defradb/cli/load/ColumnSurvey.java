@@ -33,6 +33,13 @@ final class ColumnSurvey {
   private @Nullable Sample shortYear;
   private boolean hasLocalDates;
   private boolean hasCommas;
+  private boolean hasIntegers;
+  private boolean hasFractions;
+
+  /** Whether a value such as 1.200 is either thousands or a fraction with a needless zero. */
+  private boolean hasRoundValues;
+
+  private @Nullable Sample abbreviated;
 
   /**
    * Begins a survey.
@@ -51,18 +58,34 @@ final class ColumnSurvey {
       withPoint.add(line, value);
       withComma.add(line, value);
     }
-    if (value instanceof Cell cell && (declared == null || declared.isNumber())) {
-      NumberText point = NumberText.parse(cell.text(), '.');
-      NumberText comma = NumberText.parse(cell.text(), ',');
-      hasCommas |= comma != null && cell.text().contains(",");
-      numbers.add(
-          new Sample(line, cell.text()),
-          point == null ? null : point.digits(),
-          comma == null ? null : comma.digits());
+    String text = value instanceof Cell cell ? cell.bare() : value instanceof String it ? it : null;
+    if (text == null) {
+      return;
     }
-    String text = value instanceof Cell cell ? cell.text() : value instanceof String it ? it : null;
-    if (text != null && (declared == null || declared.kind() == FieldKind.DATE_TIME)) {
-      addDate(new Sample(line, text));
+    var sample = new Sample(line, text);
+    if (value instanceof Cell && abbreviated == null && NumberText.isAbbreviated(text)) {
+      abbreviated = sample;
+    }
+    if (value instanceof Cell && (declared == null || declared.isNumber())) {
+      addNumber(sample);
+    }
+    if (declared == null || declared.kind() == FieldKind.DATE_TIME) {
+      addDate(sample);
+    }
+  }
+
+  private void addNumber(Sample value) {
+    String text = value.text();
+    NumberText point = NumberText.parse(text, '.');
+    NumberText comma = NumberText.parse(text, ',');
+    numbers.add(
+        value, point == null ? null : point.digits(), comma == null ? null : comma.digits());
+    hasCommas |= comma != null && text.contains(",");
+    if (point != null && comma != null) {
+      hasIntegers |= point.equals(comma);
+      hasRoundValues |= !point.equals(comma) && text.endsWith("0");
+    } else if (point != null || comma != null) {
+      hasFractions |= !NumberText.isAbbreviated(text);
     }
   }
 
@@ -108,6 +131,7 @@ final class ColumnSurvey {
     Character given = spelling.decimalMark();
     char mark = given != null ? given : hasNumbers() ? mark(allNumbers, impliesPoint, notes) : '.';
     Field field = field(mark);
+    checkAbbreviated(field, notes);
     if (declared == null) {
       explain(guess(mark), notes);
     }
@@ -122,6 +146,21 @@ final class ColumnSurvey {
             isDate ? style(allDates, notes) : DateStyle.DMY,
             Objects.requireNonNullElse(spelling.firstYear(), 2000),
             Objects.requireNonNullElse(spelling.zone(), ZoneOffset.UTC)));
+  }
+
+  /** Reports IDs that a spreadsheet has rounded. The reader rejects those of an Int field. */
+  private void checkAbbreviated(Field field, Notes notes) {
+    if (abbreviated == null) {
+      return;
+    }
+    String finding = "has " + abbreviated + ", which a spreadsheet may have rounded";
+    if (declared == null && field.isNumber() && !hasFractions) {
+      throw undecided(
+          finding, "save the column with all its digits, or give --types " + name + ":Float");
+    }
+    if (field.kind() == FieldKind.STRING || field.isDecimal()) {
+      notes.print("Warning: the column " + name + " " + finding + ".");
+    }
   }
 
   /** Reports what could be wrong with an inferred type. Throws for a probable row of units. */
@@ -165,11 +204,25 @@ final class ColumnSurvey {
       return ',';
     }
     Sample open = numbers.ambiguous();
-    boolean isImplied = impliesPoint && all.forSecond() == null && !hasCommas;
+    boolean isImplied = impliesPoint && all.forSecond() == null && !hasCommas && !suggestsGroups();
     if (decisive == null && open != null && !isImplied) {
       throw undecided("has " + open + ", which could be a fraction or thousands", remedy);
     }
+    if (open != null && numbers.forFirst() == null && notes.isNew("point")) {
+      notes.print("Numbers such as " + open + " have a decimal point; --decimal changes that.");
+    }
     return '.';
+  }
+
+  /**
+   * Returns whether 1.200 could be thousands although commas separate the cells, as in the files of
+   * Google Sheets. Only decimals have both needless zeros and values without a fraction.
+   */
+  private boolean suggestsGroups() {
+    if (declared != null && (declared.isDecimal() || declared.kind() == FieldKind.INT)) {
+      return !declared.isDecimal();
+    }
+    return hasIntegers && hasRoundValues;
   }
 
   private DateStyle style(Evidence all, Notes notes) {
@@ -212,7 +265,7 @@ final class ColumnSurvey {
   }
 
   private CommandException undecided(String finding, String remedy) {
-    String asText = declared == null ? ", or --types " + name + ":String" : "";
+    String asText = declared == null ? " (--types " + name + ":String keeps the text)" : "";
     return new CommandException("the column " + name + " " + finding + ": " + remedy + asText);
   }
 }

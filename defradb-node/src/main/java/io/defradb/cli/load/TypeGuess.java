@@ -1,5 +1,6 @@
 package io.defradb.cli.load;
 
+import io.defradb.cli.cell.BooleanText;
 import io.defradb.cli.cell.Cell;
 import io.defradb.cli.cell.DateStyle;
 import io.defradb.cli.cell.DateText;
@@ -47,6 +48,7 @@ final class TypeGuess {
   private @Nullable TypeGuess items;
   private long typedCount;
   private long textCount;
+  private long symbolCount;
   private @Nullable Sample firstText;
   private @Nullable Sample firstDoubtful;
   private boolean beginsWithWord;
@@ -96,7 +98,7 @@ final class TypeGuess {
 
   private void addCell(long line, Cell cell) {
     isCsv = true;
-    String text = cell.text();
+    String text = cell.isGuarded() ? cell.text() : cell.bare();
     if (text.isEmpty()) { // null in every type but String
       return;
     }
@@ -109,7 +111,7 @@ final class TypeGuess {
       if (number.form() == NumberText.Form.DOUBTFUL && firstDoubtful == null) {
         firstDoubtful = new Sample(line, text);
       }
-    } else if (text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false")) {
+    } else if (BooleanText.isCertain(text)) {
       shapes.add(Shape.BOOLEAN);
     } else if (date(text) != null) {
       shapes.add(Shape.DATE);
@@ -117,6 +119,7 @@ final class TypeGuess {
       beginsWithWord |= shapes.isEmpty() && number == null;
       shapes.add(Shape.TEXT);
       textCount++;
+      symbolCount += NumberText.hasSymbol(text) ? 1 : 0;
       firstText = firstText == null ? new Sample(line, text) : firstText;
       return;
     }
@@ -183,12 +186,14 @@ final class TypeGuess {
 
   /** Returns the first value if it is the only text above several numbers or dates. */
   @Nullable Sample unit() {
-    return beginsWithWord && textCount == 1 && typedCount > 1 ? firstText : null;
+    return beginsWithWord && textCount == 1 && symbolCount == 0 && typedCount > 1
+        ? firstText
+        : null;
   }
 
   /** Returns the value that makes a column of mostly numbers or dates a String, if there is one. */
   @Nullable Sample obstacle() {
-    if (!type().equals("String") || typedCount < textCount) {
+    if (!type().equals("String") || typedCount + symbolCount < textCount - symbolCount) {
       return null;
     }
     return firstText == null ? firstDoubtful : firstText;

@@ -104,7 +104,7 @@ record CsvLayout(
       boolean isApart = last.number() + 1 < header.number() || last.cells().get(0).startsWith("#");
       boolean areTitles =
           above.stream().allMatch(row -> 2 * row.filled() <= header.filled())
-              && (isKnown || isApart || header.filled() > 2);
+              && (isKnown || isApart || (last.filled() == 1 && header.filled() > 2));
       if (!areTitles) {
         long first = above.get(0).number();
         throw new CommandException(
@@ -139,9 +139,7 @@ record CsvLayout(
     }
     for (String cell : header.cells()) {
       String text = cell.strip();
-      if (NumberText.parse(text, '.') != null
-          || NumberText.parse(text, ',') != null
-          || DateText.parse(text) != null) {
+      if (NumberText.isNumber(text) || DateText.parse(text) != null) {
         throw new CommandException(
             "line "
                 + header.number()

@@ -90,8 +90,7 @@ public final class CsvSink implements RowSink {
   }
 
   static String guardedUnlessNumber(String text) {
-    boolean isNumber = NumberText.parse(text, '.') != null || NumberText.parse(text, ',') != null;
-    return isNumber ? text : FormulaGuard.add(text);
+    return NumberText.isNumber(text) ? text : FormulaGuard.add(text);
   }
 
   /** Returns one row with its line break. */

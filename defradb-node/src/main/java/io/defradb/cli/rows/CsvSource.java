@@ -26,10 +26,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CsvSource implements RowSource {
   private static final Pattern REJECTS = Pattern.compile("\"?" + Row.REASON + "\\b");
-  private static final Pattern TOTALS =
-      Pattern.compile(
-          "(?i)((grand |sub)?totals?|sum|summe|gesamt(summe|ergebnis)?|somme|totaal|totale|suma"
-              + "|total g.n.ral|\u5408\u8a08|\u5408\u8ba1):?");
 
   private final InputText text;
   private final CsvOptions options;
@@ -85,14 +81,14 @@ public final class CsvSource implements RowSource {
   public void read(Visitor visitor) throws IOException, InterruptedException {
     Queue<CsvLine> held = new ArrayDeque<>();
     int skipLast = options.skipLast() == null ? 0 : options.skipLast();
-    CsvLine last = null;
+    var totals = new TotalsCheck();
     try (var lines = new Lines()) {
       if (layout.hasHeader()) {
         lines.next();
       }
       for (CsvLine line = lines.next(); line != null; line = lines.next()) {
         if (line.width() > 0 || (!quotesAll && !line.quoted().isEmpty())) {
-          last = line;
+          totals.add(line);
           held.add(line);
           if (held.size() > skipLast) {
             visitor.visit(row(held.remove()));
@@ -100,16 +96,9 @@ public final class CsvSource implements RowSource {
         }
       }
     }
-    if (last != null && options.skipLast() == null && isTotals(last)) {
-      throw new CommandException(
-          "line %s looks like a row of totals: --skip-last 1 skips it, --skip-last 0 imports it"
-              .formatted(last.number()));
+    if (options.skipLast() == null) {
+      totals.requireNoTotals();
     }
-  }
-
-  private static boolean isTotals(CsvLine line) {
-    List<String> filled = line.cells().stream().filter(cell -> !cell.isBlank()).toList();
-    return filled.size() > 1 && TOTALS.matcher(filled.get(0).strip()).matches();
   }
 
   private Row row(CsvLine line) {
@@ -160,7 +149,8 @@ public final class CsvSource implements RowSource {
               + line.number()
               + "; --verbatim keeps them.");
     }
-    return new Cell(value, isGuarded);
+    boolean keepsBlanks = options.isVerbatim() && value.strip().length() < value.length();
+    return new Cell(value, isGuarded || keepsBlanks);
   }
 
   private String rejected(String reason, List<@Nullable Cell> cells) {
@@ -188,7 +178,7 @@ public final class CsvSource implements RowSource {
     return layout.names();
   }
 
-  /** Programs that write decimal commas use another delimiter. Rejected rows can come from any. */
+  /** Most programs with decimal commas use another delimiter. Rejected rows can come from any. */
   @Override
   public boolean impliesDecimalPoint() {
     return layout.delimiter() == ',' && !layout.names().contains(Row.REASON);
