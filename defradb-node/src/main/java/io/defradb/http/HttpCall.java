@@ -136,6 +136,11 @@ public final class HttpCall {
     return caller.principal();
   }
 
+  /** Returns the kind of the caller's login, as the audit log shows it; empty = none. */
+  public String login() {
+    return caller.login();
+  }
+
   /** Returns the remaining lifetime of the caller's token on arrival; {@code null} = unlimited. */
   public @Nullable Duration tokenValidFor() {
     return caller.validFor();

@@ -545,6 +545,9 @@ public final class DefraNode implements AutoCloseable {
                 () -> fleet().status());
         page.registerTls(
             Objects.requireNonNull(server), () -> renewal == null ? 0 : renewal.failures());
+        if (!config.store().isInMemory()) {
+          page.registerDisk(config.store().directory());
+        }
         metrics = page;
       }
       return page.print();

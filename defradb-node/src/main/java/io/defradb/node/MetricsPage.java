@@ -20,6 +20,7 @@ import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -76,6 +77,12 @@ final class MetricsPage {
         .register(registry);
     FunctionCounter.builder(
             MetricNames.TLS_RENEWAL_FAILURES, this, page -> (double) renewalFailures.getAsLong())
+        .register(registry);
+  }
+
+  /** Adds the free space of the disk that has this directory. */
+  void registerDisk(Path directory) {
+    Gauge.builder(MetricNames.STORE_FREE_BYTES, directory.toFile()::getUsableSpace)
         .register(registry);
   }
 

@@ -23,6 +23,7 @@ public final class MetricNames {
   public static final String QUERIES_OVERDUE = "defradb.queries.overdue";
   public static final String QUERIES_SLOW = "defradb.queries.slow";
   public static final String STORE_BYTES = "defradb.store.bytes";
+  public static final String STORE_FREE_BYTES = "defradb.store.free.bytes";
 
   /** Labelled with {@link #REASON}: {@code full}, {@code failed} or {@code corrupt}. */
   public static final String STORE_ERROR = "defradb.store.error";
@@ -129,6 +130,7 @@ public final class MetricNames {
           entry(QUERIES_OVERDUE, "Queries cancelled because they exceeded query-timeout"),
           entry(QUERIES_SLOW, "Queries and mutations that took at least the time of slow-query"),
           entry(STORE_BYTES, "Size of the store in bytes"),
+          entry(STORE_FREE_BYTES, "Free space of the disk with the store, in bytes"),
           entry(STORE_ERROR, "Whether the store is full, has failed or is corrupt, 0 or 1"),
           entry(LOG_SEQ, "Latest sequence number of the log"),
           entry(CONSUMER_LAG, "Log entries after the position that the consumer registered"),

@@ -43,6 +43,7 @@ class AccessMatrixTest {
           "POST /ccip",
           "GET /ccip/{sender}/{data}",
           "GET /changes",
+          "GET /changes/documents/{docID}",
           "GET /changes/info",
           "GET /changes/snapshot",
           "POST /ingest/client",
@@ -53,6 +54,7 @@ class AccessMatrixTest {
           "POST /acp/document/relationship",
           "DELETE /acp/document/relationship",
           "GET /block/verify-signature",
+          "GET /node/caller",
           "GET /node/identity");
 
   private static final String POLICY =
@@ -222,6 +224,11 @@ class AccessMatrixTest {
       HttpResponse<String> one =
           call(person.getValue(), "GET", "/collections/Note/" + protectedId, "");
       assertThat(one.statusCode() == 200).as(person.getKey()).isEqualTo(maySee(person.getValue()));
+      String history =
+          call(person.getValue(), "GET", "/changes/documents/" + protectedId, "").body();
+      assertThat(history.contains("secret"))
+          .as(person.getKey())
+          .isEqualTo(maySee(person.getValue()));
       String answer = call(person.getValue(), "POST", "/ccip", ccip).body();
       String secret = "736563726574"; // "secret" in hex, as in the gateway's response
       assertThat(answer.contains(secret)).as(person.getKey()).isEqualTo(maySee(person.getValue()));

@@ -34,7 +34,7 @@ class FieldNonInterferenceTest {
   /** The operations that get most of the requests. */
   private static final Pattern FREQUENT =
       Pattern.compile(
-          ".* /(graphql|ccip.*|changes|changes/snapshot|ingest|ingest/client)|(GET|POST|PATCH) /collections/\\{name}.*");
+          ".* /(graphql|ccip.*|changes|changes/(snapshot|documents.*)|ingest|ingest/client)|(GET|POST|PATCH) /collections/\\{name}.*");
 
   /** Matches CIDs, times, and the identifiers of a node. */
   private static final Pattern VARYING =

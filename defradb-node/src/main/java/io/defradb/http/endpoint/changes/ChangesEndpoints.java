@@ -17,6 +17,7 @@ public final class ChangesEndpoints {
     return List.of(
         new ReadChangesEndpoint(feed, graphqlParser, clock),
         new SnapshotEndpoint(feed, graphqlParser),
+        new DocumentHistoryEndpoint(feed),
         new FeedInfoEndpoint(feed),
         new ListConsumersEndpoint(feed),
         new PutConsumerEndpoint(feed),

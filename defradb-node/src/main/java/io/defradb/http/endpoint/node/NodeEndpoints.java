@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Lists the HTTP endpoints for operating the node itself: health check, identity, purge, debug
- * dump, metrics and the OpenAPI document.
+ * Lists the HTTP endpoints for operating the node itself: health check, identity, caller, purge,
+ * debug dump, metrics and the OpenAPI document.
  */
 public final class NodeEndpoints {
   private NodeEndpoints() {}
@@ -16,6 +16,7 @@ public final class NodeEndpoints {
     var all = new ArrayList<Endpoint>(others);
     all.add(new HealthCheckEndpoint(node));
     all.add(new NodeIdentityEndpoint(node));
+    all.add(new CallerEndpoint());
     all.add(new PurgeEndpoint(node));
     all.add(new DumpEndpoint(node));
     all.add(new MetricsEndpoint(node));

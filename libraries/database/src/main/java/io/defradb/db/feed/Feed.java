@@ -7,9 +7,12 @@ import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
+import io.defradb.document.DocId;
+import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.event.EventBus;
+import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.time.Instant;
@@ -186,6 +189,18 @@ public final class Feed {
     } catch (RuntimeException e) {
       transaction.close();
       throw e;
+    }
+  }
+
+  /**
+   * Returns a page of a document's entries, the newest first, as JSON.
+   *
+   * @param from the {@code next} commits of the previous page; empty = the document's heads
+   */
+  public JsonWriter history(DocId docId, List<Cid> from, int limit, Principal principal) {
+    principal.rights().noteReadOfAll();
+    try (Transaction transaction = database.begin(true)) {
+      return new DocumentHistory(transaction, principal, docId).page(from, limit);
     }
   }
 

@@ -1,22 +1,17 @@
 package io.defradb.db.feed;
 
-import io.defradb.acp.DocumentAccess.Permission;
 import io.defradb.acp.Principal;
 import io.defradb.db.CommitAccess;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
-import io.defradb.document.DocId;
 import io.defradb.multiformats.Bytes;
-import io.defradb.schema.CollectionVersion;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -197,10 +192,11 @@ public final class FeedReader {
       FeedSink sink) {
     LogEntry last = entry.last();
     VersionFields fields = versions.find(last, transaction);
-    if (!isVisible(last, fields, transaction)) {
+    var rights = new EntryAccess(transaction, principal);
+    if (!isVisible(last, fields, rights)) {
       return;
     }
-    images.moveTo(entry, hiddenFields(last, fields, transaction));
+    images.moveTo(entry, rights.hiddenFields(last, fields));
     if (isSelected(last, fields, images)) {
       givenTime = last.time();
       sink.accept(
@@ -210,63 +206,12 @@ public final class FeedReader {
     }
   }
 
-  private Set<String> hiddenFields(
-      LogEntry entry, @Nullable VersionFields fields, Transaction transaction) {
-    DocId docId = entry.docId();
-    if (docId == null || fields == null) {
-      return Set.of();
-    }
-    // The cached version lacks the policies of fields that were added since.
-    CollectionVersion current =
-        transaction.catalog().byVersionId(fields.version().versionId()).orElseThrow();
-    if (current.fieldPolicies().isEmpty()) {
-      return Set.of();
-    }
-    if (!principal.isTrusted() && isBeforeDrop(entry, current, transaction)) {
-      // A later document with the same DocID can have another owner.
-      return current.fieldPolicies().keySet().stream()
-          .filter(current::isSecret)
-          .collect(Collectors.toSet());
-    }
-    return transaction.fields(principal).hidden(current, docId);
-  }
-
-  private static boolean isBeforeDrop(
-      LogEntry entry, CollectionVersion version, Transaction transaction) {
-    return entry.seq()
-        <= transaction.catalog().removedUpTo().getOrDefault(version.collectionId(), 0L);
-  }
-
-  private boolean isVisible(
-      LogEntry entry, @Nullable VersionFields fields, Transaction transaction) {
+  private boolean isVisible(LogEntry entry, @Nullable VersionFields fields, EntryAccess rights) {
     if (fields == null) {
       return query.collections().isEmpty() && entry.docId() == null;
     }
     return (query.collections().isEmpty() || query.collections().contains(fields.version().name()))
-        && mayRead(entry, fields.version(), transaction);
-  }
-
-  /**
-   * Checks the right to the entry's document. Only the owner reads what a document contained before
-   * its collection was dropped, whoever may read a later document with the same DocID.
-   */
-  private boolean mayRead(LogEntry entry, CollectionVersion version, Transaction transaction) {
-    if (!principal.rights().mayRead(version.name())) {
-      return false;
-    }
-    DocId docId = entry.docId();
-    if (docId == null) {
-      return true;
-    }
-    if (version.policy() != null
-        && !principal.isTrusted()
-        && isBeforeDrop(entry, version, transaction)) {
-      String owner = transaction.access().owner(version, docId);
-      if (owner != null) {
-        return owner.equals(principal.did());
-      }
-    }
-    return transaction.access().isAllowed(principal, Permission.READ, version, docId);
+        && rights.mayRead(entry, fields.version());
   }
 
   /**
