@@ -87,6 +87,7 @@
     <mock-oauth2-server.version>6.0.2</mock-oauth2-server.version>
     <netty.version>4.2.18.Final</netty.version>
     <nimbus-jose.version>10.11.1</nimbus-jose.version>
+    <papaparse.version>5.5.3</papaparse.version>
     <parquet.version>1.17.1</parquet.version>
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.7</postgresql.version>
@@ -105,6 +106,7 @@
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <axe.version>4.11.1</axe.version>
     <debezium.version>3.5.0.Final</debezium.version>
     <groovy.version>4.0.27</groovy.version>
     <h2.version>2.4.240</h2.version>
@@ -454,6 +456,11 @@
       </dependency>
       <dependency>
         <groupId>org.webjars.npm</groupId>
+        <artifactId>papaparse</artifactId>
+        <version>${papaparse.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
         <artifactId>react</artifactId>
         <version>${react.version}</version>
         <exclusions>
@@ -582,6 +589,18 @@
         <groupId>org.seleniumhq.selenium</groupId>
         <artifactId>selenium-support</artifactId>
         <version>${selenium.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.deque.html.axe-core</groupId>
+        <artifactId>selenium</artifactId>
+        <version>${axe.version}</version>
+        <exclusions>
+          <exclusion>
+            <!-- The tests use only the script in this jar. -->
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.testcontainers</groupId>

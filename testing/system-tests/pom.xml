@@ -86,6 +86,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>com.deque.html.axe-core</groupId>
+      <artifactId>selenium</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- Is built first, for the test that makes a package; nothing of it comes onto the class path. -->
       <groupId>io.defradb</groupId>
       <artifactId>distribution</artifactId>

@@ -188,6 +188,7 @@ class LoginMatrixTest {
         new Call("GET", "/changes?after=0&include=after", ""),
         new Call("GET", "/changes?after=0&collections=Pay", ""),
         new Call("GET", "/changes/snapshot?collections=Pay", ""),
+        new Call("GET", "/changes/documents/" + payId, ""),
         new Call("POST", "/ccip", "{'sender':'0x0','data':'0x" + ccip + "'}"));
   }
 

@@ -8,6 +8,6 @@ public final class ConsoleEndpoints {
   private ConsoleEndpoints() {}
 
   public static List<Endpoint> all() {
-    return List.of(new PageEndpoint(), new FileEndpoint());
+    return List.of(new PageEndpoint(), new FileEndpoint(), new FolderEndpoint());
   }
 }

@@ -5,27 +5,18 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * Loads a static file (HTML, CSS, JavaScript) of the node's web console from the class path as an
- * HTTP response. Only the listed files can be requested.
+ * HTTP response. Only the console's own files and the listed libraries can be requested.
  */
 final class ConsoleFile {
   private static final String WEB_JARS = "META-INF/resources/webjars/";
-  private static final Map<String, String> RESOURCES =
+  private static final Pattern NAME = Pattern.compile("([a-z]+/)?[a-z-]+\\.(html|css|js)");
+  private static final Map<String, String> LIBRARIES =
       Map.ofEntries(
-          own("index.html"),
-          own("console.css"),
-          own("api.js"),
-          own("collections.js"),
-          own("documents.js"),
-          own("dom.js"),
-          own("feed.js"),
-          own("fleet.js"),
-          own("history.js"),
-          own("main.js"),
-          own("peers.js"),
-          own("query.js"),
+          Map.entry("papaparse.js", WEB_JARS + "papaparse/5.5.3/papaparse.min.js"),
           Map.entry("graphiql.css", WEB_JARS + "graphiql/2.4.7/graphiql.min.css"),
           Map.entry("graphiql.js", WEB_JARS + "graphiql/2.4.7/graphiql.min.js"),
           Map.entry("react.js", WEB_JARS + "react/18.3.1/umd/react.production.min.js"),
@@ -38,10 +29,10 @@ final class ConsoleFile {
    * rare.
    */
   static Response answer(String name) {
-    String resource = RESOURCES.get(name);
-    if (resource == null) {
+    if (!NAME.matcher(name).matches()) {
       return Response.unknownPath();
     }
+    String resource = LIBRARIES.getOrDefault(name, "io/defradb/http/console/" + name);
     try (InputStream stream = ConsoleFile.class.getClassLoader().getResourceAsStream(resource)) {
       if (stream == null) {
         return Response.unknownPath();
@@ -51,10 +42,6 @@ final class ConsoleFile {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  private static Map.Entry<String, String> own(String name) {
-    return Map.entry(name, "io/defradb/http/console/" + name);
   }
 
   private static String contentType(String name) {

@@ -1,5 +1,5 @@
 /**
- * Serves the node's web console to browsers: a page, its scripts, and GraphiQL from its WebJar, all
+ * Serves the node's web console to browsers: a page, its scripts, and libraries from WebJars, all
  * from the class path. It uses only the public HTTP API. Entry point: {@link
  * io.defradb.http.console.ConsoleEndpoints}.
  */

@@ -1,0 +1,96 @@
+// Stores the rows of a file in batches, and finds out which rows the node rejects.
+
+import { ask } from '../api/http.js';
+import { objectText } from '../api/json.js';
+import { isNumeric, toJson } from '../api/values.js';
+
+const BATCH_ROWS = 500;
+const BATCH_CHARACTERS = 1_000_000;
+const REJECTED_MAX = 1000;
+
+/** An import. Its counts are valid at any time, also after `run` has failed. */
+export class Upload {
+  stored = 0;
+  existing = 0;
+  /** Pairs of a place in the file and a reason. */
+  rejected = [];
+
+  /** `fields` maps the columns that are imported to their fields. `decimalMark` is null for JSON, whose cells are not texts. */
+  constructor(collection, { fields, decimalMark, isUpsert }, onProgress) {
+    Object.assign(this, { collection, fields, decimalMark, isUpsert, onProgress });
+  }
+
+  /** An abort takes effect between two requests, so that the counts stay exact. */
+  async run(rows, signal) {
+    let [batch, characters] = [[], 0];
+    for (const row of rows) {
+      const json = this.convert(row);
+      if (json) {
+        batch.push({ place: row.place, json });
+        characters += json.length;
+      }
+      if (batch.length === BATCH_ROWS || characters > BATCH_CHARACTERS) {
+        await this.store(batch, signal);
+        [batch, characters] = [[], 0];
+      }
+    }
+    await this.store(batch, signal);
+  }
+
+  convert({ place, cells, problem }) {
+    if (problem) {
+      return this.reject(place, problem);
+    }
+    try {
+      const pairs = cells.filter(([column]) => this.fields.has(column)).map(([column, cell]) => [this.fields.get(column), cell]);
+      return objectText(pairs.map(([field, cell]) => [field.name, this.decimalMark ? this.cellToJson(field, cell) : JSON.stringify(cell)]));
+    } catch (error) {
+      return this.reject(place, error.message);
+    }
+  }
+
+  cellToJson(field, cell) {
+    if (cell === '' && field.type !== 'String' && field.type !== 'Blob') {
+      return 'null';
+    }
+    if (!isNumeric(field) || this.decimalMark === '.') {
+      return toJson(field, cell);
+    }
+    if (cell.includes('.')) { // it could separate thousands
+      throw new Error(`${field.name} has a point in ${JSON.stringify(cell)}, but the decimal mark is a comma.`);
+    }
+    return toJson(field, cell.replace(',', '.'));
+  }
+
+  /** The node stores all documents of a request or none, so a rejected batch is sent again in halves. */
+  async store(batch, signal) {
+    if (!batch.length) {
+      return;
+    }
+    signal.throwIfAborted();
+    try {
+      const path = `/collections/${this.collection.name}?${this.isUpsert ? 'upsert' : 'skipExisting'}=true`;
+      const counts = await ask(path, { method: 'POST', body: `[${batch.map(({ json }) => json).join(',')}]` });
+      this.stored += counts?.Created ?? batch.length;
+      this.existing += counts?.Existing ?? 0;
+    } catch (error) {
+      if (error.status !== 400 && error.status !== 413) {
+        throw error;
+      }
+      if (batch.length === 1) {
+        this.reject(batch[0].place, error.message);
+      } else {
+        await this.store(batch.slice(0, batch.length / 2), signal);
+        await this.store(batch.slice(batch.length / 2), signal);
+      }
+    }
+    this.onProgress();
+  }
+
+  reject(place, reason) {
+    if (this.rejected.push([place, reason]) === REJECTED_MAX) {
+      throw new Error(`The import has stopped after ${REJECTED_MAX} rejected rows.`);
+    }
+    return null;
+  }
+}
