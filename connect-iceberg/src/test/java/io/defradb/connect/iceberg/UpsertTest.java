@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.apache.iceberg.HasTableOperations;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -193,7 +194,7 @@ class UpsertTest extends LakeFixture {
   }
 
   @Test
-  void givenAnotherTopicOrNoPosition_whenWritten_thenTheTaskFails() {
+  void givenAnotherTopicOrNoPosition_whenWritten_thenTheTaskFails() throws Exception {
     topic.put("a", "Ann", 1);
     topic.put("a", "Ann", 2);
     lake.write(topic);
@@ -203,9 +204,58 @@ class UpsertTest extends LakeFixture {
     assertThatThrownBy(() -> lake.write(recreated)).hasMessageContaining("it was created again");
     assertThatThrownBy(() -> lake.write(new TestTopic("other.User", 1)))
         .hasMessageContaining("has the topic shop.User");
-    lake.table().newAppend().commit();
-    lake.write(topic);
-    lake.table().expireSnapshots().expireOlderThan(Long.MAX_VALUE).commit();
+    compactAndExpireAsAnotherProgram();
+    deleteEarlierMetadata();
     assertThatThrownBy(() -> lake.write(topic)).hasMessageContaining("none says how far");
+  }
+
+  @Test
+  void givenAPositionThatAnotherProgramHasExpired_whenATaskStarts_thenItContinuesThere()
+      throws Exception {
+    topic.put("a", "Ann", 1);
+    lake.write(topic);
+    compactAndExpireAsAnotherProgram();
+
+    assertThat(lake.start().open(topic, 1).committed().values()).containsExactly(1L);
+    lake.write(topic);
+    deleteEarlierMetadata();
+    topic.put("b", "Bob", 1);
+    lake.write(topic);
+
+    assertThat(lake.users()).containsExactly("a Ann 1", "b Bob 1");
+    assertThat(metric("TotalNumberOfRecordsTaken")).isOne();
+  }
+
+  private void compactAndExpireAsAnotherProgram() {
+    for (int run = 0; run < 2; run++) {
+      lake.table().rewriteManifests().commit();
+      lake.table().expireSnapshots().expireOlderThan(Long.MAX_VALUE).commit();
+    }
+    assertThat(lake.table().snapshots()).hasSize(1);
+  }
+
+  private void deleteEarlierMetadata() throws IOException {
+    for (var earlier : ((HasTableOperations) lake.table()).operations().current().previousFiles()) {
+      Files.delete(Path.of(earlier.file()));
+    }
+  }
+
+  @Test
+  void givenACompactedTopic_whenOnlyTheTombstoneOfADeleteIsLeft_thenTheRowIsDeleted()
+      throws Exception {
+    topic.put("a", "Ann", 1);
+    topic.put("b", "Bob", 1);
+    topic.put("c", "Cid", 1);
+    lake.write(topic);
+
+    topic.send("a", null);
+    topic.send("b", null);
+    topic.put("b", "Bob", 2);
+    topic.feed = "former";
+    topic.millis = 0;
+    topic.delete("c");
+    lake.write(topic);
+
+    assertThat(lake.users()).containsExactly("b Bob 2", "c Cid 1");
   }
 }

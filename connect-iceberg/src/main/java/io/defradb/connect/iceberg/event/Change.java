@@ -30,7 +30,17 @@ public sealed interface Change {
       long millis,
       String cid,
       @Nullable Struct document)
-      implements Change {}
+      implements Change {
+
+    /** Returns the delete that a tombstone means. It has no feed, and counts in every feed. */
+    static Write tombstone(int partition, long offset, String docId) {
+      return new Write(partition, offset, docId, "", true, 0, 0, "", null);
+    }
+
+    public boolean isTombstone() {
+      return document == null && feed.isEmpty();
+    }
+  }
 
   /** An erasure, after which no file may contain the document. */
   record Erasure(int partition, long offset, String docId) implements Change {}

@@ -15,7 +15,7 @@ public final class ChangeEvents {
   private ChangeEvents() {}
 
   /**
-   * Returns the change of a record, or null for an ordinary tombstone, which follows its delete.
+   * Returns the change of a record, or null for an ordinary tombstone whose key has no DocID.
    *
    * @throws RejectedRecordException if the record is not a change event with its schema
    */
@@ -28,8 +28,16 @@ public final class ChangeEvents {
     int partition = record.originalKafkaPartition();
     long offset = record.originalKafkaOffset();
     boolean isErasure = hasHeader(record, "defradb.erased");
-    if (record.value() == null) { // Compaction may have removed the delete event of an erasure.
-      return isErasure ? new Change.Erasure(partition, offset, docId(record.key())) : null;
+    if (record.value() == null) { // Compaction may have removed the delete event before it.
+      String key = docId(record.key());
+      if (!isErasure) {
+        return key == null ? null : Change.Write.tombstone(partition, offset, key);
+      }
+      if (key == null) {
+        throw new RejectedRecordException(
+            "the key of an erasure has no field docID: check key.converter");
+      }
+      return new Change.Erasure(partition, offset, key);
     }
     Struct source = required(record.value(), "source", Struct.class);
     String docId = required(source, "docID", String.class);
@@ -72,17 +80,12 @@ public final class ChangeEvents {
   }
 
   /** Returns the DocID in a key, whichever converter has read it. */
-  private static String docId(@Nullable Object key) {
+  private static @Nullable String docId(@Nullable Object key) {
     if (key != null && field(key, "docID") instanceof String docId) {
       return docId;
     }
     JsonNode json = json(key);
-    JsonNode docId = (json.has("payload") ? json.path("payload") : json).path("docID");
-    if (!docId.isTextual()) {
-      throw new RejectedRecordException(
-          "the key of an erasure has no field docID: check key.converter");
-    }
-    return docId.textValue();
+    return (json.has("payload") ? json.path("payload") : json).path("docID").textValue();
   }
 
   private static JsonNode json(@Nullable Object key) {

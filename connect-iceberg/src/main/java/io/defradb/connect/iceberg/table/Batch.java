@@ -22,6 +22,10 @@ public final class Batch {
   private final Map<Key, Change> changes = new LinkedHashMap<>();
   private final Map<Integer, Long> starts = new HashMap<>();
   private final Map<Integer, Long> ends = new HashMap<>();
+
+  /** The document of each partition whose last change was a delete event. */
+  private final Map<Integer, String> deleted = new HashMap<>();
+
   private long bytes;
 
   /** Identifies the changes that replace each other. An erasure has no feed. */
@@ -37,6 +41,7 @@ public final class Batch {
   public void close(int partition) {
     starts.remove(partition);
     ends.remove(partition);
+    deleted.remove(partition);
     changes.values().removeIf(change -> change.partition() == partition);
     bytes = changes.values().stream().mapToLong(Batch::bytes).sum();
   }
@@ -53,6 +58,14 @@ public final class Batch {
 
   public void add(Change change) {
     advance(change.partition(), change.offset() + 1);
+    boolean followsItsDelete = change.docId().equals(deleted.remove(change.partition()));
+    if (change instanceof Change.Write delete && delete.document() == null) {
+      if (!delete.isTombstone()) {
+        deleted.put(delete.partition(), delete.docId());
+      } else if (followsItsDelete) {
+        return; // The event decides, because it has a feed and a sequence number.
+      }
+    }
     var key = new Key(change.docId(), change instanceof Change.Write write ? write.feed() : null);
     Change earlier = changes.get(key);
     if (earlier instanceof Change.Write kept

@@ -27,6 +27,10 @@ final class Maintenance {
     if (version.table().currentSnapshot() == null) {
       return false;
     }
+    if (version.isPositionExpired()) { // Later commits delete the metadata file that has it.
+      commits.update(position -> position);
+      return true;
+    }
     boolean mayDelete =
         PropertyUtil.propertyAsBoolean(
             version.table().properties(), TableProperties.GC_ENABLED, true);

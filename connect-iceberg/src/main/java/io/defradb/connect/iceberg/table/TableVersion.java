@@ -1,7 +1,9 @@
 package io.defradb.connect.iceberg.table;
 
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +22,10 @@ import org.apache.iceberg.SnapshotSummary;
 import org.apache.iceberg.SnapshotUpdate;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableMetadata.MetadataLogEntry;
+import org.apache.iceberg.TableMetadataParser;
 import org.apache.iceberg.io.CloseableIterable;
+import org.apache.iceberg.io.InputFile;
 import org.apache.iceberg.util.SnapshotUtil;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +34,7 @@ final class TableVersion {
   private final PinnedOperations operations;
   private final Table table;
   private final Position position;
+  private boolean isPositionExpired;
   private @Nullable Map<String, FileScanTask> files;
 
   /** Reads the latest version of a table from its catalog. */
@@ -43,18 +49,42 @@ final class TableVersion {
 
   /** Returns the newest position. Snapshots of other programs, such as compactions, have none. */
   private Position findPosition() {
-    for (Snapshot snapshot : SnapshotUtil.currentAncestors(table)) {
-      Position found = Position.of(table, snapshot);
-      if (found != null) {
-        return found;
+    if (table.currentSnapshot() == null) {
+      return Position.START;
+    }
+    long oldest = table.currentSnapshot().snapshotId();
+    Deque<MetadataLogEntry> earlier = new ArrayDeque<>(metadata().previousFiles());
+    for (TableMetadata known = metadata(); known != null; known = readLast(earlier)) {
+      if (known.snapshot(oldest) != null) {
+        for (Snapshot snapshot : SnapshotUtil.ancestorsOf(oldest, known::snapshot)) {
+          Position found = Position.of(table, snapshot);
+          if (found != null) {
+            return found;
+          }
+          oldest = snapshot.snapshotId();
+        }
+      }
+      isPositionExpired = true;
+    }
+    throw unusable(
+        "has snapshots, but none says how far its topic was read: another program has"
+            + " filled the table or expired that snapshot");
+  }
+
+  /** Removes and reads the last of some metadata files that still exists; null if none does. */
+  private @Nullable TableMetadata readLast(Deque<MetadataLogEntry> files) {
+    while (!files.isEmpty()) {
+      InputFile file = table.io().newInputFile(files.removeLast().file());
+      if (file.exists()) {
+        return TableMetadataParser.read(file);
       }
     }
-    if (table.currentSnapshot() != null) {
-      throw unusable(
-          "has snapshots, but none says how far its topic was read: another program has"
-              + " filled the table or expired that snapshot");
-    }
-    return Position.START;
+    return null;
+  }
+
+  /** Returns whether another program has expired the position, so only earlier metadata has it. */
+  boolean isPositionExpired() {
+    return isPositionExpired;
   }
 
   /** Returns the table, whose updates commit only on this version. */
