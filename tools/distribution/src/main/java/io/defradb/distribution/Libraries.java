@@ -32,6 +32,9 @@ final class Libraries {
   private static final Pattern LICENCE =
       Pattern.compile("META-INF/(?:license/)?([^/]*(?:LICENSE|NOTICE)[^/]*|AL2\\.0|LGPL2\\.1)");
 
+  private static final Pattern WEB_JAR_LICENCE =
+      Pattern.compile("META-INF/resources/webjars/([^/]+)/[^/]+/LICENSE");
+
   private final Path classes;
   private final Path target;
   private final Platform platform;
@@ -86,6 +89,10 @@ final class Libraries {
     Matcher licence = LICENCE.matcher(name);
     if (licence.matches()) {
       return Optional.of(target.resolve("licenses").resolve(licence.group(1)));
+    }
+    Matcher webJar = WEB_JAR_LICENCE.matcher(name);
+    if (webJar.matches()) {
+      return Optional.of(target.resolve("licenses").resolve("LICENSE." + webJar.group(1) + ".txt"));
     }
     Path file = classes.resolve(name).normalize();
     if (!file.startsWith(classes)) {

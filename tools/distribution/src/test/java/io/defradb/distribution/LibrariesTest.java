@@ -80,6 +80,13 @@ class LibrariesTest {
   }
 
   @Test
+  void givenAWebJar_whenItIsUnpacked_thenItsLicenceIsAmongTheOthers() throws IOException {
+    jar("papaparse.jar", "META-INF/resources/webjars/papaparse/5.5.3/LICENSE");
+    unpack(LINUX);
+    assertThat(folder.resolve("to/licenses/LICENSE.papaparse.txt")).hasContent("papaparse.jar");
+  }
+
+  @Test
   void givenTwoVersionsOfAClass_whenJarsAreUnpacked_thenTheErrorNamesTheClass() throws IOException {
     jar("other.jar", CLASS);
     assertThatThrownBy(() -> unpack(LINUX)).hasMessageContaining(CLASS);
