@@ -68,7 +68,14 @@ async function readCsv(text) {
     } else if (data.length !== columns.length) {
       rows.push({ place, problem: `The row has ${data.length} cells, and the header has ${columns.length}.` });
     } else {
-      rows.push({ place, cells: cellsOf(data, raw).map((cell, i) => [columns[i], cell]).filter(([, cell]) => cell !== null) });
+      try {
+        const cells = cellsOf(data, raw, delimiter);
+        if (cells.some((cell) => cell !== null)) {
+          rows.push({ place, cells: cells.map((cell, i) => [columns[i], cell]) });
+        }
+      } catch (error) {
+        rows.push({ place, problem: error.message });
+      }
     }
   };
   Papa.parse(text, { delimiter, step });
@@ -78,12 +85,21 @@ async function readCsv(text) {
   return { columns, rows, delimiter };
 }
 
-/** An empty cell is null, but `""` is an empty text. The parser does not say which cells had quotes, so this follows the row's text. */
-function cellsOf(values, raw) {
+/**
+ * An empty cell is null, but `""` is an empty text, and only quotes keep blanks around a text.
+ * The parser does not say which cells had quotes, so this follows the row's text.
+ */
+function cellsOf(values, raw, delimiter) {
   let at = 0;
   return values.map((value) => {
     const isQuoted = raw[at] === '"';
-    at += value.length + 1 + (isQuoted ? value.split('"').length + 1 : 0);
-    return value === '' && !isQuoted ? null : removeGuards(value);
+    at = raw.indexOf(delimiter, at + value.length + (isQuoted ? value.split('"').length + 1 : 0)) + 1;
+    if (isQuoted) {
+      return removeGuards(value);
+    }
+    if (/^\s+"|[\r\n]/.test(value)) {
+      throw new Error('A cell has blanks before its quotes, or a line break without quotes.');
+    }
+    return removeGuards(value.replace(/^[ \t]+|(?<![ \t])[ \t]+$/g, '')) || null;
   });
 }

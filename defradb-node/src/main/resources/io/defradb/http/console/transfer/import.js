@@ -4,6 +4,7 @@ import { openDialog } from '../ui/dialog.js';
 import { button, checkbox, element, fill, labelled, select, table } from '../ui/dom.js';
 import { clip, count, counted } from '../ui/format.js';
 import { notify } from '../ui/messages.js';
+import { findDecimalMark } from './decimals.js';
 import { download } from './download.js';
 import { readFile } from './files.js';
 import { Upload } from './upload.js';
@@ -63,7 +64,7 @@ function showPreview(host, collection, { columns, rows, delimiter }) {
     const value = rows[0].cells?.find(([name]) => name === column)?.[1] ?? '';
     return clip(typeof value === 'string' ? value : JSON.stringify(value));
   };
-  const mark = delimiter && select({}, [['.', 'point: 1234.5'], [',', 'comma: 1234,5']], delimiter === ';' ? ',' : '.');
+  const mark = delimiter && select({ id: 'mark' }, [['', 'as the numbers show'], ['.', 'point: 1234.5'], [',', 'comma: 1234,5']]);
   const upsert = collection.version.Key && checkbox('Update documents that have the same key');
   fill(
     host,
@@ -77,7 +78,8 @@ function showPreview(host, collection, { columns, rows, delimiter }) {
     if (new Set(pairs.map(([, field]) => field)).size < pairs.length) {
       throw new Error('Two columns have the same field.');
     }
-    return { fields: new Map(pairs), decimalMark: mark?.value ?? null, isUpsert: Boolean(upsert?.firstChild.checked) };
+    const fields = new Map(pairs);
+    return { fields, decimalMark: mark ? mark.value || findDecimalMark(rows, fields) : null, isUpsert: Boolean(upsert?.firstChild.checked) };
   };
 }
 

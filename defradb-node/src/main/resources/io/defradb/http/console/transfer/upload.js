@@ -14,6 +14,8 @@ export class Upload {
   existing = 0;
   /** Pairs of a place in the file and a reason. */
   rejected = [];
+  /** The places of the rows so far, by the values that identify their documents. */
+  places = new Map();
 
   /** `fields` maps the columns that are imported to their fields. `decimalMark` is null for JSON, whose cells are not texts. */
   constructor(collection, { fields, decimalMark, isUpsert }, onProgress) {
@@ -43,10 +45,29 @@ export class Upload {
     }
     try {
       const pairs = cells.filter(([column]) => this.fields.has(column)).map(([column, cell]) => [this.fields.get(column), cell]);
-      return objectText(pairs.map(([field, cell]) => [field.name, this.decimalMark ? this.cellToJson(field, cell) : JSON.stringify(cell)]));
+      const values = pairs
+        .map(([field, cell]) => [field, this.decimalMark && cell !== null ? this.cellToJson(field, cell) : JSON.stringify(cell)])
+        .filter(([field, json]) => json !== 'null' || !(field.counter || field.isGenerated));
+      this.requireFirst(place, values);
+      return objectText(values.map(([field, json]) => [field.name, json]));
     } catch (error) {
       return this.reject(place, error.message);
     }
+  }
+
+  /** The node would count a second row for one document as existing, or overwrite the first with it. */
+  requireFirst(place, values) {
+    const given = new Map(values);
+    const keys = this.collection.fields.filter(({ isKey }) => isKey);
+    const identifying = keys.length ? keys : this.collection.fields;
+    if (identifying.some((field) => field.isGenerated && !given.has(field)) || keys.some((field) => (given.get(field) ?? 'null') === 'null')) {
+      return;
+    }
+    const identity = identifying.map((field) => given.get(field) ?? (field.defaultValue === null ? 'null' : '')).join();
+    if (this.places.has(identity)) {
+      throw new Error(`The row has the same ${keys.length ? 'key' : 'values'} as ${this.places.get(identity)}.`);
+    }
+    this.places.set(identity, place);
   }
 
   cellToJson(field, cell) {

@@ -86,6 +86,34 @@ interface TransferCases extends ConsoleCases {
     page().expect("dialog .problem", "not UTF-8");
   }
 
+  @Test
+  default void givenUnclearAndRepeatedRows_whenImported_thenNoneIsMisreadOrLostUnnoticed()
+      throws Exception {
+    shop()
+        .node
+        .addSchema(
+            "type Bin { sku: String @key kg: Float note: String @default(string: \"new\")"
+                + " uses: Int @crdt(type: pncounter) }");
+    page().go("documents/Bin");
+    choose(
+        Files.writeString(
+            page().files.resolve("bins.csv"),
+            "sku;kg;note;uses\n a ;1,234;;\n;;;\na;2;x;1\n\"b\" ;3;\"\";4\nc;5; \"y\";\n"));
+    page().expect("dialog", "4 rows");
+    page().click("dialog .main");
+    page().expect("dialog .problem", "Choose the decimal mark: 1,234");
+    page().choose("#mark", ",");
+    page().click("dialog .main");
+    page().expect("#notice", "Of 4 rows: 2 stored, 0 existed already, 2 rejected.");
+    assertThat(page().texts("#result .problem"))
+        .containsExactly(
+            "line 4: The row has the same key as line 2.",
+            "line 6: A cell has blanks before its quotes, or a line break without quotes.");
+    assertThat(Shop.query(shop().node, "{Bin(order:{sku:ASC}){kg note sku}}").get("Bin"))
+        .map(row -> row.get("sku") + " " + row.get("kg").asDouble() + " " + row.get("note"))
+        .containsExactly("\"a\" 1.234 null", "\"b\" 3.0 \"\"");
+  }
+
   private void choose(Path file) {
     page().click("#import");
     page().see("dialog [type=file]").sendKeys(file.toString());
