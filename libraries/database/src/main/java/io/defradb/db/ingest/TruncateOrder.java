@@ -59,8 +59,8 @@ final class TruncateOrder {
   private void requireNoLaterTruncate(IngestOperation operation, long time) {
     Entry entry = entry(operation);
     String last = entries.read(entry);
-    if (isFirstBatch) { // A concurrent truncate misses this partition's position, and must
-                        // conflict.
+    if (isFirstBatch) {
+      // A concurrent truncate misses this partition's position, and must conflict.
       entries.write(entry, last);
     }
     if (last.isEmpty()) {
