@@ -33,6 +33,7 @@ class SettingsTest {
         "iceberg.table.lake.other.route-regex | .* | not in iceberg.tables",
         "iceberg.tables.upsert-mode-enabled | true | no such setting",
         "iceberg.tables.auto-create-props.format-version | 3 | only 2",
+        "iceberg.catalog.uri | http://lake:secret@127.0.0.1:8181 | iceberg.catalog.credential",
         "iceberg.catalog.type | hadoop | rest, jdbc",
         "iceberg.catalog.type | jdbc | a JDBC catalog needs it",
         "iceberg.catalog.uri | jdbc:postgresql:lake?password=secret | iceberg.catalog.jdbc.password"

@@ -5,7 +5,6 @@ import io.defradb.connect.iceberg.table.TableOptions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
@@ -20,6 +19,7 @@ import org.apache.kafka.common.config.ConfigException;
 public final class IcebergSettings {
   private static final String CATALOG_PREFIX = IcebergConfigDef.CATALOG + ".";
   private static final String PROPERTIES_PREFIX = "iceberg.tables.auto-create-props.";
+  private static final Pattern PASSWORD = Pattern.compile("(?i)password=|//[^/]*:[^/]*@");
   private static final Pattern TABLE_SETTING =
       Pattern.compile("iceberg\\.table\\.(.+)\\.(route-regex|partition-by)");
 
@@ -45,13 +45,10 @@ public final class IcebergSettings {
           IcebergConfigDef.TABLES,
           "each table needs the form namespace.table, and only ${collection} and ${topic} are replaced");
     }
-    if (config
-        .getString(IcebergConfigDef.CATALOG_URI)
-        .toLowerCase(Locale.ROOT)
-        .contains("password=")) {
+    if (PASSWORD.matcher(config.getString(IcebergConfigDef.CATALOG_URI)).find()) {
       throw invalid(
           IcebergConfigDef.CATALOG_URI,
-          "errors would show its password: use iceberg.catalog.jdbc.password");
+          "errors would show its password: use iceberg.catalog.jdbc.password or iceberg.catalog.credential");
     }
     if (config.getString(IcebergConfigDef.CATALOG_TYPE).equals("jdbc")
         && config.getString(IcebergConfigDef.WAREHOUSE).isEmpty()) {
