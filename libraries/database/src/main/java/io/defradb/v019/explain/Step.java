@@ -66,6 +66,7 @@ abstract class Step {
       case SIMPLE -> new ExplainJsonBuilder().withAll(written);
       case DEBUG -> new ExplainJsonBuilder();
       case EXECUTE -> counts(new ExplainJsonBuilder().with("iterations", iterations));
+      case ANALYZE -> throw new IllegalArgumentException("the Go node has no analysis to imitate");
     };
   }
 
