@@ -254,12 +254,13 @@ class ReferenceWaysTest {
   }
 
   @Test
-  void givenDirectives_whenIntrospected_thenTheyComeInTheReferencesOrder() throws Exception {
+  void givenDirectives_whenIntrospected_thenTheStandardOnesFollowThoseOfTheReference()
+      throws Exception {
     String names = data("{__schema{directives{name}}}").replaceAll("[^a-z_,]|name", "");
     assertThat(names)
         .endsWith(
             "crdt,default,explain,policy,index,primary,relation,materialized,branchable,"
-                + "embedding,constraints");
+                + "embedding,constraints,include,skip,deprecated");
   }
 
   @Test
