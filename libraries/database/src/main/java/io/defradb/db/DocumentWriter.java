@@ -21,6 +21,11 @@ public interface DocumentWriter {
   /** Selects which deltas of a new document are encrypted. */
   record EncryptionChoice(boolean isWholeDocument, Set<String> fields) {
     public static final EncryptionChoice NONE = new EncryptionChoice(false, Set.of());
+
+    /** Returns whether nothing is encrypted. */
+    public boolean isNone() {
+      return !isWholeDocument && fields.isEmpty();
+    }
   }
 
   /**

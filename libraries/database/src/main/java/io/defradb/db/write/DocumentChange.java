@@ -43,7 +43,7 @@ final class DocumentChange {
   private final DeltaKeys.@Nullable DeltaKey documentKey;
 
   /** Whether the document is new and has no encryption, so that there is no key to look up. */
-  private boolean isPlain;
+  private final boolean isPlain;
 
   /** The objects needed to create blocks. */
   record Tools(
@@ -72,9 +72,9 @@ final class DocumentChange {
         collection,
         docId,
         record == null,
+        record == null && encryption.isNone(),
         encryption,
         new DocumentApplier(target, collection, docId, key, record));
-    isPlain = isCreate && encryption.equals(EncryptionChoice.NONE);
   }
 
   private DocumentChange(
@@ -83,6 +83,7 @@ final class DocumentChange {
       CollectionVersion collection,
       DocId docId,
       boolean isCreate,
+      boolean isPlain,
       EncryptionChoice encryption,
       DocumentApplier applier) {
     this.tools = tools;
@@ -90,6 +91,7 @@ final class DocumentChange {
     this.collection = collection;
     this.docId = docId;
     this.isCreate = isCreate;
+    this.isPlain = isPlain;
     this.encryption = encryption;
     this.applier = applier;
     this.documentKey = encryption.isWholeDocument() ? tools.keys().create(docId, null) : null;
@@ -101,10 +103,8 @@ final class DocumentChange {
     if (isCreate && !collection.isBranchable()) {
       applier.coverCreate();
     }
-    var next =
-        new DocumentChange(tools, target, collection, docId, false, EncryptionChoice.NONE, applier);
-    next.isPlain = isPlain;
-    return next;
+    return new DocumentChange(
+        tools, target, collection, docId, false, isPlain, EncryptionChoice.NONE, applier);
   }
 
   /**

@@ -65,9 +65,7 @@ record KeyedCommits(
    * Encrypted blocks differ between nodes, and peers authorize protected commits by their signer.
    */
   private boolean canShare() {
-    return collection.identity().hasKey()
-        && collection.policy() == null
-        && encryption.equals(EncryptionChoice.NONE);
+    return collection.identity().hasKey() && collection.policy() == null && encryption.isNone();
   }
 
   /**
