@@ -39,14 +39,14 @@ final class RestoreWatch {
   void opened(TopicPartition partition, String feedId) {
     String before = feedIds.put(partition, feedId);
     SinkSettings own = settings.forTopic(partition.topic());
-    if (before != null
-        && !before.equals(feedId)
-        && !settings.node().hasHubs()
+    if (!settings.node().hasHubs()
         && !own.incrementFields().isEmpty()
-        && !own.areIncrementsIdempotent()) {
+        && !own.areIncrementsIdempotent()
+        && (before == null ? !restoredFrom().isEmpty() : !before.equals(feedId))) {
       LOG.warn(
-          "The node has a new feed. Increments of {} that it has lost count twice if a peer sends"
-              + " them back too. crdt.increment.idempotent=true prevents this for later records",
+          "The node was restored, or has a new feed. Increments of {} that it has lost count twice"
+              + " if a peer sends them back too. crdt.increment.idempotent=true prevents this for"
+              + " later records",
           partition);
     }
   }
@@ -92,12 +92,16 @@ final class RestoreWatch {
   /** Begins a partition again if the backup is older than its first record. */
   KnownPosition resumed(TopicPartition partition, KnownPosition known) {
     String before = feedIds.getOrDefault(partition, known.feedId());
+    return known.deliveredFrom().isEmpty()
+            && !before.equals(known.feedId())
+            && restoredFrom().contains(before)
+        ? KnownPosition.from(known.identity(), known.feedId(), 0)
+        : known;
+  }
+
+  private Set<String> restoredFrom() {
     try {
-      return known.deliveredFrom().isEmpty()
-              && !before.equals(known.feedId())
-              && route.restoredFrom().contains(before)
-          ? KnownPosition.from(known.identity(), known.feedId(), 0)
-          : known;
+      return route.restoredFrom();
     } catch (DefraException e) {
       throw StartedSink.unreachable(e);
     } catch (InterruptedException e) {
