@@ -17,12 +17,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedDeque;
 
-/** Runs an edge that replicates to a hub, whose source connector feeds the lake. */
+/** Runs two edges that replicate to a hub, whose source connector feeds the lake. */
 final class Pipeline implements AutoCloseable {
   static final String CONNECTOR = "lake";
   private static final Duration STANDSTILL_MAX = Duration.ofMinutes(3);
 
   final DefraClient edge;
+
+  /** The edge without a retention policy. */
+  final DefraClient otherEdge;
+
   final DefraClient hub;
   private final ServerSettings settings;
   private final LakeServer lake;
@@ -32,6 +36,7 @@ final class Pipeline implements AutoCloseable {
   Pipeline(ServerSettings settings) {
     this.settings = settings;
     this.edge = new DefraClient(ClientSettings.anonymous(settings.entry().url()));
+    this.otherEdge = new DefraClient(ClientSettings.anonymous(settings.nodes().get(1).url()));
     this.hub = new DefraClient(ClientSettings.anonymous(settings.exit().url()));
     this.lake = new LakeServer(settings);
   }
@@ -49,10 +54,13 @@ final class Pipeline implements AutoCloseable {
     }
     for (String collection : collections) {
       String type = "type " + collection + " { sensor: String time: DateTime value: Float }";
-      edge.addSchema(type);
-      hub.addSchema(type);
+      for (DefraClient node : List.of(edge, otherEdge, hub)) {
+        node.addSchema(type);
+      }
     }
-    send(edge, "POST", "/p2p/replicators", "{\"Info\":" + hubInfo() + "}");
+    for (DefraClient node : List.of(edge, otherEdge)) {
+      send(node, "POST", "/p2p/replicators", "{\"Info\":" + hubInfo() + "}");
+    }
     servers.formatBroker();
     servers.startBroker(own(servers.broker()));
     var connect = new ConnectApi(settings.connectUrl());
@@ -91,7 +99,7 @@ final class Pipeline implements AutoCloseable {
     return process;
   }
 
-  /** Returns the CPU time that edge and hub have used together. */
+  /** Returns the CPU time that the nodes have used together. */
   Duration nodesCpuTime() {
     return nodes.stream().map(ManagedProcess::cpuTime).reduce(Duration.ZERO, Duration::plus);
   }

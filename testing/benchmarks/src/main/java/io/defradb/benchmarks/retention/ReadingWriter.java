@@ -49,7 +49,7 @@ final class ReadingWriter {
    */
   void write(int count, Duration timeMax) throws InterruptedException {
     long begin = System.nanoTime();
-    if (isOneDocument && written == 0) {
+    if (isOneDocument && written == 0 && count > 0) {
       create(IntStream.of(0));
       docId = edge.graphql("{" + collection + "{_docID}}", Map.of()).findPath("_docID").asText();
       written = 1;

@@ -18,10 +18,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Writes readings through an edge with a size limit to a hub and the lake, and then writes to a
- * collection without a policy for comparison. The rate with retention is that of the second half,
- * when the nodes are warm and remove as much as they receive. Exits with 1 if the lake lacks a
- * reading.
+ * Writes readings through an edge with a size limit to a hub and the lake. In the second half, when
+ * the nodes are warm and remove as much as they receive, it takes turns with an edge without a
+ * policy, so that both rates are measured under the same conditions. Exits with 1 if the lake lacks
+ * a reading.
  */
 @Command(
     name = "retention-benchmark",
@@ -31,11 +31,14 @@ import picocli.CommandLine.Option;
 public final class RetentionBenchmark implements Callable<Integer> {
   private static final String LIMITED = "Reading";
   private static final String UNLIMITED = "Unlimited";
+  private static final int ROUNDS = 10;
 
   @Option(names = "--readings", description = "Readings with retention.")
   int readings = 2_000_000;
 
-  @Option(names = "--baseline", description = "Readings without retention; 0 = none.")
+  @Option(
+      names = "--baseline",
+      description = "Readings without retention, after a warm-up of a third as many; 0 = none.")
   int baseline = 200_000;
 
   @Option(names = "--minutes", description = "Stop writing with retention after this time.")
@@ -52,7 +55,7 @@ public final class RetentionBenchmark implements Callable<Integer> {
       description = "The hub has the limit too, and forgets what Kafka has.")
   boolean isHubForgetting;
 
-  @Option(names = "--port", description = "The first of seven ports.")
+  @Option(names = "--port", description = "The first of nine ports.")
   int port = 19_400;
 
   @Option(names = "--dir", description = "Where the run leaves a folder with its data and logs.")
@@ -70,56 +73,79 @@ public final class RetentionBenchmark implements Callable<Integer> {
     print("Data and logs: %s", folder);
     long lagMax = Math.min(10_000, Quantities.parseSize(maxSize) / 10_000);
     try (var pipeline =
-        new Pipeline(new ServerSettings(home, folder, 1, port, port + 2, port + 4, port + 5))) {
+        new Pipeline(new ServerSettings(home, folder, 2, port, port + 3, port + 5, port + 6))) {
       pipeline.start(List.of(LIMITED, UNLIMITED));
       if (isHubForgetting) {
         limit(pipeline.hub, "\"acceptLimits\":true,\"connector\":\"" + Pipeline.CONNECTOR + "\"");
       }
       limit(pipeline.edge, "\"keepers\":[" + pipeline.hubInfo() + "]");
       var writer = new ReadingWriter(pipeline.edge, LIMITED, lagMax, isOneDocument);
-      Speed with = writeWithRetention(pipeline, writer, folder);
+      var other = new ReadingWriter(pipeline.otherEdge, UNLIMITED, lagMax, isOneDocument);
+      watchingFolders(writer, folder, () -> write(pipeline, writer, other));
       print("Edge's storage: %s", pipeline.edge.call("GET", "/storage", null));
       long rows = pipeline.awaitLake(LIMITED, writer.written());
       print("Lake: %d of %d readings", rows, writer.written());
-      if (baseline > 0) {
-        pipeline.edge.call("DELETE", "/retention/" + LIMITED, null);
-        pipeline.hub.call("DELETE", "/retention/" + LIMITED, null);
-        Speed without =
-            measure(
-                pipeline,
-                new ReadingWriter(pipeline.edge, UNLIMITED, lagMax, isOneDocument),
-                baseline);
-        print("Without retention: %s", without);
-        print(
-            "Ratio: %.2f by rate, %.2f by CPU time",
-            with.perSecond / without.perSecond, without.cpuMicros / with.cpuMicros);
-      }
       return rows == writer.written() ? 0 : 1;
     }
   }
 
-  /** {@code cpuMicros} is the CPU time of edge and hub for one reading. */
-  private record Speed(double perSecond, double cpuMicros) {
+  /** The cost of some readings; {@code cpu} is the CPU time of all nodes. */
+  private record Cost(long readings, Duration elapsed, Duration cpu) {
+    static final Cost NONE = new Cost(0, Duration.ZERO, Duration.ZERO);
+
+    Cost plus(Cost more) {
+      return new Cost(readings + more.readings, elapsed.plus(more.elapsed), cpu.plus(more.cpu));
+    }
+
+    double perSecond() {
+      return readings * 1e9 / elapsed.toNanos();
+    }
+
+    double cpuMicros() {
+      return cpu.toNanos() / 1e3 / readings;
+    }
+
     @Override
     public String toString() {
       return String.format(
           Locale.ROOT,
           "%.0f readings/s, %.0f microseconds of the nodes' CPU time each",
-          perSecond,
-          cpuMicros);
+          perSecond(),
+          cpuMicros());
     }
   }
 
-  private Speed measure(Pipeline pipeline, ReadingWriter writer, int count)
+  private void write(Pipeline pipeline, ReadingWriter limited, ReadingWriter other)
+      throws InterruptedException {
+    Duration half = Duration.ofMinutes(minutes).dividedBy(2);
+    other.write(baseline / 3, half);
+    limited.write(readings / 2, half);
+    Cost with = Cost.NONE;
+    Cost without = Cost.NONE;
+    Duration roundMax = half.dividedBy(ROUNDS);
+    for (int left = ROUNDS; left > 0; left--) {
+      with = with.plus(measure(pipeline, limited, (readings - limited.written()) / left, roundMax));
+      without = without.plus(measure(pipeline, other, baseline / ROUNDS, roundMax));
+    }
+    print("With retention: %s, %d rejected requests", with, limited.rejections());
+    if (without.readings > 0) {
+      print("Without retention: %s", without);
+      print(
+          "Ratio: %.2f by rate, %.2f by CPU time",
+          with.perSecond() / without.perSecond(), without.cpuMicros() / with.cpuMicros());
+    }
+  }
+
+  private static Cost measure(Pipeline pipeline, ReadingWriter writer, int count, Duration timeMax)
       throws InterruptedException {
     int before = writer.written();
     Duration cpuBefore = pipeline.nodesCpuTime();
     long begin = System.nanoTime();
-    writer.write(count, Duration.ofMinutes(minutes).dividedBy(2));
-    double written = writer.written() - before;
-    return new Speed(
-        written * 1e9 / (System.nanoTime() - begin),
-        pipeline.nodesCpuTime().minus(cpuBefore).toNanos() / 1e3 / written);
+    writer.write(before + count, timeMax);
+    return new Cost(
+        writer.written() - before,
+        Duration.ofNanos(System.nanoTime() - begin),
+        pipeline.nodesCpuTime().minus(cpuBefore));
   }
 
   private void limit(DefraClient node, String fields) throws InterruptedException {
@@ -127,10 +153,14 @@ public final class RetentionBenchmark implements Callable<Integer> {
         node, "PUT", "/retention/" + LIMITED, "{\"maxSize\":\"" + maxSize + "\"," + fields + "}");
   }
 
+  private interface Writing {
+    void run() throws InterruptedException;
+  }
+
   @SuppressWarnings("FutureReturnValueIgnored") // the tasks do not throw
-  private Speed writeWithRetention(Pipeline pipeline, ReadingWriter writer, Path folder)
+  private static void watchingFolders(ReadingWriter writer, Path folder, Writing writing)
       throws InterruptedException {
-    var edge = new FolderSizes(folder.resolve("edge"));
+    var edge = new FolderSizes(folder.resolve("edge-1"));
     var hub = new FolderSizes(folder.resolve("hub"));
     ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     try {
@@ -146,12 +176,9 @@ public final class RetentionBenchmark implements Callable<Integer> {
           30,
           30,
           TimeUnit.SECONDS);
-      measure(pipeline, writer, readings / 2);
-      Speed speed = measure(pipeline, writer, readings);
-      print("With retention: %s, %d rejected requests", speed, writer.rejections());
+      writing.run();
       print("Edge's folder: %s", edge.summary());
       print("Hub's folder: %s", hub.summary());
-      return speed;
     } finally {
       timer.shutdownNow();
     }
