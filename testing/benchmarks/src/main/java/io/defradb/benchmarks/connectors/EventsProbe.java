@@ -61,6 +61,17 @@ final class EventsProbe implements AutoCloseable {
     return count;
   }
 
+  boolean hasMore() {
+    return consumer.position(partition) < end();
+  }
+
+  /** Returns the values of the events that arrive now. */
+  List<JsonNode> values() {
+    List<JsonNode> values = new ArrayList<>();
+    consumer.poll(POLL).forEach(event -> values.add(parse(event.value())));
+    return values;
+  }
+
   /** Waits until {@code count} events were read, and continues after them. */
   void skip(long count) {
     for (long seen = 0; seen < count; ) {

@@ -86,6 +86,11 @@ final class Records implements AutoCloseable {
     producer.flush();
   }
 
+  /** Returns the age in the first record of a key. */
+  static int age(String id) {
+    return Integer.parseInt(id.substring(id.indexOf('-') + 1)) % 100;
+  }
+
   private void send(int number, int generation, long sentMicros) {
     String id = String.format(Locale.ROOT, "person-%08d", number);
     String value =

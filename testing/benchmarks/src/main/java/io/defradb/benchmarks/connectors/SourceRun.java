@@ -39,6 +39,11 @@ final class SourceRun {
     config.putAll(overrides);
   }
 
+  /** Creates and starts the connector, which begins as its snapshot mode says. */
+  void create() {
+    stack.connect().put(CONNECTOR, config);
+  }
+
   /** Creates the connector in stopped state, and sets its offsets to the beginning of the log. */
   void prepare() throws InterruptedException {
     ObjectNode body = json.createObjectNode().put("name", CONNECTOR);

@@ -8,6 +8,7 @@ import io.defradb.quickstart.server.ServerSettings;
 import io.defradb.quickstart.server.Servers;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -27,21 +28,31 @@ final class Stack implements AutoCloseable {
     this.plugins = plugins;
     this.connect = new ConnectApi(settings.connectUrl());
     this.node = new DefraClient(ClientSettings.anonymous(settings.nodeUrl()));
+    Runtime.getRuntime().addShutdownHook(new Thread(this::close, "stack-end"));
   }
 
   /** Starts the servers. They end with this process, however it is stopped. */
   void start(String... nodeOptions) throws InterruptedException {
-    Runtime.getRuntime().addShutdownHook(new Thread(this::close, "stack-end"));
     var servers = new Servers(settings);
     servers.requireFreePorts();
     processes.put("node", servers.node(nodeOptions));
     servers.startNode(process("node"));
+    startKafka(servers);
+    node.addSchema(Records.SDL);
+  }
+
+  /** Starts broker and worker beside a running node, whose speed is measured. */
+  void startWithoutNode() throws InterruptedException {
+    // Their optimizing compilers would take CPU time from the node.
+    startKafka(new Servers(settings, List.of("-XX:TieredStopAtLevel=1")));
+  }
+
+  private void startKafka(Servers servers) throws InterruptedException {
     servers.formatBroker();
     processes.put("broker", servers.broker());
     servers.startBroker(process("broker"));
     processes.put("worker", servers.worker(plugins));
     servers.startWorker(process("worker"), connect);
-    node.addSchema(Records.SDL);
   }
 
   private ManagedProcess process(String name) {

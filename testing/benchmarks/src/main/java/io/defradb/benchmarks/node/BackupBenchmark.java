@@ -2,6 +2,7 @@ package io.defradb.benchmarks.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.defradb.benchmarks.connectors.CountedConnectors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,13 +17,13 @@ import java.util.stream.LongStream;
 /**
  * A benchmark of complete backups. It prints the rate of writes during a backup, and the size of
  * the next backup after a change of 1% of the documents. It fails if a restored node has other
- * digests.
+ * digests or rights, or if a connector loses or doubles a change.
  *
  * <pre>
  * --program bin/defradb
  * --documents 1000000
  * --seconds 10          of each measurement without a backup
- * --port 19381
+ * --port 19381          the first of seven ports
  * </pre>
  */
 public final class BackupBenchmark {
@@ -41,7 +42,7 @@ public final class BackupBenchmark {
     this.port = port;
   }
 
-  public static void main(String[] arguments) throws IOException {
+  public static void main(String[] arguments) throws IOException, InterruptedException {
     CommandOptions options =
         CommandOptions.parse(
             arguments,
@@ -56,21 +57,30 @@ public final class BackupBenchmark {
         .run(options.integer("--documents"), options.integer("--seconds"));
   }
 
-  private void run(int documents, int seconds) throws IOException {
-    NodeProcess node = start("node");
-    String seq;
-    JsonNode digest;
-    try {
+  private void run(int documents, int seconds) throws IOException, InterruptedException {
+    NodeProcess node = start("node", port);
+    try (var connectors = new CountedConnectors(folder, port, port + 4)) {
       List<String> sample = fill(node, documents);
-      seq = measureWrites(node, seconds).path("seq").asText();
+      var rights = new ProtectedSample(port);
+      rights.create();
+      connectors.start();
+      JsonNode first = measureWrites(node, seconds);
+      connectors.finishRecords();
       measureIncrement(node, sample);
-      digest = digest(node);
+      JsonNode digest = digest(node);
+      node.kill();
+
+      long seq = first.path("seq").asLong();
+      require(restored("last", "--backup 3"), digest);
+      require(restored("first", "--backup 1"), restored("undone", "--backup 3 --as-of " + seq));
+      System.out.println("equal digests: the last backup and the node, and two backups at " + seq);
+
+      node = start("first", port);
+      System.out.println(rights.check());
+      System.out.println(connectors.checkAfterRestore(seq));
     } finally {
       node.stop();
     }
-    require(restored("last", "--backup 3"), digest);
-    require(restored("first", "--backup 1"), restored("undone", "--backup 3 --as-of " + seq));
-    System.out.println("equal digests: the last backup and the node, and two backups at " + seq);
   }
 
   /** Creates the documents, and returns every hundredth DocID. */
@@ -137,14 +147,17 @@ public final class BackupBenchmark {
         sample.size(), 100 * next.path("addedBytes").asDouble() / next.path("bytes").asDouble());
   }
 
-  /** Restores a backup into an empty folder, and returns the digests of its node. */
+  /**
+   * Restores a backup into an empty folder, and returns the digests of its node. The node runs on
+   * another port, so that the connectors do not reach it.
+   */
   private JsonNode restored(String root, String flags) throws IOException {
     long begin = System.nanoTime();
     JsonNode result = result(backup("restore", root, flags));
     System.out.printf(
         "restore %s: %s in %.1f s%n",
         flags, result.path("documents"), (System.nanoTime() - begin) / 1e9);
-    NodeProcess node = start(root);
+    NodeProcess node = start(root, port + 2);
     try {
       return digest(node);
     } finally {
@@ -164,11 +177,12 @@ public final class BackupBenchmark {
     }
   }
 
-  private NodeProcess start(String root) throws IOException {
+  private NodeProcess start(String root, int httpPort) throws IOException {
     return NodeProcess.start(
-        CommandOptions.BUILT_NODE.replace("bin/defradb", program) + " --no-mdns",
+        CommandOptions.BUILT_NODE.replace("bin/defradb", program)
+            + " --no-mdns --document-acp-type local",
         folder.resolve(root),
-        port);
+        httpPort);
   }
 
   private Process backup(String command, String root, String flags) throws IOException {
