@@ -10,6 +10,7 @@ import io.defradb.graphql.schema.ReservedNames;
 import io.defradb.graphql.sdl.SdlReader;
 import io.defradb.graphql.sdl.SdlTypes;
 import io.defradb.graphql.view.ViewValidator;
+import io.defradb.logging.Loggers;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.DocumentIdentity;
 import io.defradb.schema.IndexDescription;
@@ -32,6 +33,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Performs schema operations (DDL) in a transaction: adds, patches, activates, indexes, removes and
@@ -39,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * sorted by version ID. Safe for use by many threads.
  */
 public final class CollectionEditor {
+  private static final Logger LOG = Loggers.get("db");
   private static final Comparator<CollectionVersion> BY_VERSION_ID =
       Comparator.comparing(CollectionVersion::versionId);
 
@@ -64,9 +67,19 @@ public final class CollectionEditor {
             deprecations.store();
           }
         });
+    types.added().stream()
+        .map(draft -> catalog.requireByName(draft.name()))
+        .filter(CollectionVersion::isBranchable)
+        .forEach(added -> transaction.afterCommit(() -> warnOfPermanence(added)));
     return Stream.concat(types.added().stream(), types.extensions().stream())
         .map(draft -> catalog.requireByName(draft.name()))
         .toList();
+  }
+
+  private static void warnOfPermanence(CollectionVersion branchable) {
+    LOG.atWarn()
+        .addKeyValue("Collection", branchable.name())
+        .log("The documents of a branchable collection cannot be evicted, cut or erased");
   }
 
   private void extend(

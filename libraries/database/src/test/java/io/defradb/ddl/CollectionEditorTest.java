@@ -351,6 +351,9 @@ class CollectionEditorTest {
               if (method.getName().equals("access")) {
                 return DocumentAccess.OPEN;
               }
+              if (method.getName().equals("afterCommit")) {
+                return null; // these tests never commit
+              }
               throw new AssertionError("an editor needs no " + method);
             });
   }
