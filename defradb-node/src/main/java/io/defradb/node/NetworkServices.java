@@ -61,6 +61,7 @@ record NetworkServices(PeerServices peers, FleetServices fleet) implements AutoC
     if (joined != null) {
       FleetServices.awaitBriefly(joined);
     }
+    peers.links().catchUpAfterRestore();
   }
 
   @Override

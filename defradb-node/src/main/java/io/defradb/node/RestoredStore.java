@@ -5,6 +5,7 @@ import io.defradb.backup.BackupManifest;
 import io.defradb.db.Database;
 import io.defradb.db.DocumentReader;
 import io.defradb.db.Transaction;
+import io.defradb.db.erasure.PeerRecords;
 import io.defradb.db.feed.FeedOrigins;
 import io.defradb.db.feed.FeedState;
 import io.defradb.db.restore.RestorePoint;
@@ -118,6 +119,7 @@ public final class RestoredStore implements AutoCloseable {
   public long prepare(@Nullable RestorePoint point) {
     try (Transaction transaction = database().begin(false)) {
       FeedOrigins.add(transaction.local(), manifest.feedId(), manifest.seq());
+      new PeerRecords(transaction.local()).setRestored(true);
       transaction.commit();
     }
     long seq = point == null ? manifest.seq() : Rollback.run(stopped.database(), point);

@@ -4,8 +4,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.defradb.cli.InProcessCli;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -24,6 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** Erases documents from real, unencrypted nodes by HTTP, and searches their files. */
 @Tag("slow")
@@ -198,6 +203,65 @@ class ErasureFilesTest {
         .doesNotContain(secrets);
     assertThat(send(hub, "GET", "/p2p/digest?collections=Customer", ""))
         .isEqualTo(send(edge, "GET", "/p2p/digest?collections=Customer", ""));
+  }
+
+  @Test
+  void givenAnOrderAfterABackup_whenItIsRestored_thenTheNodeErasesBeforeItServes()
+      throws Exception {
+    DefraNode hub = start("hub");
+    DefraNode edge = start("edge");
+    send(hub, "POST", "/schema", SDL);
+    send(edge, "POST", "/schema", SDL);
+    String ann = create(edge, "ann@example.org", "Ann");
+    create(edge, "bob@example.org", "Bob");
+    replicate(edge, hub);
+    await().atMost(PATIENCE).until(() -> names(hub).equals(names(edge)));
+    InProcessCli cli = BackedUpNode.cli(root, edge);
+    cli.run("backup create target --rootdir edge --include-keys").ok();
+    edge.close();
+    order(hub, ann);
+
+    cli.run("backup restore target --rootdir restored").ok();
+
+    assertThat(names(start("restored"))).contains("Bob").doesNotContain("Ann");
+  }
+
+  private static String names(DefraNode node) throws Exception {
+    return TestNodes.graphql(node, "{Customer{name}}");
+  }
+
+  @Test
+  void givenAGeneratedField_thenAnOrderDoesNotConfirmAGuessOfTheErasedValues() throws Exception {
+    DefraNode node = start("node");
+    send(
+        node,
+        "POST",
+        "/schema",
+        "type Customer { id: String @generated email: String name: String }");
+    String ann = create(node, "ann@example.org", "Ann");
+    erase(node, ann);
+
+    assertThat(create(node, "ann@example.org", "Ann")).startsWith("bae-").isNotEqualTo(ann);
+  }
+
+  @Test
+  void givenABranchableType_whenItIsAdded_thenTheLogSaysThatItCannotForget() throws Exception {
+    DefraNode node = start("node");
+    var log = (Logger) LoggerFactory.getLogger("io.defradb.db");
+    var events = new ListAppender<ILoggingEvent>();
+    events.start();
+    log.addAppender(events);
+    try {
+      send(node, "POST", "/schema", SDL + " type Ledger @branchable { text: String }");
+    } finally {
+      log.detachAppender(events);
+    }
+
+    assertThat(events.list)
+        .filteredOn(
+            event -> event.getFormattedMessage().contains("cannot be evicted, cut or erased"))
+        .singleElement()
+        .satisfies(event -> assertThat(event.getKeyValuePairs().toString()).contains("Ledger"));
   }
 
   @Test

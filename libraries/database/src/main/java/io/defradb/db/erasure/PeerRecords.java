@@ -17,6 +17,7 @@ public record PeerRecords(LocalState local) {
   private static final String KNOWN = "k";
   private static final String TRUSTED = "t";
   private static final String POSITION = "p";
+  private static final String RESTORED = "s";
 
   /** Returns the nodes that were connected at any time, and whether each understands orders. */
   public SortedMap<String, Boolean> known() {
@@ -71,6 +72,19 @@ public record PeerRecords(LocalState local) {
 
   public void setPosition(String peer, Bytes position) {
     local.put(Space.ERASURE, key(POSITION + peer), position.toArray());
+  }
+
+  /** Returns whether the store was restored, and its peers were not asked for later orders yet. */
+  public boolean isRestored() {
+    return local.get(Space.ERASURE, key(RESTORED)) != null;
+  }
+
+  public void setRestored(boolean isRestored) {
+    if (isRestored) {
+      local.put(Space.ERASURE, key(RESTORED), new byte[0]);
+    } else {
+      local.delete(Space.ERASURE, key(RESTORED));
+    }
   }
 
   private List<LocalState.Entry> list(String prefix) {

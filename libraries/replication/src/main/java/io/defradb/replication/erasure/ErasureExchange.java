@@ -94,6 +94,26 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
     erasures.connect(this);
   }
 
+  /**
+   * Reads the orders of the peers at the first start after a restore, so that the node does not
+   * serve erased documents. Blocks for some seconds at most. Call it after the host listens.
+   */
+  public void catchUpAfterRestore() {
+    new RestoreCatchUp(host, database, erasures, follower).run(this::sourcesOfOrders);
+  }
+
+  private List<PeerId> sourcesOfOrders(Transaction transaction) {
+    Stream<PeerId> peers =
+        sharing.isEnforced()
+            ? sharing.members().stream()
+                .filter(member -> !member.isRevoked() && sharing.isHub(member.peer()))
+                .map(Sharing.FleetNode::peer)
+            : nodes(transaction).stream()
+                .filter(node -> node.obstacle().isEmpty())
+                .map(node -> PeerId.parse(node.peerId()));
+    return peers.filter(peer -> !peer.equals(host.id())).toList();
+  }
+
   private Bytes respond(PeerId peer, ErasureRequest request) {
     if (request.isNotice()) {
       if (!request.position().equals(follower.position(peer))) {

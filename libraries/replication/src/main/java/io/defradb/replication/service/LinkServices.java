@@ -27,6 +27,7 @@ import io.defradb.schema.CollectionVersion;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +44,7 @@ public final class LinkServices {
   private final ReceivingServices receiving;
   private final PushingServices pushing;
   private volatile @Nullable Retention served;
+  private volatile @Nullable ErasureExchange orders;
 
   LinkServices(PeerContext context, ReceivingServices receiving, PushingServices pushing) {
     this.context = context;
@@ -169,6 +171,12 @@ public final class LinkServices {
           exchange.close();
         };
     served = retention;
+    orders = exchange;
+  }
+
+  /** See {@link ErasureExchange#catchUpAfterRestore}. Call it after {@link #serve}. */
+  public void catchUpAfterRestore() {
+    Objects.requireNonNull(orders).catchUpAfterRestore();
   }
 
   /** Returns the retention that was given to {@link #serve}. */
