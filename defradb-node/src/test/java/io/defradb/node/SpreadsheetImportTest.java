@@ -242,6 +242,26 @@ class SpreadsheetImportTest {
     assertThat(files.documents(name, "n")).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"Subtotal,7,", "North Total,7,", "Total,7,", "Zwischensumme Nord,7,"})
+  void givenASubtotalBetweenTheRows_thenItIsRejectedUnlessAFlagImportsIt(String subtotal)
+      throws IOException {
+    String name = files.add(FIELDS);
+    String file = PLAIN.replace("Bob", subtotal + "\nBob");
+
+    assertThat(files.load(name, file, "").error()).contains("line 3", "subtotal", "--skip-last 0");
+    assertThat(files.documents(name, "name price day")).isEqualTo(DOCUMENTS);
+    files.load(name, file, "--skip-last 0").ok();
+    assertThat(files.documents(name, "name")).hasSize(3);
+  }
+
+  @Test
+  void givenACompleteRowThatIsNamedTotal_thenItIsImported() throws IOException {
+    String name = files.add("name: String price: Float");
+    files.load(name, "name,price\nTotal,1.7\nShell,1.8\n", "").ok();
+    assertThat(files.documents(name, "name")).hasSize(2);
+  }
+
   @Test
   void givenNoCollection_whenInferred_thenNoDigitIsLost() throws IOException {
     String name = files.newName();

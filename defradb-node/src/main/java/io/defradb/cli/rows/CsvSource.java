@@ -14,6 +14,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -115,6 +116,8 @@ public final class CsvSource implements RowSource {
       problem = "the number of cells is " + cells.size() + " instead of " + names.size();
     } else if (isHeader(line)) {
       problem = "the row repeats the header";
+    } else if (!Objects.equals(options.skipLast(), 0) && TotalsCheck.isSubtotal(line)) {
+      problem = "the row looks like a subtotal: --skip-last 0 imports it";
     } else {
       for (int i = 0; i < names.size(); i++) {
         values.put(names.get(i), cells.get(i));

@@ -8,12 +8,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Notices a row of totals at the end of a table. Footnotes of one cell may follow it. */
+/**
+ * Notices rows of subtotals, and a row of totals at the end of a table. Footnotes of one cell may
+ * follow the totals.
+ */
 final class TotalsCheck {
   private static final Pattern LABEL =
       Pattern.compile(
           "(?is)(?:(?:grand |sub)?totals?|sum|summe|gesamt(?:summe|ergebnis)?|somme|totaal|totale"
               + "|suma|total g.n.ral|\u5408\u8a08|\u5408\u8ba1):?(?<more>[ (].*)?");
+
+  /** A spreadsheet labels the subtotal of a group as in "North Total". */
+  private static final Pattern GROUP_LABEL =
+      Pattern.compile("(?is).* (?:(?:sub)?total|summe|ergebnis|totaal|totale)");
+
+  private static final Pattern SUBTOTAL_LABEL =
+      Pattern.compile("(?is)(?:sub[- ]?total|zwischensumme|sous-total):?(?: .*)?");
   private static final int FOOTNOTES_MAX = 20;
 
   private @Nullable CsvLine last;
@@ -40,6 +50,26 @@ final class TotalsCheck {
           "line %s looks like a row of totals: --skip-last %s skips it, --skip-last 0 imports it"
               .formatted(last.number(), footnotes + 1));
     }
+  }
+
+  /**
+   * Returns whether a row has only a label of totals and amounts. Unless the label says "subtotal",
+   * the row must have an empty cell, because "Total" can also be a name.
+   */
+  static boolean isSubtotal(CsvLine line) {
+    List<String> cells = line.cells();
+    int first = 0;
+    while (first < cells.size() - 1 && cells.get(first).isBlank()) {
+      first++;
+    }
+    String label = cells.get(first).strip();
+    boolean isLabel =
+        SUBTOTAL_LABEL.matcher(label).matches()
+            || (line.filled() < cells.size()
+                && (LABEL.matcher(label).matches() || GROUP_LABEL.matcher(label).matches()));
+    return isLabel
+        && line.filled() > 1
+        && cells.stream().skip(first + 1L).allMatch(cell -> cell.isBlank() || isAmount(cell));
   }
 
   /** Totals have a label, or are amounts in the only row whose first cell is empty. */
