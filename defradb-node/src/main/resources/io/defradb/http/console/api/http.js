@@ -2,6 +2,8 @@
 
 import { objectText, parse } from './json.js';
 
+const GATEWAY_ERRORS = [502, 503, 504];
+
 export const token = {
   read: () => sessionStorage.getItem('token') ?? '',
   write: (text) => sessionStorage.setItem('token', text),
@@ -58,6 +60,9 @@ export async function query(text, variables = {}, options = {}) {
   return data;
 }
 
+/** A commit got no response from the node, so it may have succeeded. */
+export class UnknownOutcome extends Error {}
+
 /** Calls `work` with the ID of a new transaction, which is committed if `work` succeeds and discarded otherwise. */
 export async function transact(isReadOnly, work) {
   const id = JSON.stringify((await ask(`/tx?read_only=${isReadOnly}`, { method: 'POST' })).id);
@@ -68,7 +73,11 @@ export async function transact(isReadOnly, work) {
     await Promise.allSettled([send(`/tx/${id}`, { method: 'DELETE' })]); // if this fails too, the transaction expires
     throw error;
   }
-  await send(`/tx/${id}`, { method: 'POST' });
+  try {
+    await send(`/tx/${id}`, { method: 'POST' });
+  } catch (error) {
+    throw !error.status || GATEWAY_ERRORS.includes(error.status) ? new UnknownOutcome(error.message) : error;
+  }
   return result;
 }
 

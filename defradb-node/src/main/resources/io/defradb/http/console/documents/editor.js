@@ -2,6 +2,7 @@
 
 import { findCollection } from '../api/catalog.js';
 import { ChangedMeanwhile, createDocument, readDocument, updateDocument } from '../api/documents.js';
+import { UnknownOutcome } from '../api/http.js';
 import { toText } from '../api/values.js';
 import { address, go, guard } from '../ui/address.js';
 import { button, element, faint, fill } from '../ui/dom.js';
@@ -70,6 +71,11 @@ function form(collection, found, isWritable) {
       if (error instanceof ChangedMeanwhile) {
         error.fields.forEach(({ name }) => (seen[name] = error.current[name]));
         problem.append(...error.fields.map((field) => ` ${field.name} is now ${clip(toText(field, seen[field.name])) || 'empty'}.`), ' Save again to overwrite that.');
+      } else if (error instanceof UnknownOutcome) {
+        const amounts = changed().filter(({ field }) => field.counter);
+        amounts.forEach(({ input }) => input.clear()); // saving again must not add them twice
+        mark();
+        problem.append('. The changes may have been saved.', amounts.length ? ' Reload the page to see the totals before you add an amount again.' : '');
       }
     } finally {
       save.ariaDisabled = null;

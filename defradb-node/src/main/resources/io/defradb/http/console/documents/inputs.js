@@ -52,6 +52,7 @@ function counterInput(field, value, attributes) {
     parts: [element('span', { class: 'total' }, valueView(field, value), ' +'), amount],
     isChanged: () => amount.value.trim() !== '',
     read: () => toJson(field, amount.value),
+    clear: () => (amount.value = ''),
   };
 }
 

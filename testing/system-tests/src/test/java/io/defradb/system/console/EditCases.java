@@ -105,6 +105,28 @@ interface EditCases extends ConsoleCases {
   }
 
   @Test
+  default void givenALostResponse_whenSavedAgain_thenAnAmountIsAddedOnce() throws Exception {
+    shop().node.addSchema("type Tally { hits: Int @crdt(type: pncounter) }");
+    String docId = Shop.create(shop().node, "Tally", "hits:1");
+    page().go("documents/Tally/" + docId);
+    page().type("#field-hits", "2");
+    page()
+        .intercept(
+            """
+        async (url, options) => {
+          const response = await realFetch(url, options);
+          return url.includes('/tx/') ? Promise.reject(new TypeError('lost')) : response;
+        }""");
+    page().click("#save");
+    page().expect(".saving .problem", "may have been saved");
+
+    page().click("#save");
+
+    page().expect("#notice", "No field has changed");
+    assertThat(shop().get("/collections/Tally/" + docId).get("hits").asInt()).isEqualTo(3);
+  }
+
+  @Test
   default void givenARelation_whenItsTargetIsChosenByName_thenItIsStored() throws Exception {
     shop().node.addSchema("type Folder { name: String parent: Folder }");
     Shop.create(shop().node, "Folder", "name:'other'");
