@@ -74,8 +74,7 @@ public final class IdentityKeyReader {
   /** Reads the output of {@code keyring export}, which begins with the type of the key. */
   private static Optional<JsonNode> exported(String digits) {
     for (KeyType type : KeyType.values()) {
-      String prefix =
-          HexFormat.of().formatHex((type.word() + ":").getBytes(StandardCharsets.UTF_8));
+      String prefix = HexFormat.of().formatHex(Identity.storedPrefix(type));
       if (digits.startsWith(prefix)) {
         return Optional.of(
             JsonNodeFactory.instance

@@ -37,7 +37,7 @@ public record Identity(PrivateKey privateKey, String did) {
    */
   public static Identity fromStored(byte[] stored) {
     for (KeyType type : KeyType.values()) {
-      byte[] prefix = prefix(type);
+      byte[] prefix = storedPrefix(type);
       if (startsWith(stored, prefix)) {
         byte[] raw = Arrays.copyOfRange(stored, prefix.length, stored.length);
         return of(PrivateKey.of(type, raw));
@@ -48,7 +48,7 @@ public record Identity(PrivateKey privateKey, String did) {
 
   /** Returns the input of {@link #fromStored}, with the prefix. */
   public byte[] toStored() {
-    byte[] prefix = prefix(privateKey.type());
+    byte[] prefix = storedPrefix(privateKey.type());
     byte[] raw = privateKey.raw().toArray();
     byte[] stored = Arrays.copyOf(prefix, prefix.length + raw.length);
     System.arraycopy(raw, 0, stored, prefix.length, raw.length);
@@ -65,7 +65,8 @@ public record Identity(PrivateKey privateKey, String did) {
     return did;
   }
 
-  private static byte[] prefix(KeyType type) {
+  /** Returns the bytes with which {@link #toStored} begins. */
+  public static byte[] storedPrefix(KeyType type) {
     return (type.word() + ":").getBytes(StandardCharsets.US_ASCII);
   }
 

@@ -3,7 +3,7 @@ package io.defradb.connect.iceberg.event;
 import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
-/** What a Kafka record means for the row of one document. */
+/** The effect that a Kafka record has on the row of one document. */
 public sealed interface Change {
   int partition();
 
