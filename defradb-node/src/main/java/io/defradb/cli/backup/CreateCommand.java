@@ -27,7 +27,7 @@ import java.util.Set;
 
 /** The CLI command {@code defradb backup create}, which copies a running node to a target. */
 final class CreateCommand {
-  private static final int MEGABYTES_PER_SECOND = 50;
+  private static final int MEGABYTES_PER_SECOND = 32;
 
   private CreateCommand() {}
 
