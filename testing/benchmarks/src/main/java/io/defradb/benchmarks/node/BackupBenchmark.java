@@ -22,7 +22,7 @@ import java.util.stream.LongStream;
  * <pre>
  * --program bin/defradb
  * --documents 1000000
- * --seconds 10          of each measurement without a backup
+ * --seconds 30          of each measurement without a backup
  * --port 19381          the first of seven ports
  * </pre>
  */
@@ -49,7 +49,7 @@ public final class BackupBenchmark {
             Map.of(
                 "--program", "bin/defradb",
                 "--documents", "1000000",
-                "--seconds", "10",
+                "--seconds", "30",
                 "--port", "19381"));
     Path folder = Files.createTempDirectory("backup");
     System.out.println("nodes and backups are in " + folder);
