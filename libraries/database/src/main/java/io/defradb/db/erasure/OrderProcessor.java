@@ -92,13 +92,20 @@ public final class OrderProcessor {
     }
   }
 
+  /** Removes the documents of the stored orders from the queries, unless that is done. */
+  public void applyWaiting() {
+    waiting(Integer.MAX_VALUE).forEach(this::apply);
+  }
+
+  private List<String> waiting(int max) {
+    try (Transaction transaction = database.begin(true)) {
+      return new ErasureRecords(transaction.local()).waiting(max);
+    }
+  }
+
   /** Resumes interrupted orders, and confirms the orders whose documents have left the files. */
   void advance() {
-    List<String> waiting;
-    try (Transaction transaction = database.begin(true)) {
-      waiting = new ErasureRecords(transaction.local()).waiting(ORDERS_AT_ONCE);
-    }
-    for (String id : waiting) {
+    for (String id : waiting(ORDERS_AT_ONCE)) {
       apply(id);
       if (reclaimer.lastingObstacle().isEmpty()) {
         confirm(id);

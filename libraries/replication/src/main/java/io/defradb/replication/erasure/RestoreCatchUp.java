@@ -47,6 +47,7 @@ record RestoreCatchUp(Host host, Database database, Erasures erasures, JournalFo
               "The restored node has not reached some peers. It serves documents that were erased"
                   + " after its backup until they connect, or until `defradb client erase import`");
     }
+    erasures.processor().applyWaiting(); // a peer's notice may have stored an order first
     erasures
         .processor()
         .write(
