@@ -18,8 +18,9 @@ import picocli.CommandLine.Option;
 /**
  * A command-line benchmark of the throughput of the Kafka sink and source connectors, with database
  * node, Kafka broker and Connect worker on this machine. Unit: records (one document and one event
- * each) per second, and microseconds of CPU per record by process. Data: five fields; first new
- * keys, then the same keys with other values.
+ * each) per second, and microseconds of CPU per record by process. Data: five fields. The node
+ * first signs nothing. After a restart it signs half as many further documents, and the latency is
+ * measured.
  *
  * <p>Command: {@code testing/benchmarks/connectors [--unsigned]}, {@code
  * testing/benchmarks/connectors --soak 10}.
@@ -30,7 +31,7 @@ import picocli.CommandLine.Option;
     sortOptions = false,
     description = "Measures the throughput of both connectors: into a node, and out of its log.")
 public final class ConnectorBenchmark implements Callable<Integer> {
-  @Option(names = "--unsigned", description = "The node signs nothing.")
+  @Option(names = "--unsigned", description = "The node is not restarted with signatures.")
   boolean isUnsigned;
 
   @Option(
@@ -89,8 +90,9 @@ public final class ConnectorBenchmark implements Callable<Integer> {
       names = "--jdbc",
       paramLabel = "URL",
       description =
-          "After our sink, Debezium's JDBC sink writes the same records into this database, H2 or"
-              + " PostgreSQL. Build it first: mvn -f testing/benchmarks/jdbc-sink package.")
+          "Compare with Debezium's JDBC sink and PostgreSQL source, through an empty database such as"
+              + " jdbc:postgresql://127.0.0.1:5432/postgres. The server needs wal_level=logical and"
+              + " must trust the user postgres. First: mvn -f testing/benchmarks/debezium package.")
   @Nullable String database;
 
   @Option(
@@ -124,39 +126,45 @@ public final class ConnectorBenchmark implements Callable<Integer> {
 
   private int speed(Path home, Path folder) throws Exception {
     SigningRate.Rate signing = SigningRate.measure();
-    double recordsMax = signing.perSecond() / SigningRate.SIGNATURES_A_RECORD;
-    double mutationsMax = signing.perSecond() / SigningRate.SIGNATURES_A_MUTATION;
     print(
-        "the machine creates %,.0f signatures per second (%.1f us CPU each): %,.0f records, %,.0f"
-            + " mutations",
-        signing.perSecond(), signing.cpuMicros(), recordsMax, mutationsMax);
-    Path[] plugins =
-        database == null ? new Path[0] : new Path[] {home.resolve(DebeziumJdbc.PLUGIN)};
+        "the machine creates %,.0f signatures per second (%.1f us CPU each)",
+        signing.perSecond(), signing.cpuMicros());
+    Path[] plugins = database == null ? new Path[0] : new Path[] {home.resolve(Debezium.PLUGIN)};
     var settings = new ServerSettings(home, folder, port, port + 1, port + 3);
     try (var stack = new Stack(settings, plugins)) {
-      stack.start(isUnsigned ? new String[] {"--no-signing"} : new String[0]);
-      String brokers = stack.settings().kafkaAddress();
+      stack.start("--no-signing");
       var sink = SinkRun.intoNode(stack, partitions, sinkSettings);
-      try (var records = Records.open(SinkRun.TOPIC, partitions, brokers)) {
-        records.write(documents, 0);
-        double created = fill("sink, new documents", sink, sink::start);
-        if (!isUnsigned) {
-          print(
-              "  %.0f %% of the records that the machine can sign, %.0f %% of the mutations",
-              100 * created / recordsMax, 100 * created / mutationsMax);
-        }
-        if (database != null) {
-          compare(stack, database, created);
-        }
+      try (var records = Records.open(SinkRun.TOPIC, partitions, settings.kafkaAddress())) {
+        records.write(0, documents, 0);
+        sink.start();
+        double unsigned = report("sink, unsigned", sink.drain(documents));
+        sink.pause();
+        double jdbc = database == null ? Double.NaN : fillTable(stack, database);
         if (isUpdating) {
-          sink.pause();
-          records.write(documents, 1);
-          fill("sink, known documents", sink, sink::resume);
+          records.write(0, documents, 1);
+          sink.resume();
+          report("sink, known documents", sink.drain(documents));
         }
-        drainSource(stack, brokers);
+        new SourceRun(stack, shards, sourceSettings).prepare();
+        double source =
+            drain(stack, SourceRun.CONNECTOR, SourceRun.TOPIC, (isUpdating ? 2L : 1L) * documents);
+        if (database != null) {
+          double postgres = drain(stack, Debezium.SOURCE, Debezium.EVENTS, documents);
+          print("source relative to Debezium's PostgreSQL source: %.2f", source / postgres);
+          print("sink, unsigned, relative to Debezium's JDBC sink: %.2f", unsigned / jdbc);
+        }
+        if (!isUnsigned) {
+          stack.restartSigning();
+          records.write(documents, documents / 2, 0);
+          sink.resume();
+          double signed = report("sink, signed", sink.drain(documents / 2));
+          if (database != null) {
+            print("sink, signed, relative to Debezium's JDBC sink: %.2f", signed / jdbc);
+          }
+        }
         boolean isPaced = paced > 0 && pacedSeconds > 0;
         if (isPaced && !"commit".equals(sourceSettings.get("output.format"))) {
-          lags(stack, sink, records, brokers);
+          lags(stack, sink, records);
         }
       }
     }
@@ -180,29 +188,30 @@ public final class ConnectorBenchmark implements Callable<Integer> {
     }
   }
 
-  private void compare(Stack stack, String url, double rate) throws InterruptedException {
-    String brokers = stack.settings().kafkaAddress();
-    try (var offsets = new CommittedOffsets(DebeziumJdbc.CONNECTOR, brokers)) {
-      Map<String, String> config = DebeziumJdbc.settings(url, partitions);
-      var sink = new SinkRun(stack, DebeziumJdbc.CONNECTOR, config, offsets::sum);
-      double debeziumRate = fill("Debezium's JDBC sink, new rows", sink, sink::start);
+  /** Returns the rate of Debezium's sink. Its source gets a replication slot before. */
+  private double fillTable(Stack stack, String url) throws InterruptedException {
+    stack.run(Debezium.SOURCE, Debezium.source(url));
+    stack.stop(Debezium.SOURCE);
+    try (var offsets = new CommittedOffsets(Debezium.SINK, stack.settings().kafkaAddress())) {
+      var sink = new SinkRun(stack, Debezium.SINK, Debezium.sink(url, partitions), offsets::sum);
+      sink.start();
+      double rate = report("Debezium's JDBC sink", sink.drain(documents));
       sink.pause();
-      print("  %.2f times the rate of our sink", debeziumRate / rate);
+      return rate;
     }
   }
 
-  private double fill(String what, SinkRun sink, Runnable start) throws InterruptedException {
-    start.run();
-    return report(what, sink.drain(documents));
-  }
-
-  private void drainSource(Stack stack, String brokers) throws InterruptedException {
-    var source = new SourceRun(stack, shards, sourceSettings);
-    source.prepare();
-    try (var events = new EventsProbe(SourceRun.TOPIC, brokers)) {
-      source.start();
-      report("source, filled log", source.drain(events, events()));
-      print("  %,d events of %,d documents", events.countNew(), documents);
+  /** Runs a stopped source until it has sent the events, and returns its rate. */
+  private double drain(Stack stack, String connector, String topic, long count)
+      throws InterruptedException {
+    String brokers = stack.settings().kafkaAddress();
+    Records.open(topic, 1, brokers).close();
+    try (var events = new EventsProbe(topic, brokers)) {
+      stack.resume(connector);
+      double rate = report(connector, SourceRun.drain(stack, connector, events, count));
+      events.await(count);
+      stack.stop(connector);
+      return rate;
     }
   }
 
@@ -210,29 +219,30 @@ public final class ConnectorBenchmark implements Callable<Integer> {
    * Measures the delay of events. The sink is paused while documents are written to the node, so
    * that it uses no CPU.
    */
-  private void lags(Stack stack, SinkRun sink, Records records, String brokers)
-      throws InterruptedException {
+  private void lags(Stack stack, SinkRun sink, Records records) throws InterruptedException {
     int count = paced * pacedSeconds;
-    try (var events = new EventsProbe(SourceRun.TOPIC, brokers)) {
-      events.skip(events());
+    try (var events = new EventsProbe(SourceRun.TOPIC, stack.settings().kafkaAddress())) {
+      events.skipAll();
+      stack.resume(SourceRun.CONNECTOR);
+      events.await(isUnsigned ? 0 : documents / 2);
+      sink.resume();
       var run = new LagRun(stack, events, paced, count, out::println);
-      run.run("record", () -> records.writePaced(documents, count, paced));
+      run.run("record", () -> records.writePaced(2 * documents, count, paced));
       sink.pause();
       var mutations = new Mutations(URI.create(stack.settings().nodeUrl()));
       run.run("mutation", () -> mutations.writePaced(count, paced));
     }
   }
 
-  /** Returns the number of events, one for each document in a transaction. */
-  private long events() {
-    return isUpdating ? 2L * documents : documents;
-  }
-
   private double report(String what, Samples samples) {
+    double warm = samples.warmRate();
     print(
         "%s: %,.0f/s warm, %,.0f/s from cold; CPU %s",
-        what, samples.warmRate(), samples.rate(), CpuMeter.text(samples.warmMicros()));
-    return samples.warmRate();
+        what, warm, samples.rate(), CpuMeter.text(samples.warmMicros()));
+    samples
+        .earlyRate()
+        .ifPresent(rate -> print("  the first 30 s relative to the warm rate: %.2f", rate / warm));
+    return warm;
   }
 
   private void print(String format, Object... arguments) {

@@ -21,6 +21,8 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 final class EventsProbe implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(200);
 
+  private static final Duration WAIT = Duration.ofMinutes(3);
+
   private final ObjectMapper json = new ObjectMapper();
   private final TopicPartition partition;
   private final KafkaConsumer<byte[], byte[]> consumer;
@@ -51,14 +53,18 @@ final class EventsProbe implements AutoCloseable {
     return consumer.endOffsets(List.of(partition)).getOrDefault(partition, 0L);
   }
 
-  /** Returns the exact number of events after the current position. */
-  long countNew() {
-    long end = end();
-    long count = 0;
-    while (consumer.position(partition) < end) {
-      count += consumer.poll(POLL).count();
+  /** Reads the next events. Throws unless exactly {@code count} arrive. */
+  void await(long count) {
+    long seen = 0;
+    long end = System.nanoTime() + WAIT.toNanos();
+    while ((seen < count || hasMore()) && System.nanoTime() < end) {
+      int more = consumer.poll(POLL).count();
+      seen += more;
+      end = more == 0 ? end : System.nanoTime() + WAIT.toNanos();
     }
-    return count;
+    if (seen != count) {
+      throw new QuickstartException(partition + " has " + seen + " events instead of " + count);
+    }
   }
 
   boolean hasMore() {
@@ -72,11 +78,9 @@ final class EventsProbe implements AutoCloseable {
     return values;
   }
 
-  /** Waits until {@code count} events were read, and continues after them. */
-  void skip(long count) {
-    for (long seen = 0; seen < count; ) {
-      seen += consumer.poll(POLL).count();
-    }
+  /** Continues after the committed events. */
+  void skipAll() {
+    consumer.seek(partition, end());
   }
 
   /**

@@ -58,9 +58,9 @@ final class Records implements AutoCloseable {
    * Sends all records as fast as possible. Another {@code generation} changes the values of the
    * same keys.
    */
-  void write(int count, int generation) {
+  void write(int from, int count, int generation) {
     for (int i = 0; i < count; i++) {
-      send(i, generation, 0);
+      send(from + i, generation, 0);
     }
     producer.flush();
   }

@@ -1,8 +1,10 @@
 package io.defradb.benchmarks.connectors;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Samples {
   private static final double WARM = 0.5;
+
+  private static final Duration BEGINNING = Duration.ofSeconds(30);
 
   private record Sample(long nanos, long count) {}
 
@@ -58,6 +62,15 @@ final class Samples {
    */
   double warmRate() {
     return warmFrom == last() ? rate() : rate(warmFrom - 1);
+  }
+
+  /** Returns the rate of the first 30 seconds; empty unless the run took longer. */
+  OptionalDouble earlyRate() {
+    Sample first = samples.stream().filter(it -> it.count() == 0).reduce((a, b) -> b).orElseThrow();
+    return samples.stream()
+        .filter(it -> it.nanos() - first.nanos() >= BEGINNING.toNanos())
+        .mapToDouble(it -> it.count() / ((it.nanos() - first.nanos()) / 1e9))
+        .findFirst();
   }
 
   /** Returns the CPU time per record after the warm-up, in microseconds by process. */

@@ -19,14 +19,6 @@ import java.util.concurrent.Future;
  * without other load.
  */
 final class SigningRate {
-  /**
-   * Signatures for a record of {@link Records}: the commit with its key, and the one with its
-   * values.
-   */
-  static final int SIGNATURES_A_RECORD = 2;
-
-  /** Signatures for the same document created by a mutation: its five fields, and the commit. */
-  static final int SIGNATURES_A_MUTATION = 6;
 
   private static final Duration WARM_UP = Duration.ofSeconds(1);
   private static final Duration MEASURED = Duration.ofSeconds(3);

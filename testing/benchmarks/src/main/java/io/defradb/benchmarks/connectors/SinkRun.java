@@ -79,11 +79,11 @@ final class SinkRun {
   }
 
   void pause() {
-    stack.connect().call("PUT", "/connectors/" + connector + "/stop", "");
+    stack.stop(connector);
   }
 
   void resume() {
-    stack.connect().call("PUT", "/connectors/" + connector + "/resume", "");
+    stack.resume(connector);
   }
 
   private static long positions(Stack stack) throws InterruptedException {

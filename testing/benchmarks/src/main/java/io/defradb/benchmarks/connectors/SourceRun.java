@@ -14,8 +14,8 @@ import java.util.Map;
 final class SourceRun {
   static final String TOPIC = "speed." + Records.COLLECTION;
 
-  private static final String CONNECTOR = "speed-source";
-  private static final Duration POLL = Duration.ofMillis(50);
+  static final String CONNECTOR = "speed-source";
+  private static final Duration POLL = Duration.ofMillis(200);
   private static final Duration WAIT = Duration.ofMinutes(3);
 
   private final Stack stack;
@@ -65,31 +65,36 @@ final class SourceRun {
         .connect()
         .call("PATCH", "/connectors/" + CONNECTOR + "/offsets", offsets.toString())
         .contains("successfully")) {
-      requireTime(end, "The source's offsets cannot be set");
+      if (System.nanoTime() > end) {
+        throw new QuickstartException("The source's offsets cannot be set");
+      }
       Thread.sleep(POLL.toMillis());
     }
   }
 
   void start() {
-    stack.connect().call("PUT", "/connectors/" + CONNECTOR + "/resume", "");
+    stack.resume(CONNECTOR);
   }
 
-  Samples drain(EventsProbe events, long goal) throws InterruptedException {
+  /** Measures until a source connector has sent {@code goal} events. */
+  static Samples drain(Stack stack, String connector, EventsProbe events, long goal)
+      throws InterruptedException {
     var samples = new Samples(goal, stack::cpu);
     long end = System.nanoTime() + WAIT.toNanos();
     while (!samples.isComplete()) {
-      requireTime(end, "The source has sent " + samples.last() + " of " + goal + " events in time");
+      if (System.nanoTime() > end) {
+        stack.connect().isRunning(connector); // throws if a task has failed
+        throw new QuickstartException(
+            connector + " has sent " + samples.last() + " of " + goal + " events in time");
+      }
       Thread.sleep(POLL.toMillis());
+      long last = samples.last();
       samples.add(events.end());
+      if (samples.last() > last) {
+        end = System.nanoTime() + WAIT.toNanos();
+      }
     }
     return samples;
-  }
-
-  private void requireTime(long end, String otherwise) {
-    if (System.nanoTime() > end) {
-      stack.connect().isRunning(CONNECTOR); // throws if a task has failed
-      throw new QuickstartException(otherwise);
-    }
   }
 
   private void call(String method, String path, String body) {

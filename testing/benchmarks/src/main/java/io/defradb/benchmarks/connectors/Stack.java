@@ -4,9 +4,11 @@ import io.defradb.client.ClientSettings;
 import io.defradb.client.DefraClient;
 import io.defradb.quickstart.server.ConnectApi;
 import io.defradb.quickstart.server.ManagedProcess;
+import io.defradb.quickstart.server.QuickstartException;
 import io.defradb.quickstart.server.ServerSettings;
 import io.defradb.quickstart.server.Servers;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +18,9 @@ import java.util.Map;
  * database node), and creates their clients.
  */
 final class Stack implements AutoCloseable {
+  private static final Duration START_WAIT = Duration.ofMinutes(3);
+  private static final Duration POLL = Duration.ofMillis(200);
+
   private final ServerSettings settings;
   private final Path[] plugins;
   private final ConnectApi connect;
@@ -39,6 +44,34 @@ final class Stack implements AutoCloseable {
     servers.startNode(process("node"));
     startKafka(servers);
     node.addSchema(Records.SDL);
+  }
+
+  /** Starts the node again, and makes it sign its commits. */
+  void restartSigning() throws InterruptedException {
+    var servers = new Servers(settings);
+    process("node").close();
+    processes.put("node", servers.node("--no-signing=false"));
+    servers.startNode(process("node"));
+  }
+
+  /** Creates a connector, and waits until its tasks run. */
+  void run(String connector, Map<String, String> config) throws InterruptedException {
+    connect.put(connector, config);
+    long end = System.nanoTime() + START_WAIT.toNanos();
+    while (!connect.isRunning(connector)) {
+      if (System.nanoTime() > end) {
+        throw new QuickstartException(connector + " has not started in time");
+      }
+      Thread.sleep(POLL.toMillis());
+    }
+  }
+
+  void stop(String connector) {
+    connect.call("PUT", "/connectors/" + connector + "/stop", "");
+  }
+
+  void resume(String connector) {
+    connect.call("PUT", "/connectors/" + connector + "/resume", "");
   }
 
   /** Starts broker and worker beside a running node, whose speed is measured. */

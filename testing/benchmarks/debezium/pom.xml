@@ -8,11 +8,11 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
 
-  <!-- No module of the build: only who compares sinks needs it. -->
-  <artifactId>jdbc-sink-plugin</artifactId>
+  <!-- No module of the build: only the comparison with Debezium needs it. -->
+  <artifactId>debezium-plugin</artifactId>
   <packaging>pom</packaging>
-  <name>Debezium's JDBC sink</name>
-  <description>A plugin folder with Debezium's JDBC sink, for testing/benchmarks/connectors --jdbc.</description>
+  <name>Debezium's connectors</name>
+  <description>A plugin folder with Debezium's JDBC sink and PostgreSQL source, for testing/benchmarks/connectors --jdbc.</description>
 
   <dependencies>
     <dependency>
@@ -58,9 +58,16 @@
       </exclusions>
     </dependency>
     <dependency>
-      <groupId>com.h2database</groupId>
-      <artifactId>h2</artifactId>
-      <version>${h2.version}</version>
+      <groupId>io.debezium</groupId>
+      <artifactId>debezium-connector-postgres</artifactId>
+      <version>${debezium.version}</version>
+      <exclusions>
+        <!-- The JDBC sink needs the same libraries. -->
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 
@@ -77,7 +84,7 @@
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
-              <outputDirectory>${project.build.directory}/plugin/debezium-jdbc</outputDirectory>
+              <outputDirectory>${project.build.directory}/plugin/debezium</outputDirectory>
               <includeScope>runtime</includeScope>
             </configuration>
           </execution>
