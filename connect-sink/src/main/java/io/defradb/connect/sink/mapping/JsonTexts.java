@@ -75,9 +75,15 @@ final class JsonTexts {
   }
 
   private static boolean hasForms(@Nullable Object value) {
+    if (value == null || value instanceof String || value instanceof Number) {
+      return false; // tests for a class are much faster than failing tests for an interface
+    }
     if (value instanceof Map<?, ?> map) {
-      return map.keySet().stream().anyMatch(name -> String.valueOf(name).startsWith("$"))
-          || map.values().stream().anyMatch(JsonTexts::hasForms);
+      for (Map.Entry<?, ?> member : map.entrySet()) {
+        if (String.valueOf(member.getKey()).startsWith("$") || hasForms(member.getValue())) {
+          return true;
+        }
+      }
     }
     return value instanceof List<?> list && list.stream().anyMatch(JsonTexts::hasForms);
   }

@@ -47,6 +47,12 @@ final class UnavailableValue {
   }
 
   boolean matches(@Nullable Object value) {
+    if (value instanceof String given) {
+      return texts.contains(given) || isPair(given);
+    }
+    if (value == null || value instanceof Number) {
+      return false;
+    }
     if (value instanceof List<?> list) {
       return list.size() == 1 && (isTextOrBytes(list.get(0)) || uuid.equals(list.get(0)))
           || areBytes(list);
@@ -54,7 +60,7 @@ final class UnavailableValue {
     if (value instanceof Map<?, ?> map) {
       return map.size() == 1 && map.equals(Map.of(text, text));
     }
-    return isTextOrBytes(value) || value instanceof String json && isPair(json);
+    return isTextOrBytes(value);
   }
 
   private boolean isTextOrBytes(@Nullable Object value) {

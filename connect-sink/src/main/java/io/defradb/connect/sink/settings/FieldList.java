@@ -49,6 +49,6 @@ public record FieldList(Set<String> entries) {
 
   /** Returns whether the field is listed for this topic or for every topic. */
   public boolean contains(String topic, String field) {
-    return entries.contains(field) || entries.contains(topic + SEPARATOR + field);
+    return !isEmpty() && (entries.contains(field) || entries.contains(topic + SEPARATOR + field));
   }
 }

@@ -11,7 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.config.AbstractConfig;
 
 /**
@@ -89,7 +88,6 @@ public record SinkSettings(
 
   private static final String HEX = "hex:";
   private static final String TOPIC = "${topic}";
-  private static final Pattern INVALID_CHARACTER = Pattern.compile("[^_0-9A-Za-z]");
 
   public enum InsertMode {
     INSERT("create"),
@@ -248,7 +246,13 @@ public record SinkSettings(
 
   /** Replaces characters that collection names cannot have by underscores. */
   public static String collectionName(String written) {
-    return INVALID_CHARACTER.matcher(written).replaceAll("_");
+    var name = new StringBuilder(written.length());
+    written.codePoints().forEach(it -> name.append(isNameCharacter(it) ? (char) it : '_'));
+    return name.toString();
+  }
+
+  private static boolean isNameCharacter(int character) {
+    return character < 0x80 && Character.isLetterOrDigit(character);
   }
 
   private static Map<String, String> pairs(List<String> texts) {

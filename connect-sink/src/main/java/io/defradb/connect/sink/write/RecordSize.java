@@ -26,6 +26,9 @@ final class RecordSize {
   }
 
   private static long of(@Nullable Object value) {
+    if (value instanceof Number) {
+      return PLAIN;
+    }
     if (value instanceof CharSequence text) {
       return PLAIN + text.length();
     }

@@ -82,6 +82,7 @@ final class OperationApplier {
   private IngestCollection collection(String name) {
     CollectionVersion version = transaction.catalog().requireByName(name);
     version.requireNoView();
+    transaction.markers().prepareCreation(version.collectionId());
     return new IngestCollection(version);
   }
 

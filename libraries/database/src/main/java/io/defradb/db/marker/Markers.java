@@ -46,6 +46,14 @@ public final class Markers {
     overlay.expectEmpty(ColumnFamilies.LOCAL, KeyRange.prefix(cutKey(shortId, new byte[0])));
   }
 
+  /** Prepares to create many documents. Most collections have no erased or evicted documents. */
+  public void prepareCreation(String collectionId) {
+    overlay.expectEmpty(
+        ColumnFamilies.INDEX, MarkerIndex.EVICTION.range(shortIds.applyAsInt(collectionId)));
+    overlay.expectEmpty(
+        ColumnFamilies.LOCAL, KeyRange.prefix(erasedKey(collectionId, new DocId(""))));
+  }
+
   /** Returns when a document was erased, also if this node lacks its collection. */
   public Optional<Instant> erasedAt(String collectionId, DocId docId) {
     return Optional.ofNullable(overlay.get(ColumnFamilies.LOCAL, erasedKey(collectionId, docId)))
