@@ -30,10 +30,12 @@ class FleetWriteFilterTest {
       schema: |
         type Note { site: String text: String }
         type Pump @key(fields: ["id"]) { id: String site: String runs: Int @crdt(type: pncounter) }
+        type Row { id: String site: String }
         type Alarm { site: String level: Int @crdt(type: pncounter) }
       flows:
         - {collection: Note, direction: both, filter: "site = ${label.site}"}
         - {collection: Pump, direction: both, filter: "site != south"}
+        - {collection: Row, direction: both, filter: "site != south"}
         - {collection: Alarm, direction: up, filter: "site = ${label.site} and level > 0"}
       """;
 
@@ -358,5 +360,30 @@ class FleetWriteFilterTest {
 
   private static long backlog(SimulatedNode node) {
     return SimulatedFleet.find(node, node.name()).orElseThrow().report().backlog();
+  }
+
+  @Test
+  void givenARowOfTheHubsSink_whenADeviceRepeatsItsKeyCommit_thenItCannotWriteOutsideItsFilter() {
+    ignoreOwnFlows(north);
+    DocId docId = hub.replica().ingest("Row", "{\"id\":\"1\"}", "{\"site\":\"south\"}");
+    List<Cid> before = heads(hub, docId);
+
+    north.replica().ingest("Row", "{\"id\":\"1\"}", "{\"site\":\"western\"}");
+    pushByHand(north, hub, "Row", docId);
+
+    assertThat(heads(hub, docId)).isEqualTo(before);
+  }
+
+  @Test
+  void givenARowOfOneHubsSink_whenADeviceWithAFilterPassesItOn_thenItBelongsToThatHub() {
+    ignoreOwnFlows(north);
+    DocId docId = hub.replica().ingest("Row", "{\"id\":\"1\"}", "{\"site\":\"south\"}");
+    Cid head = heads(hub, docId).get(0);
+    north.replica().merge("Row", head, hub.replica().below(head));
+    SimulatedNode neighbour = join("neighbour");
+
+    pushByHand(north, neighbour, "Row", docId);
+
+    assertThat(heads(neighbour, docId)).containsExactly(head);
   }
 }

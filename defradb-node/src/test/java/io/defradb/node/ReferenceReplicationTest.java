@@ -5,6 +5,7 @@ import static io.defradb.node.MixedFleet.awaitEqual;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.node.MixedFleet.Peer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -110,6 +111,43 @@ class ReferenceReplicationTest {
     reference.update(docId, "{n:2,points:1}");
     awaitEqual(ours, reference);
     assertThat(ours.users()).singleElement().asString().contains("\"n\":2", "\"points\":11");
+  }
+
+  @ParameterizedTest(name = "by gossip: {0}")
+  @ValueSource(booleans = {false, true})
+  void givenTheRecordsOfASink_whenTheReferenceReceivesThem_thenItsUpdatesComeBack(boolean isGossip)
+      throws Exception {
+    Peer reference = fleet.reference();
+    Peer ours = fleet.startNode(reference);
+    reference.replicateTo(ours);
+    if (isGossip) {
+      reference.post("/p2p/collections", "[\"User\"]");
+      updateUntilReceived(ours, ours.create("{name:\"first\",n:0}"), reference);
+    } else {
+      ours.replicateTo(reference);
+    }
+
+    ours.post(
+        "/ingest",
+        """
+        {"position": {"sink": "s", "clusterId": "c", "topic": "t", "topicId": "i", "partition": 0},
+         "operations": [
+          {"op": "upsert", "collection": "User", "offset": 0, "key": {"name": "a"},
+           "document": {"n": 1}, "increments": {"points": 5}},
+          {"op": "upsert", "collection": "User", "offset": 1, "key": {"name": "b"},
+           "document": {"n": 2}}]}
+        """);
+    awaitEqual(ours, reference);
+    String docId =
+        reference.graphql("{User(filter:{name:{_eq:\"a\"}}){_docID}}").findPath("_docID").asText();
+    reference.update(docId, "{n:3,points:1}");
+
+    awaitEqual(ours, reference);
+    assertThat(ours.users()).anyMatch(user -> user.contains("\"n\":3,\"name\":\"a\",\"points\":6"));
+    String history = "{commits(docID:\"" + docId + "\",fieldName:\"_C\"){signature{type}}}";
+    assertThat(reference.graphql(history).findValues("signature"))
+        .extracting(JsonNode::isNull)
+        .containsExactlyInAnyOrder(true, false, false);
   }
 
   @Test

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * hashes and signatures of the raw blocks that come with it. Blocks must match their CIDs, the
  * composite block must link exactly the given field blocks, and document, heads, height and signer
  * must be those in the blocks. An omitted earlier commit is not detected; compare the heads for
- * that. Safe for use by many threads.
+ * that. The unsigned commits that begin a keyed document count as signed by their successor. Safe
+ * for use by many threads.
  */
 public final class CommitCheck {
   private final SignatureCheck signatures = new SignatureCheck();
@@ -69,10 +70,11 @@ public final class CommitCheck {
     if (composite.priority() != commit.height()) {
       return Verdict.fault("its block has height " + composite.priority());
     }
-    if (block.signature() == null && isSignatureRequired) {
+    boolean isCovered = block.signature() == null && beginsDocument(commit);
+    Verdict signed = isCovered ? covering(commit) : signed(block, commit.signature());
+    if (signed.fault() == null && signed.signer() == null && isSignatureRequired) {
       return Verdict.fault("it is not signed");
     }
-    Verdict signed = signed(block, commit.signature());
     if (signed.fault() == null
         && commit.signer() != null
         && !commit.signer().equals(signed.signer())) {
@@ -81,6 +83,34 @@ public final class CommitCheck {
     }
     String fault = signed.fault() == null ? linkFault(block, commit.fields()) : signed.fault();
     return new Verdict(fault, fault == null ? signed.signer() : null);
+  }
+
+  /** Returns whether a commit may be the key of a document, or the initial values of counters. */
+  private static boolean beginsDocument(CommitClaim commit) {
+    return commit.heads().isEmpty()
+        || (commit.height() == 2
+            && !commit.fields().isEmpty()
+            && commit.fields().stream()
+                .map(field -> BlockCodec.decode(field.block().unsafeArray()).delta())
+                .allMatch(Delta.Counter.class::isInstance));
+  }
+
+  /** Returns the signer of the first signed successor; null if there is none. */
+  private Verdict covering(CommitClaim commit) {
+    Cid covered = Cid.fromText(commit.cid());
+    for (CommitClaim.Successor successor : commit.successors()) {
+      Block block = BlockCodec.decode(successor.block().unsafeArray());
+      if (!(block.delta() instanceof Delta.Composite composite)
+          || !composite.docId().text().equals(commit.docId())
+          || !block.heads().contains(covered)) {
+        return Verdict.fault("its successor does not follow " + covered);
+      }
+      if (block.signature() != null) {
+        return signed(block, successor.signature());
+      }
+      covered = Cid.of(Cid.DAG_CBOR, successor.block().unsafeArray());
+    }
+    return new Verdict(null, null);
   }
 
   private @Nullable String linkFault(Block composite, List<CommitClaim.Field> fields) {

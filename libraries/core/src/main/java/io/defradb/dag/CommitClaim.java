@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param block the composite block
  * @param signature the signature block of the composite block
  * @param fields all field blocks that the composite block links
+ * @param successors for an unsigned commit, the following commits up to one whose signature covers
+ *     it
  */
 public record CommitClaim(
     String cid,
@@ -22,11 +24,29 @@ public record CommitClaim(
     @Nullable String signer,
     Bytes block,
     @Nullable Bytes signature,
-    List<Field> fields) {
+    List<Field> fields,
+    List<Successor> successors) {
   public CommitClaim {
     heads = List.copyOf(heads);
     fields = List.copyOf(fields);
+    successors = List.copyOf(successors);
   }
+
+  /** Creates a claim without successors. */
+  public CommitClaim(
+      String cid,
+      String docId,
+      List<String> heads,
+      long height,
+      @Nullable String signer,
+      Bytes block,
+      @Nullable Bytes signature,
+      List<Field> fields) {
+    this(cid, docId, heads, height, signer, block, signature, fields, List.of());
+  }
+
+  /** The composite block of a later commit, and its signature block. */
+  public record Successor(Bytes block, @Nullable Bytes signature) {}
 
   /** A field block of the commit. */
   public record Field(String name, String cid, Bytes block, @Nullable Bytes signature) {}

@@ -45,6 +45,10 @@ public record CommitRecord(
               block(field),
               bytes(field, "signature")));
     }
+    List<CommitClaim.Successor> successors = new ArrayList<>();
+    for (JsonNode next : commit.path("successors")) {
+      successors.add(new CommitClaim.Successor(block(next), bytes(next, "signature")));
+    }
     List<String> heads = new ArrayList<>();
     commit.path("heads").forEach(head -> heads.add(head.asText()));
     var claim =
@@ -56,7 +60,8 @@ public record CommitRecord(
             text(commit, "signer"),
             block(commit),
             bytes(commit, "signature"),
-            fields);
+            fields,
+            successors);
     return new CommitRecord(
         claim,
         commit.path("collection").asText(),

@@ -6,6 +6,7 @@ import io.defradb.multiformats.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
@@ -24,6 +25,14 @@ final class CommitRows {
           .version(1)
           .field("name", Schema.STRING_SCHEMA)
           .field("cid", Schema.STRING_SCHEMA)
+          .field("block", Schema.BYTES_SCHEMA)
+          .field("signature", Schema.OPTIONAL_BYTES_SCHEMA)
+          .build();
+
+  private static final Schema SUCCESSOR =
+      SchemaBuilder.struct()
+          .name("io.defradb.connector.SuccessorBlock")
+          .version(1)
           .field("block", Schema.BYTES_SCHEMA)
           .field("signature", Schema.OPTIONAL_BYTES_SCHEMA)
           .build();
@@ -56,6 +65,7 @@ final class CommitRows {
         .field("signature", Schema.OPTIONAL_BYTES_SCHEMA)
         .field("fields", SchemaBuilder.array(FIELD).build())
         .field("user", Schema.OPTIONAL_STRING_SCHEMA)
+        .field("successors", SchemaBuilder.array(SUCCESSOR).optional().build())
         .build();
   }
 
@@ -64,7 +74,8 @@ final class CommitRows {
    *
    * @param millis when the node applied it
    */
-  static Struct row(Schema schema, String feedId, Change<?> commit, long millis) {
+  static Struct row(Schema schema, String feedId, DocumentChange change, long millis) {
+    Change<?> commit = change.last();
     List<Struct> fields = new ArrayList<>(commit.fieldBlocks().size());
     for (FieldBlock field : commit.fieldBlocks()) {
       fields.add(
@@ -91,9 +102,24 @@ final class CommitRows {
         .put("signer", commit.signer())
         .put("user", commit.user())
         .put("winner", commit.winner())
-        .put("block", array(commit.block() == null ? Bytes.EMPTY : commit.block()))
+        .put("block", block(commit))
         .put("signature", array(commit.signature()))
-        .put("fields", fields);
+        .put("fields", fields)
+        .put("successors", change.successors().isEmpty() ? null : successors(change));
+  }
+
+  private static List<Struct> successors(DocumentChange change) {
+    return change.successors().stream()
+        .map(
+            next ->
+                new Struct(SUCCESSOR)
+                    .put("block", block(next))
+                    .put("signature", array(next.signature())))
+        .toList();
+  }
+
+  private static byte[] block(Change<?> commit) {
+    return Objects.requireNonNullElse(commit.block(), Bytes.EMPTY).unsafeArray();
   }
 
   private static byte @Nullable [] array(@Nullable Bytes bytes) {

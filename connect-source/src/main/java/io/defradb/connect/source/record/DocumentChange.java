@@ -14,6 +14,7 @@ import org.apache.kafka.connect.data.Struct;
  * @param order number of the change in its source partition and transaction, from 1
  * @param conflicts conflicting values in the change
  * @param totalOrder the same as {@code order}, among the changes of all collections
+ * @param successors for an unsigned commit, the next commits up to one whose signature covers it
  */
 public record DocumentChange(
     String op,
@@ -21,7 +22,8 @@ public record DocumentChange(
     Change<Struct> last,
     int order,
     List<Change.FieldConflict> conflicts,
-    int totalOrder) {
+    int totalOrder,
+    List<Change<Struct>> successors) {
   /** An update of a deleted document. It causes no event, but its values are lost. */
   public static final String LATE = "late";
 
@@ -43,16 +45,20 @@ public record DocumentChange(
       Change<Struct> last,
       int order,
       List<Change.FieldConflict> conflicts) {
-    this(op, first, last, order, conflicts, order);
+    this(op, first, last, order, conflicts, order, List.of());
   }
 
   /** Returns this change with other numbers. */
   public DocumentChange withOrder(int newOrder, int newTotalOrder) {
-    return new DocumentChange(op, first, last, newOrder, conflicts, newTotalOrder);
+    return new DocumentChange(op, first, last, newOrder, conflicts, newTotalOrder, successors);
+  }
+
+  public DocumentChange withSuccessors(List<Change<Struct>> commits) {
+    return new DocumentChange(op, first, last, order, conflicts, totalOrder, commits);
   }
 
   /** Returns one half of an update that changes the record's key. */
   DocumentChange as(String newOp) {
-    return new DocumentChange(newOp, first, last, order, conflicts, totalOrder);
+    return new DocumentChange(newOp, first, last, order, conflicts, totalOrder, successors);
   }
 }

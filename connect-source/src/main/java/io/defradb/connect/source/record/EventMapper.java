@@ -114,7 +114,7 @@ public final class EventMapper {
     }
     Change<Struct> entry = change.last();
     EventSchemas types = schemas.of(entry.schemaVersionId());
-    Struct row = CommitRows.row(types.commit(), feedId, entry, time(entry).toEpochMilli());
+    Struct row = CommitRows.row(types.commit(), feedId, change, time(entry).toEpochMilli());
     records.add(record(sourcePartition, types, entry, null, after, types.commit(), row));
   }
 
@@ -227,7 +227,7 @@ public final class EventMapper {
     Struct value =
         switch (settings.format()) {
           case DOCUMENT -> null;
-          case COMMIT -> CommitRows.row(types.commit(), feedId, entry, time(entry).toEpochMilli());
+          case COMMIT -> CommitRows.row(types.commit(), feedId, change, time(entry).toEpochMilli());
           case ENVELOPE ->
               envelope(types, "d", source(types, feedId, entry, snapshot, time(entry)), null, null)
                   .put(

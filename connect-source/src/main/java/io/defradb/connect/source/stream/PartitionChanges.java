@@ -79,9 +79,12 @@ final class PartitionChanges {
   /** Returns each entry as a change of its own. */
   static List<DocumentChange> each(List<Change<Struct>> entries) {
     List<DocumentChange> changes = new ArrayList<>(entries.size());
+    var successors = new SignedSuccessors(entries);
     for (Change<Struct> entry : entries) {
       if (entry.kind() == Kind.DOCUMENT) {
-        changes.add(new DocumentChange(op(entry, entry), entry, entry, changes.size() + 1));
+        changes.add(
+            new DocumentChange(op(entry, entry), entry, entry, changes.size() + 1)
+                .withSuccessors(successors.of(entry)));
       }
     }
     addSchema(entries, changes);

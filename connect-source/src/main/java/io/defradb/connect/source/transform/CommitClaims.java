@@ -24,7 +24,8 @@ final class CommitClaims {
         signer == null ? null : String.valueOf(signer),
         block(commit),
         bytes(commit, "signature"),
-        fields(commit));
+        fields(commit),
+        successors(commit));
   }
 
   private static List<CommitClaim.Field> fields(RecordValueAccessor commit) {
@@ -34,6 +35,14 @@ final class CommitClaims {
                 new CommitClaim.Field(
                     field.text("name"), field.text("cid"), block(field), bytes(field, "signature")))
         .toList();
+  }
+
+  private static List<CommitClaim.Successor> successors(RecordValueAccessor commit) {
+    return commit.get("successors") == null
+        ? List.of()
+        : commit.parts("successors").stream()
+            .map(next -> new CommitClaim.Successor(block(next), bytes(next, "signature")))
+            .toList();
   }
 
   private static long height(RecordValueAccessor commit) {

@@ -83,6 +83,44 @@ class VerifyCommitTest {
   }
 
   @Test
+  void givenAnUnsignedFirstCommit_whenItsSuccessorIsSigned_thenItBelongsToThatSigner() {
+    Map<String, Object> first = commit(null);
+    Cid cid = Cid.fromText((String) first.get("cid"));
+
+    first.put("successors", List.of(shown("", successor(cid, ANN))));
+    assertThat(apply(first, Map.of("trusted.signers", ANN.did()))).isNotNull();
+    assertThatThrownBy(() -> apply(first, Map.of("trusted.signers", BOB.did())))
+        .hasMessageContaining("not trusted");
+
+    first.put("successors", List.of(shown("", successor(cid, null))));
+    assertThatThrownBy(() -> apply(first, Map.of())).hasMessageContaining("not signed");
+
+    first.put("successors", List.of(shown("", successor(field("x", 1, ANN).cid(), ANN))));
+    assertThatThrownBy(() -> apply(first, Map.of())).hasMessageContaining("does not follow");
+  }
+
+  @Test
+  void givenAnUnsignedUpdate_whenItsSuccessorIsSigned_thenItIsStillUnsigned() {
+    Cid first = Cid.fromText((String) commit(ANN).get("cid"));
+    Signed update = successor(first, null);
+    Map<String, Object> commit = shown("", update);
+    commit.putAll(
+        Map.of(
+            "docID", DOCUMENT.text(),
+            "heads", List.of(first.toString()),
+            "height", 2L,
+            "fields", List.of(),
+            "successors", List.of(shown("", successor(update.cid(), ANN)))));
+
+    assertThatThrownBy(() -> apply(commit, Map.of())).hasMessageContaining("not signed");
+  }
+
+  private static Signed successor(Cid parent, Identity signer) {
+    var delta = new Delta.Composite(DOCUMENT, 2, "v1", Delta.Composite.ACTIVE);
+    return sign(new Block(delta, List.of(parent), List.of(), null, null), signer);
+  }
+
+  @Test
   void givenTrustedSigners_whenAnotherSigned_thenItIsRefused() {
     assertThat(apply(commit(ANN), Map.of("trusted.signers", ANN.did()))).isNotNull();
     assertThatThrownBy(() -> apply(commit(BOB), Map.of("trusted.signers", ANN.did())))

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param links the composite of each field block applied in this merge
  * @param signers DIDs of verified signers, by commit; removed when the commit is applied
+ * @param successors a signed child of each unsigned first commit
  */
 record MergeContext(
     Overlay overlay,
@@ -33,6 +34,7 @@ record MergeContext(
     SignatureCheck signatures,
     Map<Cid, Cid> links,
     Map<Cid, String> signers,
+    Map<Cid, Cid> successors,
     DeferredFields deferredFields) {
 
   MergeContext(
@@ -40,7 +42,14 @@ record MergeContext(
       MergeSource source,
       SignatureCheck signatures,
       DeferredFields deferredFields) {
-    this(overlay, source, signatures, new HashMap<>(), new HashMap<>(), deferredFields);
+    this(
+        overlay,
+        source,
+        signatures,
+        new HashMap<>(),
+        new HashMap<>(),
+        new HashMap<>(),
+        deferredFields);
   }
 
   /**
@@ -54,6 +63,27 @@ record MergeContext(
         ? null
         : signers.computeIfAbsent(
             cid, any -> signatures.signer(commit, source.requireRaw(signature)));
+  }
+
+  /** Notes the signed commits of a plan that follow a first commit, for {@link #author}. */
+  void noteSuccessors(MergePlan plan) {
+    for (MergePlan.Step step : plan.steps()) {
+      Block commit = source.requireBlock(step.cid());
+      if (!step.isChain() && commit.delta().priority() == 2 && commit.signature() != null) {
+        commit.heads().forEach(first -> successors.putIfAbsent(first, step.cid()));
+      }
+    }
+  }
+
+  /**
+   * Returns the verified signer of a commit. The first commit of an ingested record is unsigned,
+   * and belongs to the signer of its successor instead of the peer that passes it on.
+   */
+  @Nullable String author(Cid cid, Block commit) {
+    Cid successor = commit.signature() == null ? successors.get(cid) : null;
+    return successor == null || !commit.heads().isEmpty()
+        ? signer(cid, commit)
+        : signer(successor, source.requireBlock(successor));
   }
 
   /**

@@ -230,6 +230,9 @@ public final class StoreMerger implements BlockMerger {
     if (!plan.missing().isEmpty()) {
       return new MergeOutcome.MissingBlocks(plan.missing());
     }
+    if (gate != null) {
+      context.noteSuccessors(plan);
+    }
     if (plan.missingKeys().isEmpty()) {
       return null;
     }
@@ -241,7 +244,7 @@ public final class StoreMerger implements BlockMerger {
 
   private void passGate(CollectionVersion collection, Cid commit) {
     if (gate != null && !source.isReturning()) {
-      gate.check(collection, context.signer(commit, source.requireBlock(commit)));
+      gate.check(collection, context.author(commit, source.requireBlock(commit)));
     }
   }
 
@@ -249,7 +252,7 @@ public final class StoreMerger implements BlockMerger {
     boolean isFiltered = false;
     for (Step step : steps) {
       isFiltered |=
-          limits.of(step.collection(), null, context.signer(step.cid(), step.block())).isPresent();
+          limits.of(step.collection(), null, context.author(step.cid(), step.block())).isPresent();
     }
     if (!isFiltered) {
       return;

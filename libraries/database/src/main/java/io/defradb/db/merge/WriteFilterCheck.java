@@ -82,7 +82,7 @@ final class WriteFilterCheck {
     for (int i = 0; i < commits.size(); i++) {
       Cid cid = commits.get(i);
       Block commit = block(cid);
-      String signer = context.signer(cid, commit);
+      String signer = context.author(cid, commit);
       WriteFilter filter = filters.of(collection, null, signer).orElse(null);
       if (filter != null && !awaited.containsKey(filter.json()) && !matchesBefore(filter, commit)) {
         if (stored != null && (commit.heads().isEmpty() || !mayReturn(filter, signer, i))) {
@@ -136,12 +136,14 @@ final class WriteFilterCheck {
 
   /** Returns whether a commit may have only a key, or only the initial values of counters. */
   private boolean beginsKeyedCreate(Block commit) {
+    if (commit.heads().isEmpty()) { // a sink needs no declared key
+      return collection.identity().hasKey() || commit.signature() == null;
+    }
     return collection.identity().hasKey()
-        && (commit.heads().isEmpty()
-            || (commit.delta().priority() == 2
-                && commit.signature() == null
-                && commit.links().stream()
-                    .allMatch(link -> block(link.cid()).delta() instanceof Delta.Counter)));
+        && commit.delta().priority() == 2
+        && commit.signature() == null
+        && commit.links().stream()
+            .allMatch(link -> block(link.cid()).delta() instanceof Delta.Counter);
   }
 
   private void advance(Block commit, boolean isFollowed) {
@@ -172,7 +174,7 @@ final class WriteFilterCheck {
     for (int i = index - 1; i >= 0; i--) {
       Block earlier = block(commits.get(i));
       if (earlier.links().stream().anyMatch(link -> read.contains(link.name()))) {
-        return hasFilter(filter, null, context.signer(commits.get(i), earlier));
+        return hasFilter(filter, null, context.author(commits.get(i), earlier));
       }
     }
     List<Cid> blocks = read.stream().flatMap(name -> authored.heads(name).stream()).toList();

@@ -246,7 +246,8 @@ final class DocumentChange {
             null);
     BlockFactory.Made made = tools.blocks().make(composite, style.isSigned());
     made.addTo(blocks);
-    applier.finish(made.cid(), composite, blocks, tools.blocks().did(), List.of());
+    String signer = style.isSigned() ? tools.blocks().did() : null;
+    applier.finish(made.cid(), composite, blocks, signer, List.of());
     if (collection.isBranchable()) {
       extendCollection(made.cid());
     }

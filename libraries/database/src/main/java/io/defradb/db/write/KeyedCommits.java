@@ -22,12 +22,15 @@ import java.util.Set;
  * the document. The Go node skips a counter's block only if it has the whole commit. So these
  * values get a commit in between, and the first two commits have the same bytes on every node. The
  * signature of the last commit covers them.
+ *
+ * @param signsKey whether the first commit is signed although the last one could cover it
  */
 record KeyedCommits(
     CollectionVersion collection,
     Catalog catalog,
     WriteRandom random,
-    EncryptionChoice encryption) {
+    EncryptionChoice encryption,
+    boolean signsKey) {
 
   /**
    * Returns the commits in order.
@@ -46,13 +49,15 @@ record KeyedCommits(
     NewCommit last =
         commit(rest, new CommitStyle(collection.versionId(), true, false, random::counterNonce));
     if (initial.isEmpty()) {
+      // The number of commits must not show whether a secret field is set.
+      boolean isAlone = rest.isEmpty() && collection.fieldPolicies().isEmpty();
+      // A branchable collection's own chain announces the first commit without the last.
+      boolean isSigned = signsKey || isAlone || !isPlain() || collection.isBranchable();
       NewCommit first =
           commit(
-              withPlaceholders(key), new CommitStyle(collection.versionId(), true, false, () -> 0));
-      // The number of commits must not show whether a secret field is set.
-      return rest.isEmpty() && collection.fieldPolicies().isEmpty()
-          ? List.of(first)
-          : List.of(first, last);
+              withPlaceholders(key),
+              new CommitStyle(collection.versionId(), isSigned, false, () -> 0));
+      return isAlone ? List.of(first) : List.of(first, last);
     }
     Set<String> names = new HashSet<>(key.keySet());
     names.addAll(initial.keySet());
@@ -61,11 +66,15 @@ record KeyedCommits(
     return List.of(commit(key, shared), commit(initial, shared), last);
   }
 
+  private boolean canShare() {
+    return collection.identity().hasKey() && isPlain();
+  }
+
   /**
    * Encrypted blocks differ between nodes, and peers authorize protected commits by their signer.
    */
-  private boolean canShare() {
-    return collection.identity().hasKey() && collection.policy() == null && encryption.isNone();
+  private boolean isPlain() {
+    return collection.policy() == null && encryption.isNone();
   }
 
   /**

@@ -120,10 +120,17 @@ public final class StoreWriter implements DocumentWriter {
    * docs/decisions}, 0019). Mutations get the same after {@link BlockFactory#signWholeCommits}.
    */
   private CommitStyle style(CollectionVersion collection, boolean isCreate) {
-    boolean signsFields =
-        tools.blocks().signsFields() && !(target.origin() instanceof Origin.Ingest);
+    boolean signsFields = tools.blocks().signsFields() && !isIngest();
     return new CommitStyle(
         collection.versionId(), true, signsFields, isCreate ? () -> 0 : random::counterNonce);
+  }
+
+  private boolean isIngest() {
+    return target.origin() instanceof Origin.Ingest;
+  }
+
+  private KeyedCommits keyedCommits(CollectionVersion collection, EncryptionChoice encryption) {
+    return new KeyedCommits(collection, catalog, random, encryption, !isIngest());
   }
 
   @Override
@@ -225,8 +232,7 @@ public final class StoreWriter implements DocumentWriter {
               collection, FieldInput.resolve(collection, values, false), name -> Value.NULL));
     }
     content.keySet().forEach(values::remove);
-    List<NewCommit> planned =
-        new KeyedCommits(collection, catalog, random, encryption).of(content, values, increments);
+    List<NewCommit> planned = keyedCommits(collection, encryption).of(content, values, increments);
     // The search for the key has not seen documents that a policy or a lens hides.
     boolean isKeyChecked =
         key.generation() == 0 && collection.policy() == null && !migrations.areFor(collection);
@@ -421,8 +427,7 @@ public final class StoreWriter implements DocumentWriter {
             FieldInput.resolve(collection, Generations.content(collection, key), false),
             amounts,
             recordId,
-            new KeyedCommits(collection, catalog, random, EncryptionChoice.NONE)
-                ::oldestVersionWith);
+            keyedCommits(collection, EncryptionChoice.NONE)::oldestVersionWith);
     if (isApplied.test(shared.increment().made().cid())) {
       if (!changes.isEmpty()) {
         update(collection, docId, changes);

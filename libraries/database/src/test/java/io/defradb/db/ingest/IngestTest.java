@@ -373,7 +373,7 @@ class IngestTest {
   }
 
   @Test
-  void theCommitsOfARecordAreSignedAndCoverItsFieldBlocks() {
+  void oneSignatureCoversTheKeyAndTheFieldBlocksOfARecord() {
     var signer = PrivateKey.generate(KeyType.SECP256K1, new Random(3));
     try (StoreFixture signing = StoreFixture.signedBy(signer)) {
       signing.addSchema(node.sdl());
@@ -387,12 +387,30 @@ class IngestTest {
         Cid newest = commits.heads(docId).orElseThrow().composite().get(0);
         Block values = commits.block(newest).orElseThrow();
         Block key = commits.block(values.heads().get(0)).orElseThrow();
-        assertThat(List.of(values, key))
-            .allSatisfy(commit -> assertThat(commit.signature()).isNotNull());
+        assertThat(values.signature()).isNotNull();
+        assertThat(key.signature()).isNull();
+        assertThat(commits.entry(values.heads().get(0)).orElseThrow().signer()).isNull();
         assertThat(Stream.of(values, key).flatMap(commit -> commit.links().stream()))
             .hasSizeGreaterThanOrEqualTo(3)
             .allSatisfy(
                 field -> assertThat(commits.block(field.cid()).orElseThrow().signature()).isNull());
+      }
+    }
+  }
+
+  @Test
+  void aKeyWithoutValuesIsSigned() {
+    var signer = PrivateKey.generate(KeyType.SECP256K1, new Random(3));
+    try (StoreFixture signing = StoreFixture.signedBy(signer)) {
+      signing.addSchema("type User { id: String generation: Int }");
+      DocId docId =
+          apply(newIngest(signing), List.of(upsert(1, "u1", "{}"))).outcomes().get(0).docId();
+
+      try (Transaction transaction = signing.database().begin(true)) {
+        Cid only = transaction.commits().heads(docId).orElseThrow().composite().get(0);
+        Block key = transaction.commits().block(only).orElseThrow();
+        assertThat(key.heads()).isEmpty();
+        assertThat(key.signature()).isNotNull();
       }
     }
   }

@@ -20,6 +20,10 @@ import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.db.index.DocumentIndexes;
 import io.defradb.db.index.IndexKeys;
+import io.defradb.db.ingest.Ingest;
+import io.defradb.db.ingest.IngestBatch;
+import io.defradb.db.ingest.IngestOperation;
+import io.defradb.db.ingest.SourcePartition;
 import io.defradb.db.keys.StoredFields;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogImage;
@@ -49,6 +53,7 @@ import io.defradb.storage.memory.MemoryStore;
 import io.defradb.v019.policy.PolicyText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -57,6 +62,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -408,5 +414,25 @@ public final class Replica {
     try (Transaction transaction = database.begin(true)) {
       return transaction.log().image(seq).orElseThrow();
     }
+  }
+
+  /** Writes a record as a sink does. */
+  public DocId ingest(String collection, String key, String document) {
+    var operation =
+        new IngestOperation(
+            IngestOperation.Kind.UPSERT,
+            collection,
+            0,
+            new IngestOperation.ByKey(Bytes.utf8(key), false),
+            Bytes.utf8(document),
+            null);
+    var partition = new SourcePartition("sink", "", collection + key + document, "", 0);
+    return new Ingest(database(), () -> "", () -> Instant.EPOCH)
+        .apply(
+            new IngestBatch(partition, false, List.of(operation), OptionalLong.empty()),
+            Principal.ANONYMOUS)
+        .outcomes()
+        .get(0)
+        .docId();
   }
 }

@@ -46,11 +46,9 @@ public final class BundledBlocks {
     return of(commits, tip, isLacking, CALL_BYTES_MAX);
   }
 
-  /**
-   * Returns the blocks for a message on a topic, whose subscribers probably have the older commits.
-   */
-  public static List<Bytes> ofTopic(CommitReader commits, Cid tip) {
-    return of(commits, tip, below -> false, TOPIC_BYTES_MAX);
+  /** Returns the blocks for a message on a topic, like {@link #ofCall}. */
+  public static List<Bytes> ofTopic(CommitReader commits, Cid tip, Predicate<Cid> isLacking) {
+    return of(commits, tip, isLacking, TOPIC_BYTES_MAX);
   }
 
   private static List<Bytes> of(

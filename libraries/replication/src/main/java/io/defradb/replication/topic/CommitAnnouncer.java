@@ -18,7 +18,10 @@ import io.defradb.replication.pushlog.PushLog;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -43,6 +46,10 @@ public final class CommitAnnouncer implements AutoCloseable {
   private final Database database;
   private final CommitTopics topics;
   private final PeerId self;
+
+  /** The commits that the next announcement brings along. */
+  private final Set<Cid> unannounced = new HashSet<>();
+
   private final Executor workers;
   private final ConnectedSubscribers connectedSubscribers;
   private final SubscriberNotifier subscriberNotifier;
@@ -186,20 +193,36 @@ public final class CommitAnnouncer implements AutoCloseable {
     }
     try (Transaction transaction = database.begin(true);
         LogReader.Entries entries = transaction.log().after(seen)) {
-      for (int i = 0; i < BATCH; i++) {
-        LogEntry entry = entries.next();
-        if (entry == null) {
-          break;
-        }
+      LogEntry next = entries.next();
+      for (int i = 0; i < BATCH && next != null; i++) {
+        LogEntry entry = next;
         seen = entry.seq(); // even if it cannot be announced
+        next = entries.next();
+        if (next != null && isPartOfCreation(entry, next)) {
+          unannounced.add(Objects.requireNonNull(entry.cid()));
+          continue;
+        }
         if (connectedSubscribers.scopes().isEnforced() || needsDecision(transaction, entry)) {
           changes.add(
               new DirectAnnouncements.Change(LoggedCollection.id(transaction, entry), entry));
         } else {
           announce(transaction, entry, batch);
         }
+        unannounced.clear();
       }
     }
+  }
+
+  /**
+   * Returns whether a commit only begins a keyed create. It is not announced, so that peers apply
+   * it together with the commit whose signature covers it.
+   */
+  private static boolean isPartOfCreation(LogEntry entry, LogEntry next) {
+    return entry.kind() == LogEntry.Kind.DOCUMENT
+        && entry.signer() == null
+        && entry.height() <= 2
+        && next.txnId() == entry.txnId()
+        && next.heads().contains(entry.cid());
   }
 
   /**
@@ -304,7 +327,8 @@ public final class CommitAnnouncer implements AutoCloseable {
     if (block == null) {
       return null;
     }
-    List<Bytes> below = isWithParts ? BundledBlocks.ofTopic(commits, cid) : List.of();
+    List<Bytes> below =
+        isWithParts ? BundledBlocks.ofTopic(commits, cid, unannounced::contains) : List.of();
     return new PushLog(entry.docId(), cid, collection.collectionId(), self, block, below);
   }
 

@@ -249,4 +249,15 @@ class CommitAnnouncerTest {
     settle();
     assertThat(announced).extracting(PushLog::docId).containsExactly(user);
   }
+
+  @Test
+  void givenARecordOfASink_whenCommitted_thenOneMessageHasBothCommits() {
+    replica.ingest("User", "{\"name\":\"Bob\"}", "{\"age\":1}");
+    settle();
+
+    assertThat(received).hasSize(1);
+    PushLog values = received.get(0);
+    Cid key = BlockCodec.decode(values.block().unsafeArray()).heads().get(0);
+    assertThat(brought(values)).hasSize(3).contains(key).containsAll(parts(values));
+  }
 }

@@ -7,6 +7,7 @@ import io.defradb.connect.source.transform.ExtractNewDocumentState;
 import io.defradb.connect.source.transform.OutboxRouter;
 import io.defradb.connect.source.transform.VerifyCommit;
 import io.defradb.multiformats.Cid;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -67,6 +68,29 @@ class TransformsSystemTest {
       assertThat(headers(events))
           .containsEntry("defradb.verified", "false")
           .containsEntry("defradb.verification.fault", signer + " is not trusted");
+    }
+  }
+
+  @Test
+  void givenTheUnsignedCommitsOfKeys_whenVerified_thenTheirSuccessorsProveThem() throws Exception {
+    String collection = TestCluster.fresh("Stock");
+    testCluster.node.addSchema(
+        "type %s @key(fields: [\"id\"]) { id: Int name: String left: Int @crdt(type: pncounter) }"
+            .formatted(collection));
+    mutate("create_%s(input: {id: 1, left: 20})", collection);
+    testCluster.node.ingest(
+        """
+        {"position": {"sink": "%1$s", "clusterId": "c", "topic": "t", "topicId": "i", "partition": 0},
+         "operations": [{"op": "upsert",
+         "collection": "%1$s", "offset": 0, "key": {"id": 2}, "document": {"name": "b"}}]}
+        """
+            .formatted(collection)
+            .getBytes(StandardCharsets.UTF_8));
+
+    try (Topic events = verified(testCluster.settings.nodeUrl(), collection, Map.of())) {
+      assertThat(events.read(5, PATIENCE))
+          .extracting(event -> event.value().path("successors").size())
+          .containsExactly(2, 1, 0, 1, 0);
     }
   }
 
