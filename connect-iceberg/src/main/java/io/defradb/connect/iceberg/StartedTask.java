@@ -36,6 +36,7 @@ final class StartedTask {
   private final IcebergMetrics metrics;
   private final LazyCatalog catalog;
   private final KeyCache cache;
+  private final GapCheck gaps;
   private final Map<String, TopicSink> topics = new HashMap<>();
 
   /** The assigned partitions whose offsets are still to be read from their tables. */
@@ -53,6 +54,7 @@ final class StartedTask {
     this.metrics = metrics;
     this.catalog = new LazyCatalog(settings.catalogName(), settings.catalogProperties());
     this.cache = new KeyCache(settings.keyCacheBytes());
+    this.gaps = new GapCheck(settings.brokerAccess(), settings.isLossFatal());
     context.timeout(POLL_MILLIS);
   }
 
@@ -88,6 +90,7 @@ final class StartedTask {
   private void take(Collection<SinkRecord> records, BooleanSupplier hasTime) {
     boolean wasRepeated = isRepeated;
     isRepeated = true;
+    gaps.reset();
     stale.addAll(unplaced);
     place();
     if (isFull()) {
@@ -157,6 +160,7 @@ final class StartedTask {
   void stop() {
     metrics.close();
     catalog.close();
+    gaps.close();
   }
 
   private TopicSink newSink(String topic) {
@@ -168,6 +172,7 @@ final class StartedTask {
         name.toString(),
         table,
         settings,
+        gaps,
         new DeadLetters(context.errantRecordReporter(), metrics),
         metrics);
   }

@@ -30,6 +30,7 @@ final class TopicSink {
   private final String name;
   private final CurrentStateTable table;
   private final Duration interval;
+  private final GapCheck gaps;
   private final DeadLetters deadLetters;
   private final IcebergMetrics metrics;
   private final Retries writes;
@@ -46,11 +47,13 @@ final class TopicSink {
       String name,
       CurrentStateTable table,
       IcebergSettings settings,
+      GapCheck gaps,
       DeadLetters deadLetters,
       IcebergMetrics metrics) {
     this.name = name;
     this.table = table;
     this.interval = settings.commitInterval();
+    this.gaps = gaps;
     this.deadLetters = deadLetters;
     this.metrics = metrics;
     Runnable onFailure =
@@ -126,16 +129,7 @@ final class TopicSink {
               "The table %s has %s-%d up to offset %d, but the topic continues at %d: it was created again. Drop the table",
               name, record.originalTopic(), partition, expected, offset));
     }
-    if (isFirst && offset > expected + 1) { // One offset may be the marker of a transaction.
-      LOG.warn(
-          "The table {} continues {}-{} at offset {} instead of {}. If retention has removed the records between,"
-              + " the table lacks their changes",
-          name,
-          record.originalTopic(),
-          partition,
-          offset,
-          expected);
-    }
+    gaps.check(name, new TopicPartition(record.originalTopic(), partition), expected, offset);
     return offset >= expected;
   }
 

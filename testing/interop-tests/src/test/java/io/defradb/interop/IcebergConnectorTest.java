@@ -19,16 +19,22 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.iceberg.CatalogUtil;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.catalog.Catalog;
 import org.apache.iceberg.catalog.TableIdentifier;
+import org.apache.iceberg.io.FileInfo;
+import org.apache.iceberg.io.SupportsPrefixOperations;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
@@ -39,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Runs the Iceberg connector with the manual's sample, from a node to an S3 server. A worker that
  * is killed writes to a JDBC catalog in PostgreSQL, and a second worker to a REST catalog. The long
- * run has {@code -Diceberg.kills=20}.
+ * run has {@code -Diceberg.kills=20 -Diceberg.commits=1000}.
  */
 @Tag("slow")
 class IcebergConnectorTest {
@@ -123,6 +129,8 @@ class IcebergConnectorTest {
             fields += " city";
           }
         }
+        changeUntilCommit(client, jdbcCatalog, worker, Integer.getInteger("iceberg.commits", 0));
+        assertBoundedMetadata(jdbcCatalog.loadTable(CUSTOMERS));
         client.graphql(
             "mutation { update_Customer(filter: {age: {_lt: 30}}, input: {city: \"Bonn\"}) { _docID } }",
             Map.of());
@@ -168,6 +176,12 @@ class IcebergConnectorTest {
               "%s after %d kills and %d documents: %s%n",
               table.name(), kills, documents.size(), table.currentSnapshot());
         }
+
+        deleteUnreadRecords(client, cluster.address());
+        worker.killAndRestart();
+        await()
+            .atMost(Duration.ofMinutes(3))
+            .until(() -> worker.log().contains("but the topic has deleted the records before"));
         assertThat(worker.log()).doesNotContain(SeaweedServer.SECRET);
       } finally {
         ((Closeable) jdbcCatalog).close();
@@ -178,21 +192,62 @@ class IcebergConnectorTest {
 
   /** Changes documents until the worker has committed a few times, and is probably at it again. */
   private void changeUntilCommits(DefraClient client, Catalog catalog, WorkerProcess worker) {
-    Supplier<Long> commits =
-        () -> {
-          Snapshot snapshot =
-              catalog.tableExists(CUSTOMERS)
-                  ? catalog.loadTable(CUSTOMERS).currentSnapshot()
-                  : null;
-          return snapshot == null ? 0 : snapshot.sequenceNumber();
-        };
-    long goal = commits.get() + 2 + random.nextInt(4);
-    eventually(
-        () -> {
-          worker.requireHealth();
-          change(client);
-          assertThat(commits.get()).isGreaterThanOrEqualTo(goal);
-        });
+    changeUntilCommit(client, catalog, worker, lastCommit(catalog) + 2 + random.nextInt(4));
+  }
+
+  private void changeUntilCommit(
+      DefraClient client, Catalog catalog, WorkerProcess worker, long goal) {
+    for (long last = lastCommit(catalog); last < goal; last = lastCommit(catalog)) {
+      long next = Math.min(goal, last + 100);
+      eventually(
+          () -> {
+            worker.requireHealth();
+            change(client);
+            assertThat(lastCommit(catalog)).isGreaterThanOrEqualTo(next);
+          });
+    }
+  }
+
+  private static long lastCommit(Catalog catalog) {
+    Snapshot snapshot =
+        catalog.tableExists(CUSTOMERS) ? catalog.loadTable(CUSTOMERS).currentSnapshot() : null;
+    return snapshot == null ? 0 : snapshot.sequenceNumber();
+  }
+
+  private static void assertBoundedMetadata(Table table) {
+    List<FileInfo> files = new ArrayList<>();
+    ((SupportsPrefixOperations) table.io())
+        .listPrefix(table.location() + "/metadata/")
+        .forEach(files::add);
+    System.out.printf(
+        "%d commits: %d snapshots, %d metadata files, %d bytes%n",
+        table.currentSnapshot().sequenceNumber(),
+        table.history().size(),
+        files.size(),
+        files.stream().mapToLong(FileInfo::size).sum());
+    assertThat(table.history()).hasSizeLessThan(250);
+    assertThat(files).hasSizeLessThan(1_500);
+  }
+
+  /** Adds records to the topic, and deletes most of them as its retention would. */
+  private void deleteUnreadRecords(DefraClient client, String broker) throws Exception {
+    var partition = new TopicPartition("defradb.Customer", 0);
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", broker))) {
+      Callable<Long> end =
+          () ->
+              admin
+                  .listOffsets(Map.of(partition, OffsetSpec.latest()))
+                  .partitionResult(partition)
+                  .get()
+                  .offset();
+      long deleted = end.call() + 5;
+      eventually(
+          () -> {
+            change(client);
+            assertThat(end.call()).isGreaterThan(deleted);
+          });
+      admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(deleted))).all().get();
+    }
   }
 
   /** Creates documents, moves one to another partition of the table, and sometimes deletes one. */

@@ -18,6 +18,7 @@ public final class IcebergConfigDef {
   static final String WAREHOUSE = "iceberg.catalog.warehouse";
   static final String COMMIT_INTERVAL = "iceberg.control.commit.interval-ms";
   static final String RETRY_TIMEOUT = "iceberg.retry.timeout-ms";
+  static final String FAIL_ON_LOSS = "iceberg.fail-on-data-loss";
   static final String BUFFER_BYTES = "iceberg.buffer-bytes";
   static final String KEY_CACHE_BYTES = "iceberg.key-cache-bytes";
 
@@ -144,6 +145,13 @@ public final class IcebergConfigDef {
         ConfigDef.Range.atLeast(0),
         Importance.LOW,
         "Milliseconds for which failures of the catalog or the storage are retried before the task fails.");
+    define(
+        FAIL_ON_LOSS,
+        Type.BOOLEAN,
+        true,
+        null,
+        Importance.LOW,
+        "Whether a task fails if the topic has deleted records that the table lacks; otherwise it logs a warning.");
   }
 
   private void secret(String property, String meaning) {

@@ -70,6 +70,7 @@ public final class IcebergSettings {
       if (name.startsWith("iceberg.")
           && !config.values().containsKey(name)
           && !name.startsWith(CATALOG_PREFIX)
+          && !name.startsWith(BrokerAccess.PREFIX)
           && !name.startsWith(PROPERTIES_PREFIX)) {
         throw invalid(name, "this connector has no such setting");
       }
@@ -113,6 +114,15 @@ public final class IcebergSettings {
     properties.values().removeIf(String::isEmpty);
     properties.put("type", config.getString(IcebergConfigDef.CATALOG_TYPE));
     return properties;
+  }
+
+  /** Returns the settings for connections to the brokers, which contain secrets. */
+  public Map<String, Object> brokerAccess() {
+    return BrokerAccess.of(originals);
+  }
+
+  public boolean isLossFatal() {
+    return config.getBoolean(IcebergConfigDef.FAIL_ON_LOSS);
   }
 
   public Duration commitInterval() {
