@@ -27,6 +27,9 @@ final class JsonSize {
     if (value == null) {
       return 4;
     }
+    if (!isExact && value instanceof Number) {
+      return NUMBER_BYTES_MAX;
+    }
     if (value instanceof String text) {
       return 2 + (isExact ? escaped(text) : (long) CHARACTER_BYTES_MAX * text.length());
     }

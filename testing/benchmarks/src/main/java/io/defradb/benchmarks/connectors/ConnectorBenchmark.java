@@ -6,6 +6,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -145,12 +146,19 @@ public final class ConnectorBenchmark implements Callable<Integer> {
           sink.resume();
           report("sink, known documents", sink.drain(documents));
         }
-        new SourceRun(stack, shards, sourceSettings).prepare();
-        double source =
-            drain(stack, SourceRun.CONNECTOR, SourceRun.TOPIC, (isUpdating ? 2L : 1L) * documents);
+        for (String topic : List.of(SourceRun.TOPIC, Debezium.EVENTS)) {
+          Records.open(topic, 1, settings.kafkaAddress()).close();
+        }
+        long changes = (isUpdating ? 2L : 1L) * documents;
+        var source = new SourceRun(stack, shards, sourceSettings);
+        source.prepare();
+        drain(stack, SourceRun.CONNECTOR, SourceRun.TOPIC, changes);
         if (database != null) {
+          // Both sources are compared after the first run has compiled Kafka's code.
           double postgres = drain(stack, Debezium.SOURCE, Debezium.EVENTS, documents);
-          print("source relative to Debezium's PostgreSQL source: %.2f", source / postgres);
+          source.rewind();
+          double again = drain(stack, SourceRun.CONNECTOR, SourceRun.TOPIC, changes);
+          print("source relative to Debezium's PostgreSQL source: %.2f", again / postgres);
           print("sink, unsigned, relative to Debezium's JDBC sink: %.2f", unsigned / jdbc);
         }
         if (!isUnsigned) {
@@ -205,8 +213,8 @@ public final class ConnectorBenchmark implements Callable<Integer> {
   private double drain(Stack stack, String connector, String topic, long count)
       throws InterruptedException {
     String brokers = stack.settings().kafkaAddress();
-    Records.open(topic, 1, brokers).close();
     try (var events = new EventsProbe(topic, brokers)) {
+      events.skipAll();
       stack.resume(connector);
       double rate = report(connector, SourceRun.drain(stack, connector, events, count));
       events.await(count);

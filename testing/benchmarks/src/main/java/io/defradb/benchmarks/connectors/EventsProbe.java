@@ -53,6 +53,16 @@ final class EventsProbe implements AutoCloseable {
     return consumer.endOffsets(List.of(partition)).getOrDefault(partition, 0L);
   }
 
+  /** Returns the exact number of events after the current position. */
+  long countNew() {
+    long end = end();
+    long count = 0;
+    while (consumer.position(partition) < end) {
+      count += consumer.poll(POLL).count();
+    }
+    return count;
+  }
+
   /** Reads the next events. Throws unless exactly {@code count} arrive. */
   void await(long count) {
     long seen = 0;

@@ -49,6 +49,11 @@ final class SourceRun {
     ObjectNode body = json.createObjectNode().put("name", CONNECTOR);
     body.put("initial_state", "STOPPED").set("config", json.valueToTree(config));
     call("POST", "/connectors", body.toString());
+    rewind();
+  }
+
+  /** Sets the offsets of the stopped connector to the beginning of the log. */
+  void rewind() throws InterruptedException {
     String feedId = stack.node().changesInfo().path("feedId").asText();
     ObjectNode offsets = json.createObjectNode();
     for (int shard = 0; shard < shards; shard++) {
@@ -79,6 +84,7 @@ final class SourceRun {
   /** Measures until a source connector has sent {@code goal} events. */
   static Samples drain(Stack stack, String connector, EventsProbe events, long goal)
       throws InterruptedException {
+    long before = events.end();
     var samples = new Samples(goal, stack::cpu);
     long end = System.nanoTime() + WAIT.toNanos();
     while (!samples.isComplete()) {
@@ -89,7 +95,7 @@ final class SourceRun {
       }
       Thread.sleep(POLL.toMillis());
       long last = samples.last();
-      samples.add(events.end());
+      samples.add(events.end() - before);
       if (samples.last() > last) {
         end = System.nanoTime() + WAIT.toNanos();
       }

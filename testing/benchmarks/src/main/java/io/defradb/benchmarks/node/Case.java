@@ -29,6 +29,8 @@ record Case(String name, String unit, double must, double goal) {
           new Case("create.cold_first", "docs/s", 0.3, 0.5),
           new Case("create.1conn", "docs/s", 3, 5),
           new Case("create.16conn", "docs/s", 3, 5),
+          new Case("create.64conn", "docs/s", 0, 0),
+          new Case("increment.64conn", "ops/s", 0, 0),
           new Case("create.batch100", "docs/s", 4, 6),
           new Case("create.rest100", "docs/s", 4, 6),
           new Case("update.spread.1conn", "docs/s", 3, 5),

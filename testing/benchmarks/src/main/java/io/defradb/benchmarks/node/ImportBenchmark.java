@@ -91,7 +91,8 @@ public final class ImportBenchmark {
   }
 
   private Cost measure(String format) throws IOException, InterruptedException {
-    String start = " start --rootdir {rootdir} --url 127.0.0.1:{port} --no-p2p";
+    // Signatures would take most of the time, and hide the cost of the formats.
+    String start = " start --rootdir {rootdir} --url 127.0.0.1:{port} --no-p2p --no-signing";
     NodeProcess node =
         NodeProcess.start(
             options.text("--program") + start, folder.resolve(format), options.integer("--port"));

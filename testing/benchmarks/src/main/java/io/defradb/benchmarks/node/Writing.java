@@ -3,6 +3,7 @@ package io.defradb.benchmarks.node;
 import io.defradb.benchmarks.node.Target.Store;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
@@ -19,6 +20,8 @@ final class Writing {
         new Stage(List.of("create.cold_first"), true, Writing::measureCold),
         Stage.of("create.1conn", target -> create(target, 1)),
         Stage.of("create.16conn", target -> create(target, 16)),
+        Stage.of("create.64conn", target -> create(target, 64)),
+        Stage.of("increment.64conn", target -> increment(target, 64)),
         Stage.of("create.batch100", target -> batches(target, Writing::createBatch)),
         Stage.of("create.rest100", target -> batches(target, Writing::postBatch)),
         Stage.of("update.spread.1conn", target -> update(target, 1, SPREAD)),
@@ -57,6 +60,39 @@ final class Writing {
   static String create(HttpConnection connection, long number) throws IOException {
     return connection.graphql(
         "mutation { create_" + COLLECTION + "(input: " + People.input(number) + ") { _docID } }");
+  }
+
+  /** Measures increments of one counter, and checks its total. A conflict is not retried. */
+  private static Figure increment(Target target, int connections) throws IOException {
+    NodeProcess node = target.node(Store.WRITTEN);
+    Target.define(node, "Tally", "type Tally { n: Int total: Int @crdt(type: pncounter) }");
+    try (HttpConnection reader = node.connect()) {
+      String created =
+          reader.graphql(
+              "mutation { create_Tally(input: {n: " + target.numbers() + "}) { _docID } }");
+      String document = "(docID: \"" + GraphqlText.member(created, "_docID") + "\"";
+      String increment =
+          GraphqlText.body("mutation { update_Tally" + document + ", input: {total: 1}) { n } }");
+      var acknowledged = new AtomicLong();
+      Figure rate =
+          new LoadGenerator(node, connections)
+              .forSeconds(
+                  target.settings().warmup(),
+                  target.settings().seconds(),
+                  1,
+                  (connection, number) -> {
+                    String answer = connection.request("POST", "/graphql", increment);
+                    if (answer.contains("\"errors\"")) {
+                      throw new IOException(answer);
+                    }
+                    acknowledged.incrementAndGet();
+                  });
+      String stored = reader.graphql("{ Tally" + document + ") { total } }");
+      if (!stored.contains("\"total\":" + acknowledged + "}")) {
+        throw new IOException(acknowledged + " increments resulted in " + stored);
+      }
+      return rate;
+    }
   }
 
   private interface Batch {
