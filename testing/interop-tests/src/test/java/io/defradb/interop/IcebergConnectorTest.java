@@ -226,7 +226,7 @@ class IcebergConnectorTest {
         files.size(),
         files.stream().mapToLong(FileInfo::size).sum());
     assertThat(table.history()).hasSizeLessThan(250);
-    assertThat(files).hasSizeLessThan(1_500);
+    assertThat(files).hasSizeLessThan(2_000); // 4 per snapshot, and those of 100 collisions
   }
 
   /** Adds records to the topic, and deletes most of them as its retention would. */

@@ -12,6 +12,7 @@ final class Commits {
 
   private final Table live;
   private final TableCounters counters;
+  private int abandoned;
 
   /** Work that is planned on one version. */
   interface Attempt<T> {
@@ -38,12 +39,22 @@ final class Commits {
         return attempt.on(latest());
       } catch (ConflictException e) {
         counters.conflicts().incrementAndGet();
+        abandoned++;
         if (number == ATTEMPTS_MAX) {
           throw e;
         }
         pause(Math.min(BACKOFF_MILLIS_MAX, 50L * number));
       }
     }
+  }
+
+  /** Returns the number of attempts since {@link #resetAbandoned} that have left their files. */
+  int abandoned() {
+    return abandoned;
+  }
+
+  void resetAbandoned() {
+    abandoned = 0;
   }
 
   /** Commits a snapshot that changes only the position. */

@@ -12,6 +12,9 @@ import org.apache.iceberg.util.PropertyUtil;
 final class Maintenance {
   private static final Duration ORPHANS_INTERVAL = Duration.ofHours(1);
 
+  /** Each collision leaves manifests and a copy of the metadata. */
+  private static final int ABANDONED_MAX = 50;
+
   private final TableOptions options;
   private final TableCounters counters;
   private long orphansDueNanos = System.nanoTime();
@@ -50,8 +53,10 @@ final class Maintenance {
     if (compact(commits, version)) {
       return true;
     }
-    if (mayDelete && System.nanoTime() - orphansDueNanos >= 0) {
+    if (mayDelete
+        && (System.nanoTime() - orphansDueNanos >= 0 || commits.abandoned() >= ABANDONED_MAX)) {
       orphans.run();
+      commits.resetAbandoned();
       orphansDueNanos = System.nanoTime() + ORPHANS_INTERVAL.toNanos();
     }
     return false;
