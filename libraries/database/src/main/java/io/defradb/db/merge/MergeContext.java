@@ -67,6 +67,7 @@ record MergeContext(
 
   /** Notes the signed commits of a plan that follow a first commit, for {@link #author}. */
   void noteSuccessors(MergePlan plan) {
+    successors.clear();
     for (MergePlan.Step step : plan.steps()) {
       Block commit = source.requireBlock(step.cid());
       if (!step.isChain() && commit.delta().priority() == 2 && commit.signature() != null) {
