@@ -2,6 +2,7 @@ package io.defradb.db;
 
 import io.defradb.error.DefraException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Runs a function in a new database transaction, commits it, and retries after a transaction
@@ -9,7 +10,11 @@ import java.util.function.Function;
  *
  * @param retriesMax how often work is repeated after a conflict
  */
-public record RetryingTransactions(Database database, int retriesMax) {
+public record RetryingTransactions(Database database, int retriesMax, ConflictQueue queue) {
+  public RetryingTransactions(Database database, int retriesMax) {
+    this(database, retriesMax, new ConflictQueue(System::nanoTime));
+  }
+
   /**
    * Runs {@code work} in a new transaction, which is committed when it returns. After a conflict
    * the transaction is discarded and {@code work} runs again on the new state, so it must have no
@@ -18,14 +23,14 @@ public record RetryingTransactions(Database database, int retriesMax) {
    * @throws DefraException TXN_CONFLICT if the last attempt conflicted, too
    */
   public <T> T transact(boolean isReadOnly, Function<Transaction, T> work) {
-    return new ConflictRetry(retriesMax)
-        .run(
-            () -> {
-              try (Transaction transaction = database.begin(isReadOnly)) {
-                T result = work.apply(transaction);
-                transaction.commit();
-                return result;
-              }
-            });
+    Supplier<T> attempt =
+        () -> {
+          try (Transaction transaction = database.begin(isReadOnly)) {
+            T result = work.apply(transaction);
+            transaction.commit();
+            return result;
+          }
+        };
+    return isReadOnly ? new ConflictRetry(retriesMax).run(attempt) : queue.run(retriesMax, attempt);
   }
 }

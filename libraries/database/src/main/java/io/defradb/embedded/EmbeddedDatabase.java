@@ -1,6 +1,5 @@
 package io.defradb.embedded;
 
-import io.defradb.db.ConflictRetry;
 import io.defradb.db.RetryingTransactions;
 import io.defradb.db.Transaction;
 import io.defradb.db.backup.UnfinishedExports;
@@ -107,8 +106,10 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
    * @throws TransactionConflictException if the last of several attempts conflicted, too
    */
   public <T extends @Nullable Object> T transact(Function<EmbeddedTransaction, T> work) {
-    return new ConflictRetry(RETRIES_MAX)
+    return transactions
+        .queue()
         .run(
+            RETRIES_MAX,
             () -> {
               try (EmbeddedTransaction transaction = begin(true)) {
                 T result = work.apply(transaction);
