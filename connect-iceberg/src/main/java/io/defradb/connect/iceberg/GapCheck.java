@@ -1,12 +1,14 @@
 package io.defradb.connect.iceberg;
 
+import io.defradb.connect.iceberg.settings.IcebergSettings;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -22,17 +24,21 @@ import org.slf4j.LoggerFactory;
 final class GapCheck implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GapCheck.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMinutes(1);
 
   private final Map<String, Object> consumerSettings;
   private final boolean isLossFatal;
+  private final Retries queries;
   private final Map<TopicPartition, Long> beginnings = new HashMap<>();
   private @Nullable KafkaConsumer<byte[], byte[]> consumer;
-  private long nextAttemptNanos = System.nanoTime();
 
-  GapCheck(Map<String, Object> consumerSettings, boolean isLossFatal) {
-    this.consumerSettings = consumerSettings;
-    this.isLossFatal = isLossFatal;
+  GapCheck(IcebergSettings settings, Runnable onRetry) {
+    this.consumerSettings = settings.brokerAccess();
+    this.isLossFatal = settings.isLossFatal();
+    this.queries =
+        new Retries(
+            "Asking the broker for deleted records (see iceberg.kafka.*)",
+            isLossFatal ? settings.retryTimeout() : ChronoUnit.FOREVER.getDuration(),
+            onRetry);
   }
 
   /** Begins a delivery. Its records were fetched before, so one query per partition is enough. */
@@ -41,37 +47,35 @@ final class GapCheck implements AutoCloseable {
   }
 
   /**
-   * Checks the offset of a record.
+   * Checks the offset of a record. Returns false if the record must wait for the broker.
    *
    * @param expected the offset after the last record that was taken; 0 = none
-   * @throws ConnectException if records are lost
+   * @throws ConnectException if records are lost, or the broker cannot be asked
    */
-  void check(String table, TopicPartition partition, long expected, long offset) {
+  boolean check(String table, TopicPartition partition, long expected, long offset) {
     long afterMarker = expected + 1; // One offset may be the marker of a transaction.
-    if (expected == 0 || offset <= afterMarker || System.nanoTime() - nextAttemptNanos < 0) {
-      return;
+    if (expected == 0 || offset <= afterMarker) {
+      return true;
     }
-    long beginning;
-    try {
-      beginning = beginnings.computeIfAbsent(partition, this::queryBeginning);
-    } catch (KafkaException e) {
-      nextAttemptNanos = System.nanoTime() + PAUSE_AFTER_FAILURE.toNanos();
-      LOG.warn(
-          "The table {} continues {} at offset {} instead of {}. Whether retention has deleted"
-              + " records is unknown, because the broker cannot be asked: set iceberg.kafka.*. {}",
-          table,
-          partition,
-          offset,
-          expected,
-          e.getMessage());
-      return;
+    if (isLossFatal && !consumerSettings.containsKey(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG)) {
+      throw new ConnectException(
+          ("The table %s continues %s at offset %d instead of %d, and only the broker knows whether"
+                  + " records are lost. Set iceberg.kafka.bootstrap.servers")
+              .formatted(table, partition, offset, expected));
     }
-    if (beginning <= afterMarker) {
-      return;
+    if (!beginnings.containsKey(partition) && !queries.attempt(() -> queryBeginning(partition))) {
+      return !isLossFatal;
     }
-    String loss =
-        "The table %s has %s up to offset %d, but the topic has deleted the records before %d"
-            .formatted(table, partition, expected, beginning);
+    long beginning = Objects.requireNonNull(beginnings.get(partition));
+    if (beginning > afterMarker) {
+      reportLoss(
+          "The table %s has %s up to offset %d, but the topic has deleted the records before %d"
+              .formatted(table, partition, expected, beginning));
+    }
+    return true;
+  }
+
+  private void reportLoss(String loss) {
     if (isLossFatal) {
       throw new ConnectException(
           loss
@@ -81,13 +85,13 @@ final class GapCheck implements AutoCloseable {
     LOG.warn(loss);
   }
 
-  private long queryBeginning(TopicPartition partition) {
+  private boolean queryBeginning(TopicPartition partition) {
     if (consumer == null) {
       var bytes = new ByteArrayDeserializer();
       consumer = new KafkaConsumer<>(consumerSettings, bytes, bytes);
     }
-    return Objects.requireNonNull(
-        consumer.beginningOffsets(List.of(partition), TIMEOUT).get(partition));
+    beginnings.putAll(consumer.beginningOffsets(List.of(partition), TIMEOUT));
+    return beginnings.containsKey(partition);
   }
 
   @Override

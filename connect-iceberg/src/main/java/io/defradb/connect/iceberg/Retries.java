@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Spaces the attempts at work that needs the catalog or the storage, without blocking. */
+/** Spaces the attempts at work that needs another server, without blocking. */
 final class Retries {
   private static final Logger LOG = LoggerFactory.getLogger(Retries.class);
   private static final long FIRST_BACKOFF_NANOS = Duration.ofMillis(200).toNanos();

@@ -54,7 +54,7 @@ final class StartedTask {
     this.metrics = metrics;
     this.catalog = new LazyCatalog(settings.catalogName(), settings.catalogProperties());
     this.cache = new KeyCache(settings.keyCacheBytes());
-    this.gaps = new GapCheck(settings.brokerAccess(), settings.isLossFatal());
+    this.gaps = new GapCheck(settings, metrics::countRetry);
     context.timeout(POLL_MILLIS);
   }
 
@@ -194,6 +194,7 @@ final class StartedTask {
   /** Returns the exception that makes Connect pause, and repeat the delivery after a delay. */
   private RetriableException busy() {
     context.timeout(2_000);
-    return new RetriableException("Waiting for the Iceberg catalog, the storage or an erasure");
+    return new RetriableException(
+        "Waiting for the Iceberg catalog, the storage, the broker or an erasure");
   }
 }

@@ -85,13 +85,18 @@ final class TopicSink {
   }
 
   /**
-   * Adds a record to the batch. Returns false if the table is unavailable.
+   * Adds a record to the batch. Returns false if the table or the broker is unavailable.
    *
    * @param isRepeated whether the record may have been taken before
    */
   boolean take(SinkRecord record, boolean isRepeated) {
     if (!isNew(record, isRepeated)) {
       return true;
+    }
+    var partition = new TopicPartition(record.originalTopic(), record.originalKafkaPartition());
+    if (!gaps.check(
+        name, partition, batch.next(partition.partition()), record.originalKafkaOffset())) {
+      return false;
     }
     try {
       Change change = ChangeEvents.parse(record);
@@ -129,7 +134,6 @@ final class TopicSink {
               "The table %s has %s-%d up to offset %d, but the topic continues at %d: it was created again. Drop the table",
               name, record.originalTopic(), partition, expected, offset));
     }
-    gaps.check(name, new TopicPartition(record.originalTopic(), partition), expected, offset);
     return offset >= expected;
   }
 

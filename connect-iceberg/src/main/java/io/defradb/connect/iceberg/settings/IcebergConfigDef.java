@@ -144,14 +144,14 @@ public final class IcebergConfigDef {
         900_000L,
         ConfigDef.Range.atLeast(0),
         Importance.LOW,
-        "Milliseconds for which failures of the catalog or the storage are retried before the task fails.");
+        "Milliseconds for which failures of the catalog, the storage or the broker are retried before the task fails.");
     define(
         FAIL_ON_LOSS,
         Type.BOOLEAN,
         true,
         null,
         Importance.LOW,
-        "Whether a task fails if the topic has deleted records that the table lacks; otherwise it logs a warning.");
+        "Whether a task fails if the topic has deleted records that the table lacks, or if the broker cannot be asked; otherwise it logs a warning.");
   }
 
   private void secret(String property, String meaning) {
