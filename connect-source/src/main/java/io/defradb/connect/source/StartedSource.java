@@ -646,11 +646,14 @@ final class StartedSource implements AutoCloseable {
   /**
    * Adds all waiting pages. Small ones are combined, because each poll costs a Kafka transaction.
    */
+  /** Takes one page of each shard, or several small pages. */
   private void takeArrived(List<SourceRecord> records) {
     for (ShardStream stream : streams) {
-      for (int pages = Math.max(1, stream.waiting()); pages > 0; pages--) {
+      int enough = records.size() + settings.batchSize() / 2;
+      int pages = stream.waiting();
+      do {
         records.addAll(stream.poll());
-      }
+      } while (--pages > 0 && records.size() < enough);
     }
   }
 
