@@ -29,6 +29,18 @@ public final class Servers {
   private static final Duration WORKER_WAIT = Duration.ofSeconds(240);
   private static final int CONNECT_MILLIS_MAX = 200;
 
+  /**
+   * The options of broker and worker on a few cores. With less inlining, the compiler takes less of
+   * their first minutes. Only Linux has huge pages.
+   */
+  private static final List<String> SERVER_OPTIONS =
+      List.of(
+          "-XX:+UseSerialGC",
+          "-XX:InlineSmallCode=1000",
+          "-XX:MaxInlineLevel=9",
+          "-XX:+IgnoreUnrecognizedVMOptions",
+          "-XX:+UseTransparentHugePages");
+
   private final ServerSettings settings;
   private final List<String> javaOptions;
 
@@ -150,7 +162,7 @@ public final class Servers {
   }
 
   public ManagedProcess broker() {
-    List<String> command = java(List.of("-Xmx320m", "-XX:+UseSerialGC"));
+    List<String> command = server("-Xmx320m");
     command.addAll(List.of("kafka.Kafka", brokerSettings().toString()));
     return new ManagedProcess("kafka", settings.folder(), command, Map.of());
   }
@@ -162,7 +174,7 @@ public final class Servers {
   /** Creates the worker. {@code plugins} are further folders that contain connectors. */
   public ManagedProcess worker(Path... plugins) {
     // A larger young generation, because records stay in use until their batch is committed.
-    List<String> command = java(List.of("-Xmx448m", "-Xmn200m", "-XX:+UseSerialGC"));
+    List<String> command = server("-Xmx448m", "-Xmn200m");
     command.addAll(
         List.of(
             "org.apache.kafka.connect.cli.ConnectDistributed", workerSettings(plugins).toString()));
@@ -194,6 +206,12 @@ public final class Servers {
     List.of(plugins).forEach(folder -> folders.add(folder.toString()));
     worker.setProperty("plugin.path", String.join(",", folders));
     return write("worker.properties", worker);
+  }
+
+  private List<String> server(String... heap) {
+    List<String> options = new ArrayList<>(SERVER_OPTIONS);
+    options.addAll(List.of(heap));
+    return java(options);
   }
 
   private List<String> java(List<String> options) {
