@@ -15,14 +15,19 @@ import java.util.concurrent.TimeUnit;
 import kafka.server.KafkaConfig;
 import kafka.server.KafkaRaftServer;
 import kafka.tools.StorageTool;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.connect.cli.ConnectStandalone;
 import org.apache.kafka.connect.runtime.Connect;
 import org.apache.kafka.connect.runtime.ConnectorConfig;
 import org.apache.kafka.connect.runtime.Herder;
+import org.apache.kafka.connect.runtime.isolation.LoaderSwap;
+import org.apache.kafka.connect.runtime.isolation.Plugins;
 import org.apache.kafka.connect.runtime.rest.entities.ConnectorInfo;
 import org.apache.kafka.connect.runtime.rest.entities.ConnectorStateInfo;
 import org.apache.kafka.connect.runtime.standalone.StandaloneHerder;
+import org.apache.kafka.connect.storage.Converter;
 import org.apache.kafka.connect.util.FutureCallback;
 
 /**
@@ -30,6 +35,9 @@ import org.apache.kafka.connect.util.FutureCallback;
  * and an Avro converter is its plugin.
  */
 final class ConnectTestCluster implements AutoCloseable {
+  static final Path AVRO_PLUGIN =
+      Path.of("../system-tests/workers/avro-converter/target/plugin").toAbsolutePath().normalize();
+
   private static final long PATIENCE_SECONDS = 180;
 
   private final String address;
@@ -53,6 +61,18 @@ final class ConnectTestCluster implements AutoCloseable {
   /** Returns {@code host:port} of the broker. */
   String address() {
     return address;
+  }
+
+  /** Returns the converter of keys or values that a connector with these settings would get. */
+  Converter converter(Map<String, String> connector, boolean isKey) throws ClassNotFoundException {
+    String name = isKey ? "key.converter" : "value.converter";
+    var config = new AbstractConfig(new ConfigDef(), connector, false);
+    Plugins plugins = worker.herder().plugins();
+    Converter converter = plugins.newPlugin(connector.get(name), config, Converter.class);
+    try (LoaderSwap swap = plugins.withClassLoader(converter.getClass().getClassLoader())) {
+      converter.configure(config.originalsWithPrefix(name + "."), isKey);
+    }
+    return converter;
   }
 
   /** Creates a connector and returns when the worker has accepted it. */
@@ -86,12 +106,7 @@ final class ConnectTestCluster implements AutoCloseable {
     settings.put("value.converter", "org.apache.kafka.connect.json.JsonConverter");
     settings.put("offset.storage.file.filename", folder.resolve("offsets").toString());
     settings.put("offset.flush.interval.ms", "500");
-    settings.put(
-        "plugin.path",
-        Path.of("../system-tests/workers/avro-converter/target/plugin")
-            .toAbsolutePath()
-            .normalize()
-            .toString());
+    settings.put("plugin.path", AVRO_PLUGIN.toString());
     settings.put("plugin.discovery", "service_load");
     return settings;
   }

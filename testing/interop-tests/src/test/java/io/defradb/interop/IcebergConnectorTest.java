@@ -10,6 +10,7 @@ import io.defradb.client.DefraClient;
 import io.defradb.node.DefraNode;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -32,10 +33,12 @@ import org.apache.iceberg.io.SupportsPrefixOperations;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.SchemaAndValue;
+import org.apache.kafka.connect.data.SchemaBuilder;
+import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.json.JsonConverter;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,8 +47,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the Iceberg connector with the manual's sample, from a node to an S3 server. A worker that
- * is killed writes to a JDBC catalog in PostgreSQL, and a second worker to a REST catalog. The long
- * run has {@code -Diceberg.kills=20 -Diceberg.commits=1000}.
+ * is killed writes Avro to a JDBC catalog in PostgreSQL, and a second worker JSON to a REST
+ * catalog. The long run has {@code -Diceberg.kills=20 -Diceberg.commits=1000}.
  */
 @Tag("slow")
 class IcebergConnectorTest {
@@ -58,9 +61,9 @@ class IcebergConnectorTest {
   private static final String TYPED_EVENT =
       """
       {"schema":{"type":"struct","fields":[{"field":"op","type":"string"},{"field":"ts_ms","type":"int64"},
-        {"field":"source","type":"struct","fields":[
+        {"field":"source","name":"Source","type":"struct","fields":[
           {"field":"docID","type":"string"},{"field":"feedId","type":"string"},{"field":"seq","type":"int64"}]},
-        {"field":"after","type":"struct","fields":[
+        {"field":"after","name":"Value","type":"struct","fields":[
           {"field":"amount","type":"bytes","name":"org.apache.kafka.connect.data.Decimal","parameters":{"scale":"2"}},
           {"field":"day","type":"int32","name":"io.debezium.time.Date"},
           {"field":"at","type":"int64","name":"io.debezium.time.MicroTime"},
@@ -101,17 +104,20 @@ class IcebergConnectorTest {
     try (var s3 = new SeaweedServer(place("s3"));
         var postgres = new PostgresServer(place("postgres"));
         DefraNode node = DefraNode.start(ChangeTopic.config(place("node")));
-        var cluster = new ConnectTestCluster(place("kafka"))) {
+        var cluster = new ConnectTestCluster(place("kafka"));
+        var avro = new AvroTopics(cluster)) {
       String url = "http://127.0.0.1:" + node.httpAddress().getPort();
       DefraClient client = DefraClient.connect(url);
       client.addSchema(
           "type Customer { name: String state: String age: Int score: Float seen: DateTime tags: [String] }");
       IntStream.range(0, 10).forEach(i -> change(client));
-      cluster.start("source", source(url));
-      sendTypedEvent(cluster.address());
+      cluster.start("avro", source(url, "defradb", avro.converters()));
+      cluster.start("json", source(url, "json", Map.of()));
+      sendTypedEvent(avro);
       postgres.create("lake").close();
       s3.createBuckets("lake", "tables");
       Map<String, String> jdbc = jdbcSink(s3, postgres);
+      jdbc.putAll(avro.converters());
       Map<String, String> rest = restSink(s3);
       Catalog jdbcCatalog = catalog(jdbc);
       Catalog restCatalog = catalog(rest);
@@ -331,23 +337,26 @@ class IcebergConnectorTest {
         .untilAsserted(assertion);
   }
 
-  private static Map<String, String> source(String url) {
-    return Map.of(
-        "connector.class", "io.defradb.connect.source.DefraSourceConnector",
-        "defradb.url", url,
-        "topic.prefix", "defradb",
-        "topic.creation.default.partitions", "3",
-        "topic.creation.default.replication.factor", "1",
-        "poll.interval.ms", "50");
+  private static Map<String, String> source(
+      String url, String prefix, Map<String, String> converters) {
+    Map<String, String> settings = new HashMap<>(converters);
+    settings.put("connector.class", "io.defradb.connect.source.DefraSourceConnector");
+    settings.put("defradb.url", url);
+    settings.put("topic.prefix", prefix);
+    settings.put("topic.creation.default.partitions", "3");
+    settings.put("topic.creation.default.replication.factor", "1");
+    settings.put("poll.interval.ms", "50");
+    return settings;
   }
 
-  private static void sendTypedEvent(String broker) throws Exception {
-    try (var producer =
-        new KafkaProducer<>(
-            Map.<String, Object>of("bootstrap.servers", broker),
-            new StringSerializer(),
-            new StringSerializer())) {
-      producer.send(new ProducerRecord<>("defradb.Typed", "{\"docID\":\"a\"}", TYPED_EVENT)).get();
+  private static void sendTypedEvent(AvroTopics avro) throws Exception {
+    Schema key = SchemaBuilder.struct().name("Key").field("docID", Schema.STRING_SCHEMA).build();
+    try (var json = new JsonConverter()) {
+      json.configure(Map.of(), false);
+      avro.write(
+          "defradb.Typed",
+          new SchemaAndValue(key, new Struct(key).put("docID", "a")),
+          json.toConnectData("", TYPED_EVENT.getBytes(StandardCharsets.UTF_8)));
     }
   }
 
@@ -380,7 +389,7 @@ class IcebergConnectorTest {
     Map<String, String> settings = sample(s3);
     settings.keySet().removeIf(name -> name.startsWith("iceberg.catalog.jdbc."));
     settings.put("tasks.max", "1");
-    settings.put("topics.regex", "defradb\\.Customer");
+    settings.put("topics.regex", "json\\.Customer");
     settings.put("iceberg.tables", IN_REST.toString());
     settings.put("iceberg.control.commit.interval-ms", "2000");
     settings.put("iceberg.catalog.type", "rest");

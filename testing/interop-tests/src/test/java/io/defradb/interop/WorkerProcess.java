@@ -26,7 +26,10 @@ final class WorkerProcess implements AutoCloseable {
                 "value.converter", "org.apache.kafka.connect.json.JsonConverter",
                 "offset.storage.file.filename", folder.resolve("offsets").toString(),
                 "plugin.discovery", "service_load",
-                "plugin.path", home.resolve("connect-iceberg/target/plugin").toString(),
+                "plugin.path",
+                    home.resolve("connect-iceberg/target/plugin")
+                        + ","
+                        + ConnectTestCluster.AVRO_PLUGIN,
                 "config.providers", "file",
                 "config.providers.file.class",
                     "org.apache.kafka.common.config.provider.FileConfigProvider"));
