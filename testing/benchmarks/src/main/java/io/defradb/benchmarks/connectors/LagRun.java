@@ -45,18 +45,24 @@ final class LagRun {
             });
     new Thread(writing, "paced").start();
     List<EventsProbe.Lag> lags = new ArrayList<>();
+    long halfNanos = System.nanoTime();
     while (lags.size() < count) {
+      if (lags.size() <= count / 2) {
+        halfNanos = System.nanoTime();
+      }
       lags.addAll(events.lags());
       if (writing.isDone()) {
         requireWritten(writing);
       }
     }
     List<EventsProbe.Lag> later = lags.subList(count / 2, count);
+    double reached = later.size() / ((System.nanoTime() - halfNanos) / 1e9);
     out.accept(
         String.format(
             Locale.ROOT,
-            "%s to event at %,d/s: %s; CPU %s",
+            "%s to event at %,.0f of %,d/s: %s; CPU %s",
             what,
+            reached,
             perSecond,
             spread(later, EventsProbe.Lag::ofWriting),
             CpuMeter.text(cpu.microsFor(count))));
