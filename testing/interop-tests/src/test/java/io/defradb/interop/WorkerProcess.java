@@ -1,6 +1,5 @@
 package io.defradb.interop;
 
-import io.defradb.testing.FreePorts;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
@@ -21,7 +20,7 @@ final class WorkerProcess implements AutoCloseable {
             folder.resolve("worker.properties"),
             Map.of(
                 "bootstrap.servers", broker,
-                "listeners", "http://127.0.0.1:" + FreePorts.next(),
+                "listeners", "http://127.0.0.1:0",
                 "key.converter", "org.apache.kafka.connect.json.JsonConverter",
                 "value.converter", "org.apache.kafka.connect.json.JsonConverter",
                 "offset.storage.file.filename", folder.resolve("offsets").toString(),
