@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChangeParser<I> {
   private final ImageReader<I> images;
-  private final String[] recentTexts = new String[256];
   private final CachingTimestampParser times = new CachingTimestampParser();
 
   private Kind kind = Kind.DOCUMENT;
@@ -139,17 +138,17 @@ public final class ChangeParser<I> {
       case "seq" -> seq = json.getLongValue();
       case "txn" -> place = place(json);
       case "op" -> op = op(json);
-      case "cid" -> cid = shared(json);
+      case "cid" -> cid = json.getText();
       case "docID" -> docId = json.getText();
-      case "collection" -> collection = shared(json);
-      case "schemaVersionID" -> schemaVersionId = shared(json);
+      case "collection" -> collection = same(collection, json);
+      case "schemaVersionID" -> schemaVersionId = same(schemaVersionId, json);
       case "fields" -> fields = texts(json);
       case "height" -> height = json.getLongValue();
       case "heads" -> heads = texts(json);
       case "time" -> time = json.getText();
       case "origin" -> origin(json);
-      case "signer" -> signer = shared(json);
-      case "user" -> user = shared(json);
+      case "signer" -> signer = json.getText();
+      case "user" -> user = json.getText();
       case "deleted" -> isDeleted = json.getBooleanValue();
       case "erased" -> isErased = json.getBooleanValue();
       case "winner" -> winner = json.getText();
@@ -214,16 +213,10 @@ public final class ChangeParser<I> {
     return new JsonParseException(json, what + json.getText());
   }
 
-  /** Returns a recent text if it is equal, so that the entries of a page share it. */
-  private String shared(JsonParser json) throws IOException {
-    String text = json.getText();
-    int slot = text.hashCode() & (recentTexts.length - 1);
-    String recent = recentTexts[slot];
-    if (text.equals(recent)) {
-      return recent;
-    }
-    recentTexts[slot] = text;
-    return text;
+  /** Returns the previous text if it is equal, so that many entries share one string. */
+  private static String same(String text, JsonParser json) throws IOException {
+    String next = json.getText();
+    return next.equals(text) ? text : next;
   }
 
   private static Place place(JsonParser json) throws IOException {
@@ -246,21 +239,21 @@ public final class ChangeParser<I> {
     for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
       json.nextToken();
       switch (name) {
-        case "kind" -> origin = shared(json);
-        case "peer" -> peer = shared(json);
-        case "sink" -> sink = shared(json);
+        case "kind" -> origin = json.getText();
+        case "peer" -> peer = json.getText();
+        case "sink" -> sink = json.getText();
         default -> json.skipChildren();
       }
     }
   }
 
-  private List<String> texts(JsonParser json) throws IOException {
+  private static List<String> texts(JsonParser json) throws IOException {
     if (json.nextToken() == JsonToken.END_ARRAY) {
       return List.of();
     }
     List<String> texts = new ArrayList<>(4);
     do {
-      texts.add(shared(json));
+      texts.add(json.getText());
     } while (json.nextToken() != JsonToken.END_ARRAY);
     return texts;
   }
