@@ -67,7 +67,7 @@ final class ImportCommand {
             Flag.text("format", "csv, ndjson or mongo; default: by the content"),
             Flag.list("ignore", "Columns that are not imported"),
             Flag.list("key", "Fields that identify a row, with --create"),
-            Flag.list("null", "Texts of CSV that mean no value, such as NA"),
+            Flag.list("null", "Strings in CSV that mean no value, such as NA"),
             Flag.text("quote", "Quote character of CSV, or none"),
             Flag.text(
                 "rejects", "File for rejected rows; default: COLLECTION.rejects.csv or .ndjson"),

@@ -27,7 +27,7 @@ final class TransactionCommands {
         Command.named("create", "Open a transaction", TransactionCommands::create)
             .with(
                 Flag.on("concurrent", "May be used by several requests at once"),
-                Flag.on("read-only", "Refuse writes")),
+                Flag.on("read-only", "Reject writes")),
         Command.named(
                 "discard",
                 "Discard a transaction",

@@ -77,7 +77,7 @@ record ColumnReader(Field field, char decimalMark, DateReader dates) {
     }
     if (number == null) {
       throw new CommandException(
-          "is not a number with a decimal %s; --null names texts that mean no value"
+          "is not a number with a decimal %s; --null names strings that mean no value"
               .formatted(decimalMark == ',' ? "comma" : "point"));
     }
     String digits = number.digits();

@@ -534,7 +534,7 @@ public final class NetworkHost implements Host {
                 LOG.atDebug()
                     .addKeyValue("Address", remote)
                     .addKeyValue("Error", Failures.unwrap(failure).getMessage())
-                    .log("Refused an inbound connection");
+                    .log("Rejected an inbound connection");
               }
             });
   }
