@@ -56,6 +56,8 @@
     <!-- The JVMs of the fast tests are short-lived and share two cores: optimized code would not pay off. -->
     <tests.jvm.brief>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</tests.jvm.brief>
     <argLine>${tests.jvm.brief}</argLine>
+    <!-- The name of a library on the module path. Gradle puts a jar without a name on the class path. -->
+    <module.name></module.name>
     <!-- The slow tier and releases make and check the Javadoc. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
 
@@ -648,7 +650,14 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
+          <configuration>
+            <archive>
+              <manifestEntries>
+                <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
+              </manifestEntries>
+            </archive>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -755,6 +764,8 @@
             <failOnWarnings>true</failOnWarnings>
             <notimestamp>true</notimestamp>
             <quiet>true</quiet>
+            <!-- The libraries have module names but no descriptors, so Javadoc needs the class path. -->
+            <legacyMode>true</legacyMode>
             <!-- Each module starts a JVM that exits before optimized code would pay off. -->
             <additionalJOptions>
               <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>

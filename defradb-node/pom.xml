@@ -11,6 +11,10 @@
   <name>DefraDB node</name>
   <description>The server: HTTP API, console and command line.</description>
 
+  <properties>
+    <module.name>defradb.node</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.defradb</groupId>

@@ -13,6 +13,7 @@
   <description>A typed client of a node's HTTP API.</description>
 
   <properties>
+    <module.name>defradb.client</module.name>
     <!-- No test of this module computes long enough to gain from optimized code. -->
     <argLine>${tests.jvm.brief}</argLine>
   </properties>

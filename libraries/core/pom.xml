@@ -12,6 +12,10 @@
   <name>DefraDB core</name>
   <description>What bytes mean, without I/O: CIDs, CBOR, documents, blocks, identities.</description>
 
+  <properties>
+    <module.name>defradb.core</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.bouncycastle</groupId>

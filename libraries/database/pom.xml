@@ -12,6 +12,10 @@
   <name>DefraDB database</name>
   <description>The embedded document database: storage, schema, access control, change feed and GraphQL, without sockets.</description>
 
+  <properties>
+    <module.name>defradb.database</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.defradb</groupId>

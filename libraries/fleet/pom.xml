@@ -12,6 +12,10 @@
   <name>DefraDB fleets</name>
   <description>Closes a group of nodes to strangers, rolls out one description to them, and collects their status.</description>
 
+  <properties>
+    <module.name>defradb.fleet</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.defradb</groupId>

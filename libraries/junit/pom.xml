@@ -12,6 +12,10 @@
   <name>DefraDB for JUnit</name>
   <description>A JUnit extension that runs a node for the tests of a program.</description>
 
+  <properties>
+    <module.name>defradb.junit</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.defradb</groupId>

@@ -12,6 +12,10 @@
   <name>DefraDB libp2p</name>
   <description>A libp2p stack for the JVM: TCP, QUIC, WebSocket, Noise, TLS, Yamux, gossip, DHT and Bitswap.</description>
 
+  <properties>
+    <module.name>defradb.libp2p</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.defradb</groupId>

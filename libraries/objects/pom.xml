@@ -13,6 +13,7 @@
   <description>Collections of records and beans, for the embedded database and the client.</description>
 
   <properties>
+    <module.name>defradb.objects</module.name>
     <!-- No test of this module computes long enough to gain from optimized code. -->
     <argLine>${tests.jvm.brief}</argLine>
   </properties>

@@ -12,6 +12,10 @@
   <name>DefraDB replication</name>
   <description>Replicates a database over libp2p, for the node and for the embedded database.</description>
 
+  <properties>
+    <module.name>defradb.replication</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.defradb</groupId>

@@ -13,6 +13,7 @@
   <description>Leaves the policies, owners and relationships of documents to a SourceHub chain.</description>
 
   <properties>
+    <module.name>defradb.sourcehub</module.name>
     <generated>${project.build.directory}/generated-sources/protobuf</generated>
     <protoc.platform>linux-x86_64</protoc.platform>
   </properties>

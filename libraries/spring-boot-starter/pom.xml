@@ -13,6 +13,7 @@
   <description>Configures an embedded database with its sync, or a client of a node, in Spring Boot 3.5 and 4.</description>
 
   <properties>
+    <module.name>defradb.spring.boot.starter</module.name>
     <!-- No test of this module computes long enough to gain from optimized code. -->
     <argLine>${tests.jvm.brief}</argLine>
   </properties>

@@ -3,6 +3,7 @@ package io.defradb.system.packages;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import java.lang.module.ModuleFinder;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -49,6 +50,26 @@ class ReleaseLibrariesTest {
           assertThat(pom.resolveSibling(name + suffix + ".sha1"))
               .hasContent(digest("SHA-1", pom.resolveSibling(name + suffix)));
         }
+      }
+    }
+  }
+
+  /** Programs for version 0.1 require the name that Java derives from the file's name. */
+  @Test
+  void givenALibrary_whenItsJarIsRenamed_thenItKeepsItsModuleName(@TempDir Path folder)
+      throws Exception {
+    try (FileSystem zip = FileSystems.newFileSystem(files(release, "-maven.zip").get(0))) {
+      List<Path> jars =
+          files(zip.getPath("/"), ".jar").stream()
+              .filter(jar -> jar.getName(3).toString().startsWith("defradb-"))
+              .filter(jar -> jar.toString().endsWith(jar.getName(4) + ".jar"))
+              .toList();
+      assertThat(jars).isNotEmpty();
+      for (Path jar : jars) {
+        Path renamed = Files.copy(jar, folder.resolve("library" + jars.indexOf(jar) + ".jar"));
+        assertThat(ModuleFinder.of(renamed).findAll())
+            .map(module -> module.descriptor().name())
+            .containsExactly(jar.getName(3).toString().replace('-', '.'));
       }
     }
   }
