@@ -86,6 +86,15 @@ class DefraAutoConfigurationTest {
                 lakes.create(Map.of("name", "Ladoga"));
                 var meters = new SimpleMeterRegistry();
                 context.getBean(MeterBinder.class).bindTo(meters);
+                assertThat(meters.getMeters())
+                    .as("the gauges of released builds")
+                    .extracting(meter -> meter.getId().getName())
+                    .contains(
+                        "defradb.store.error",
+                        "defradb.sync.state",
+                        "defradb.sync.pending",
+                        "defradb.sync.peers",
+                        "defradb.sync.problems");
                 await()
                     .atMost(Duration.ofSeconds(30))
                     .untilAsserted(

@@ -7,7 +7,10 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import io.defradb.connect.sink.DefraSinkConnector;
+import io.defradb.connect.sink.NonFiniteJsonConverter;
 import io.defradb.connect.source.DefraSourceConnector;
+import io.defradb.connect.source.topic.CollectionTopicNamingStrategy;
+import io.defradb.connect.source.topic.RegexTopicNamingStrategy;
 import io.defradb.connect.source.topic.TopicNamingStrategy;
 import io.defradb.node.DefraNode;
 import japicmp.cmp.JApiCmpArchive;
@@ -39,7 +42,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class PublicClassesTest {
   private static final Path RELEASES = Path.of("src/test/resources/public/classes");
-  private static final String CLASS_PATH = System.getProperty("java.class.path");
+  private static final String CLASS_PATH =
+      System.getProperty("java.class.path") + File.pathSeparator + IcebergPlugin.CLASSES;
 
   /** The libraries, the embeddable node, and the classes that the settings of a worker name. */
   private static final List<String> OFFERED_PREFIXES =
@@ -49,11 +53,16 @@ class PublicClassesTest {
           "io.defradb.junit.",
           "io.defradb.libp2p.",
           "io.defradb.objects.",
+          "io.defradb.spring.",
           "io.defradb.connect.source.transform.",
           DefraNode.class.getName(),
           DefraSourceConnector.class.getName(),
           DefraSinkConnector.class.getName(),
-          TopicNamingStrategy.class.getName());
+          IcebergPlugin.CONNECTOR,
+          NonFiniteJsonConverter.class.getName(),
+          TopicNamingStrategy.class.getName(),
+          CollectionTopicNamingStrategy.class.getName(),
+          RegexTopicNamingStrategy.class.getName());
 
   @BeforeAll
   static void recordOnRequest() throws Exception {

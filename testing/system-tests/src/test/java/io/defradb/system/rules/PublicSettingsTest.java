@@ -9,13 +9,13 @@ import io.defradb.connect.source.jmx.BeanNames;
 import io.defradb.connect.source.metrics.SnapshotMXBean;
 import io.defradb.connect.source.metrics.SourceMetrics;
 import io.defradb.connect.source.metrics.StreamingMXBean;
+import io.defradb.connect.source.notification.NotificationsMXBean;
 import io.defradb.connect.source.transform.ExtractNewDocumentState;
 import io.defradb.connect.source.transform.OutboxRouter;
 import io.defradb.connect.source.transform.VerifyCommit;
 import io.defradb.testing.PublicNames;
 import java.beans.Introspector;
 import java.beans.PropertyDescriptor;
-import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.time.Clock;
 import java.time.InstantSource;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 /** Connector files and dashboards keep working. */
 class PublicSettingsTest {
   @Test
-  void givenTheSettingsOfReleasedBuilds_thenEachIsHereWithItsWords() throws IOException {
+  void givenTheSettingsOfReleasedBuilds_thenEachIsHereWithItsWords() throws Exception {
     var names = new TreeSet<String>();
     addSettings("source", new DefraSourceConnector().config(), names);
     addSettings("sink", new DefraSinkConnector().config(), names);
@@ -41,6 +41,9 @@ class PublicSettingsTest {
         "ExtractNewDocumentState", new ExtractNewDocumentState<SourceRecord>().config(), names);
     addSettings("OutboxRouter", new OutboxRouter<SourceRecord>().config(), names);
     addSettings("VerifyCommit", new VerifyCommit<SourceRecord>().config(), names);
+    try (var iceberg = new IcebergPlugin()) {
+      addSettings("iceberg", iceberg.settings(), names);
+    }
     PublicNames.assertKept("connector-settings", names);
   }
 
@@ -59,6 +62,7 @@ class PublicSettingsTest {
     addAttributes("sink", SinkMXBean.class, names);
     addAttributes("streaming", StreamingMXBean.class, names);
     addAttributes("snapshot", SnapshotMXBean.class, names);
+    addAttributes("notifications", NotificationsMXBean.class, names);
     try (var sink = new SinkMetrics("names", 0, InstantSource.system(), System::nanoTime);
         var source =
             new SourceMetrics(
@@ -69,6 +73,12 @@ class PublicSettingsTest {
       var sourcePlugin = new Metrics();
       source.showIn(contextWith(SourceTaskContext.class, sourcePlugin));
       addPluginMetrics("source", sourcePlugin, names);
+    }
+    try (var iceberg = new IcebergPlugin()) {
+      addAttributes("iceberg", iceberg.metricsInterface(), names);
+      var icebergPlugin = new Metrics();
+      iceberg.publishMetrics(contextWith(SinkTaskContext.class, icebergPlugin));
+      addPluginMetrics("iceberg", icebergPlugin, names);
     }
     PublicNames.assertKept("connector-metrics", names);
   }
