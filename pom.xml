@@ -50,15 +50,17 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- Seconds for the tests of one module: a thread that hangs in native code heeds no test's own limit. -->
     <surefire.timeout>2700</surefire.timeout>
-    <!-- JUnit tags of the tests that run, and of those that do not. The profile slow swaps them. -->
-    <tests.included></tests.included>
-    <tests.excluded>slow</tests.excluded>
+    <!-- The tier of tests that runs, and its JUnit tag expression. The profiles slow and long select the others. -->
+    <tests.tier>fast</tests.tier>
+    <tests.tags>!(slow | long)</tests.tags>
     <!-- The JVMs of the fast tests are short-lived and share two cores: optimized code would not pay off. -->
     <tests.jvm.brief>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</tests.jvm.brief>
+    <!-- Simulations need optimized code. With less inlining, compiling it takes less time. -->
+    <tests.jvm.optimizing>-XX:+UseSerialGC -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=9</tests.jvm.optimizing>
     <argLine>${tests.jvm.brief}</argLine>
     <!-- The name of a library on the module path. Gradle puts a jar without a name on the class path. -->
     <module.name></module.name>
-    <!-- The slow tier and releases make and check the Javadoc. -->
+    <!-- The long tier and releases make the Javadoc. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
 
     <!-- Run time -->
@@ -126,7 +128,7 @@
     <!-- Build -->
     <!-- Matters of taste: what they warn of is meant. -->
     <errorprone.style>-Xep:ArrayRecordComponent:OFF -Xep:BadImport:OFF -Xep:CanonicalDuration:OFF -Xep:EnumOrdinal:OFF -Xep:IdentityHashMapUsage:OFF -Xep:JavaUtilDate:OFF -Xep:NonApiType:OFF -Xep:OperatorPrecedence:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:StringConcatToTextBlock:OFF -Xep:StringSplitter:OFF</errorprone.style>
-    <!-- Checks that only warn are costly and fail no build, so only the profile slow runs them. -->
+    <!-- Checks that only warn are costly and fail no build, so only the profile long runs them. -->
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
     <errorprone.version>2.42.0</errorprone.version>
     <google-java-format.version>1.28.0</google-java-format.version>
@@ -623,6 +625,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-reporting</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>
@@ -874,12 +881,15 @@
         <configuration>
           <!-- Most tests keep one core busy, or wait for servers of their own: two classes run at once. -->
           <forkCount>2</forkCount>
-          <groups>${tests.included}</groups>
-          <excludedGroups>${tests.excluded}</excludedGroups>
+          <groups>${tests.tags}</groups>
+          <reportsDirectory>${project.build.directory}/surefire-reports/${tests.tier}</reportsDirectory>
           <systemPropertyVariables>
             <vectors>${vectors}</vectors>
             <!-- Seconds: a client forgets a quiet connection before a server closes it as it sends. -->
             <jdk.httpclient.keepalive.timeout>20</jdk.httpclient.keepalive.timeout>
+            <!-- For .ci/check-reports: Surefire's own reports omit classes and test factories that an assumption ends. -->
+            <junit.platform.reporting.open.xml.enabled>true</junit.platform.reporting.open.xml.enabled>
+            <junit.platform.reporting.output.dir>${project.build.directory}/surefire-reports/${tests.tier}/junit-{uniqueNumber}</junit.platform.reporting.output.dir>
           </systemPropertyVariables>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
@@ -962,22 +972,23 @@
       </build>
     </profile>
     <profile>
-      <!-- The tests that mvn verify leaves out: kills, packages, brokers, other libp2p stacks, long replays. -->
+      <!-- The second tier, for every change: kills, brokers, simulations, other libp2p stacks. -->
       <id>slow</id>
       <properties>
-        <!-- Simulations need optimized code. With less inlining, compiling it takes less time. -->
-        <argLine>-XX:+UseSerialGC -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=9</argLine>
-        <errorprone.warnings>-XepDisableWarningsInGeneratedCode</errorprone.warnings>
-        <maven.javadoc.skip>false</maven.javadoc.skip>
-        <tests.included>slow</tests.included>
-        <tests.excluded></tests.excluded>
+        <argLine>${tests.jvm.optimizing}</argLine>
+        <tests.tier>slow</tests.tier>
+        <tests.tags>slow &amp; !long</tests.tags>
       </properties>
     </profile>
     <profile>
-      <!-- -Pslow,fast runs both tiers in one build, which compiles and packages only once. -->
-      <id>fast</id>
+      <!-- The third tier, for every night and release: packages, released nodes, long replays. It repeats the seeded tests. -->
+      <id>long</id>
       <properties>
-        <tests.included></tests.included>
+        <argLine>${tests.jvm.optimizing}</argLine>
+        <errorprone.warnings>-XepDisableWarningsInGeneratedCode</errorprone.warnings>
+        <maven.javadoc.skip>false</maven.javadoc.skip>
+        <tests.tier>long</tests.tier>
+        <tests.tags>long | seeded</tests.tags>
       </properties>
     </profile>
     <profile>
@@ -989,8 +1000,8 @@
         </property>
       </activation>
       <properties>
-        <tests.included></tests.included>
-        <tests.excluded></tests.excluded>
+        <tests.tier>named</tests.tier>
+        <tests.tags></tests.tags>
         <argLine></argLine>
       </properties>
     </profile>
