@@ -27,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class PublicClasses {
   private static final Pattern TYPE_IN_SIGNATURE = Pattern.compile("L(io/defradb/[\\w/$]+)");
+
+  /** Connects two of our libraries. Applications do not get the engine's classes through it. */
+  private static final String INTERNAL_INTERFACE = "io.defradb.embedded.spi.";
+
   private static final long NO_TIME = 0; // equal classes give an equal jar
 
   private final ClassPool pool = new ClassPool();
@@ -59,12 +63,15 @@ final class PublicClasses {
     file.removeAttribute(BootstrapMethodsAttribute.tag);
     file.getFields().removeIf(field -> !isVisible(field.getAccessFlags()));
     file.getMethods().removeIf(method -> !isVisible(method.getAccessFlags()));
+    file.getMethods().forEach(MethodInfo::removeCodeAttribute);
+    if (name.startsWith(INTERNAL_INTERFACE)) {
+      return;
+    }
     for (FieldInfo field : file.getFields()) {
       addTypes(field.getDescriptor(), field.getAttribute(SignatureAttribute.tag));
     }
     for (MethodInfo method : file.getMethods()) {
       addTypes(method.getDescriptor(), method.getAttribute(SignatureAttribute.tag));
-      method.removeCodeAttribute();
     }
   }
 
