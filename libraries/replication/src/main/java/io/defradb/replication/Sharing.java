@@ -1,6 +1,7 @@
 package io.defradb.replication;
 
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.gate.Admission;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.Optional;
@@ -9,7 +10,7 @@ import java.util.Optional;
  * Decides which data a node exchanges with each peer. Policies apply in addition. The decisions can
  * change while the node runs. Thread-safe and non-blocking.
  */
-public interface Sharing {
+public interface Sharing extends Admission {
   /** The filter that all documents match. */
   String UNFILTERED = "{}";
 
@@ -44,8 +45,15 @@ public interface Sharing {
   /** Returns the filter of the documents that are sent to a peer, as JSON; empty if none are. */
   Optional<String> sentFilter(PeerId peer, CollectionVersion collection);
 
-  /** Returns whether the commits that a peer delivers are applied. */
-  boolean receives(PeerId peer, CollectionVersion collection);
+  /** Returns the decisions on the commits that peers deliver. */
+  default Admission admission() {
+    return this;
+  }
+
+  @Override
+  default boolean receives(PeerId peer, CollectionVersion collection) {
+    return admission().receives(peer, collection);
+  }
 
   /** Returns whether the collection is exchanged with a peer in any direction. */
   default boolean includes(PeerId peer, CollectionVersion collection) {
@@ -59,30 +67,6 @@ public interface Sharing {
    */
   default boolean isEnforced() {
     return false;
-  }
-
-  /**
-   * Returns whether a commit that a peer delivers is applied, given its signer.
-   *
-   * @param signer the DID of the verified signature; empty if the commit is not signed
-   */
-  default boolean admitsSigner(PeerId peer, CollectionVersion collection, String signer) {
-    return true;
-  }
-
-  /** Returns whether the commits that a peer delivers are subject to {@link #writtenFilter}. */
-  default boolean filtersWrites(PeerId peer) {
-    return false;
-  }
-
-  /**
-   * Returns the filter of the documents that the author of a commit may write; empty for none.
-   *
-   * @param peer the node that has delivered the commit, or this node for its own commits
-   * @param signer the DID of the verified signature; empty if the commit is not signed
-   */
-  default Optional<String> writtenFilter(PeerId peer, CollectionVersion collection, String signer) {
-    return Optional.of(UNFILTERED);
   }
 
   /**

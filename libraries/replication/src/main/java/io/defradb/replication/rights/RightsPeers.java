@@ -45,7 +45,7 @@ record RightsPeers(Scopes scopes, PeerId self) {
   }
 
   boolean accepts(PeerId peer, CollectionVersion collection) {
-    return shares(peer) && scopes.sharing().receives(peer, collection);
+    return shares(peer) && scopes.sharing().admission().receives(peer, collection);
   }
 
   /** Returns an active collection with a policy if its rights are accepted from the peer. */
@@ -120,10 +120,11 @@ record RightsPeers(Scopes scopes, PeerId self) {
   /** Returns whether a document is or was within the filter that limits a peer's writes. */
   private boolean wasWritable(
       Transaction transaction, PeerId peer, CollectionVersion collection, DocId docId) {
-    return !scopes.sharing().filtersWrites(peer)
+    return !scopes.sharing().admission().filtersWrites(peer)
         || isCreator(transaction, peer, collection, docId)
         || scopes
             .sharing()
+            .admission()
             .writtenFilter(peer, collection, "")
             .filter(
                 filter -> scopes.matching(transaction, collection, filter).lastSharedSeq(docId) > 0)

@@ -20,17 +20,17 @@ record SharedDeliveries(Sharing sharing, Scopes scopes, PeerId self) implements 
 
   @Override
   public boolean receives(String peerId, CollectionVersion collection) {
-    return sharing.receives(PeerId.parse(peerId), collection);
+    return sharing.admission().receives(PeerId.parse(peerId), collection);
   }
 
   @Override
   public boolean admitsSigner(String peerId, CollectionVersion collection, String signer) {
-    return sharing.admitsSigner(PeerId.parse(peerId), collection, signer);
+    return sharing.admission().admitsSigner(PeerId.parse(peerId), collection, signer);
   }
 
   @Override
   public boolean filtersWrites(String peerId) {
-    return sharing.filtersWrites(PeerId.parse(peerId));
+    return sharing.admission().filtersWrites(PeerId.parse(peerId));
   }
 
   /** Returns a filter that no document matches while the author's does not fit the collection. */
@@ -38,7 +38,7 @@ record SharedDeliveries(Sharing sharing, Scopes scopes, PeerId self) implements 
   public Optional<WriteFilter> writeFilter(
       Origin origin, CollectionVersion collection, String signer, Catalog catalog) {
     PeerId peer = origin instanceof Origin.Remote remote ? PeerId.parse(remote.peerId()) : self;
-    Optional<String> json = sharing.writtenFilter(peer, collection, signer);
+    Optional<String> json = sharing.admission().writtenFilter(peer, collection, signer);
     if (json.filter(Sharing.UNFILTERED::equals).isPresent()) {
       return Optional.empty();
     }
