@@ -22,6 +22,7 @@
     <module>libraries/database</module>
     <module>libraries/replication</module>
     <module>libraries/fleet</module>
+    <module>testing/simulation</module>
     <module>libraries/sourcehub</module>
     <module>libraries/client</module>
     <module>defradb-node</module>
@@ -197,8 +198,22 @@
       </dependency>
       <dependency>
         <groupId>io.defradb</groupId>
+        <artifactId>defradb-replication</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.defradb</groupId>
         <artifactId>defradb-fleet</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.defradb</groupId>
+        <artifactId>defradb-fleet</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
       </dependency>
       <dependency>
         <groupId>io.defradb</groupId>

@@ -1,13 +1,17 @@
 package io.defradb.node;
 
-import static io.defradb.node.BackedUpNode.ask;
-import static io.defradb.node.BackedUpNode.feed;
-import static io.defradb.node.BackedUpNode.files;
+import static io.defradb.node.testing.BackedUpNode.ask;
+import static io.defradb.node.testing.BackedUpNode.feed;
+import static io.defradb.node.testing.BackedUpNode.files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.cli.InProcessCli;
+import io.defradb.node.testing.BackedUpNode;
+import io.defradb.node.testing.Person;
+import io.defradb.node.testing.StaffNode;
+import io.defradb.node.testing.TestNodes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.defradb.node;
 
-import static io.defradb.node.TestNodes.graphql;
-import static io.defradb.node.TestNodes.sendRequest;
+import static io.defradb.node.testing.TestNodes.graphql;
+import static io.defradb.node.testing.TestNodes.sendRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -9,6 +9,8 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.identity.FileKeyring;
 import io.defradb.identity.Keyring;
+import io.defradb.node.testing.EventReader;
+import io.defradb.node.testing.TestNodes;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

@@ -1,13 +1,14 @@
 package io.defradb.node;
 
-import static io.defradb.node.TestNodes.graphql;
-import static io.defradb.node.TestNodes.sendRequest;
+import static io.defradb.node.testing.TestNodes.graphql;
+import static io.defradb.node.testing.TestNodes.sendRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.identity.FileKeyring;
 import io.defradb.identity.Keyring;
+import io.defradb.node.testing.TestNodes;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyRange;
 import io.defradb.storage.KeyValueStore;

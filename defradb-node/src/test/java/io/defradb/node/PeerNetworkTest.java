@@ -1,6 +1,6 @@
 package io.defradb.node;
 
-import static io.defradb.node.TestNodes.sendRequest;
+import static io.defradb.node.testing.TestNodes.sendRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -13,6 +13,7 @@ import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.testing.LoopbackCertificate;
+import io.defradb.node.testing.TestNodes;
 import io.defradb.replication.PeerInfo;
 import io.defradb.replication.service.PeerNetwork;
 import io.defradb.testing.FreePorts;

@@ -1,4 +1,4 @@
-/** Tests of complete nodes in this JVM. */
+/** Tests how a node is assembled and started. The packages below test complete nodes by subject. */
 @NullMarked
 package io.defradb.node;
 

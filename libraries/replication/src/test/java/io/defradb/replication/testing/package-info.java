@@ -1,4 +1,4 @@
-/** Databases with peers on an in-memory network, for tests. */
+/** Runs databases and whole peers on a simulated network and clock, for tests. */
 @NullMarked
 package io.defradb.replication.testing;
 

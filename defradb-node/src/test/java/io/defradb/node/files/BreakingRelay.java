@@ -1,0 +1,72 @@
+package io.defradb.node.files;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** Relays connections to a node, and closes the first one whose response contains a text. */
+final class BreakingRelay implements AutoCloseable {
+  private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+  private final AtomicBoolean hasBroken = new AtomicBoolean();
+
+  BreakingRelay(int nodePort, String trigger) throws IOException {
+    start(
+        () -> {
+          while (true) {
+            Socket client = server.accept();
+            var node = new Socket(InetAddress.getLoopbackAddress(), nodePort);
+            start(() -> client.getInputStream().transferTo(node.getOutputStream()));
+            start(() -> relayResponses(node, client, trigger));
+          }
+        });
+  }
+
+  int port() {
+    return server.getLocalPort();
+  }
+
+  private void relayResponses(Socket node, Socket client, String trigger) throws IOException {
+    try (node;
+        client) {
+      InputStream in = node.getInputStream();
+      var bytes = new byte[1 << 16];
+      String seen = "";
+      for (int count = in.read(bytes); count >= 0; count = in.read(bytes)) {
+        seen =
+            seen.substring(Math.max(0, seen.length() - trigger.length()))
+                + new String(bytes, 0, count, StandardCharsets.ISO_8859_1);
+        if (seen.contains(trigger) && hasBroken.compareAndSet(false, true)) {
+          return;
+        }
+        client.getOutputStream().write(bytes, 0, count);
+      }
+    }
+  }
+
+  private interface Transfer {
+    void run() throws IOException;
+  }
+
+  private static void start(Transfer transfer) {
+    var thread =
+        new Thread(
+            () -> {
+              try {
+                transfer.run();
+              } catch (IOException closed) {
+                // A closed socket ends its transfer.
+              }
+            });
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  @Override
+  public void close() throws IOException {
+    server.close();
+  }
+}

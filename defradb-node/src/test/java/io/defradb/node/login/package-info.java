@@ -1,0 +1,5 @@
+/** Tests logins, roles and the audit log. */
+@NullMarked
+package io.defradb.node.login;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,182 @@
+package io.defradb.fleet.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.document.DocId;
+import io.defradb.fleet.MemberStatus.State;
+import io.defradb.fleet.testing.SimulatedFleet;
+import io.defradb.fleet.testing.SimulatedMember;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.testing.PeerPair;
+import io.defradb.replication.testing.PeerWay;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Adds the rows of a fleet to {@code PeerMatrixTest}. The peer has the fleet's types and does not
+ * restrict itself, so that only the other side's checks decide.
+ */
+@Tag("slow")
+class FleetMatrixTest {
+  private static final String YAML =
+      """
+      name: plants
+      hubs: [{name: hub-a}]
+      schema: "type Note { text: String } type Alarm { level: Int }"
+      roles:
+        device: {read: [Note], write: [Note]}
+        siren: {read: [Alarm], write: [Alarm]}
+      """;
+
+  enum Row {
+    /** Shows that each way works. */
+    MEMBER,
+    /** Knows nothing of fleets, and has a key that the fleet has never seen. */
+    STRANGER,
+    /** Shows its certificate. */
+    REVOKED,
+    /** Keeps its key, but uses the protocols without showing a certificate. */
+    REVOKED_WITHOUT_CERTIFICATE,
+    /** Meets only a device, because a hub renews the certificate. */
+    EXPIRED,
+    WRONG_ROLE
+  }
+
+  private final SimulatedFleet fleet = new SimulatedFleet(1, YAML);
+  private final ByteArrayOutputStream sentByHome = new ByteArrayOutputStream();
+
+  /** The node that is tested, and its peer. */
+  private record Pair(SimulatedMember home, SimulatedMember peer) {}
+
+  static List<Arguments> matrix() {
+    List<Arguments> all = new ArrayList<>();
+    for (PeerWay way : PeerWay.values()) {
+      for (Row row : Row.values()) {
+        all.add(Arguments.of(way, row, false));
+        if (row != Row.EXPIRED) {
+          all.add(Arguments.of(way, row, true));
+        }
+      }
+    }
+    return all;
+  }
+
+  /** Prepares both nodes. If the home node is a device, the hub is down. */
+  private Pair pair(Row row, boolean isAtHub) {
+    SimulatedMember home = isAtHub ? fleet.hub : fleet.join("home", "", Map.of());
+    SimulatedMember peer = fleet.join("peer", row == Row.WRONG_ROLE ? "siren" : "", Map.of());
+    peer.kill();
+    peer.ignoreOwnRights();
+    switch (row) {
+      case STRANGER -> {
+        peer.leaveFleet();
+        peer.useKeyOf(fleet.node("stranger"));
+      }
+      case REVOKED -> fleet.hub.fleet().revoke("peer", false);
+      case REVOKED_WITHOUT_CERTIFICATE -> {
+        fleet.hub.fleet().revoke("peer", false);
+        peer.leaveFleet();
+      }
+      case EXPIRED -> List.of(fleet.hub, home, peer).forEach(FleetMatrixTest::passAHundredDays);
+      default -> {}
+    }
+    fleet.run(Duration.ofSeconds(row == Row.EXPIRED ? 360 : 5)); // the home node renews or learns
+    home.kill();
+    if (!isAtHub) {
+      fleet.hub.kill();
+    }
+    home.copySentBytesTo(sentByHome);
+    home.start();
+    peer.start();
+    return new Pair(home, peer);
+  }
+
+  private static void passAHundredDays(SimulatedMember node) {
+    node.setClockOffset(Duration.ofDays(100));
+  }
+
+  private static DocId write(SimulatedMember node, String text, EncryptionChoice encryption) {
+    return node.replica().create("Note", "{\"text\":\"" + text + "\"}", encryption);
+  }
+
+  private static String notes(SimulatedMember node) {
+    return node.replica().state().get("Note").toString();
+  }
+
+  /** Writes a note on one node, and tries to bring it to the other node in one way. */
+  private Cid transfer(PeerWay way, Pair pair, SimulatedMember from, SimulatedMember to) {
+    way.prepare(to);
+    var unused = pair.peer.host().connect(pair.home.addresses());
+    fleet.run(Duration.ofSeconds(5));
+    DocId docId =
+        write(from, "secret", new EncryptionChoice(way == PeerWay.KEY_EXCHANGE, Set.of()));
+    fleet.run(Duration.ofSeconds(2));
+    way.deliver(from, to, docId);
+    fleet.run(Duration.ofSeconds(way == PeerWay.HEAD_EXCHANGE ? 180 : 30));
+    return PeerPair.tip(from);
+  }
+
+  @ParameterizedTest
+  @MethodSource("matrix")
+  void givenANote_whenAPeerTriesToGetIt_thenOnlyAMemberWithTheRightDoes(
+      PeerWay way, Row row, boolean isAtHub) {
+    Pair pair = pair(row, isAtHub);
+
+    Cid commit = transfer(way, pair, pair.home, pair.peer);
+
+    assertThat(notes(pair.peer).contains("secret")).isEqualTo(row == Row.MEMBER);
+    if (row != Row.MEMBER) {
+      assertThat(pair.peer.replica().raw(commit)).isNull();
+      String sent = sentByHome.toString(StandardCharsets.ISO_8859_1);
+      assertThat(sent).doesNotContain("secret");
+      if (way != PeerWay.FETCH) { // the negative response repeats the requested CID
+        assertThat(sent).doesNotContain(new String(commit.toBytes(), StandardCharsets.ISO_8859_1));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("matrix")
+  void givenANoteOfAPeer_whenItComes_thenItIsStoredOnlyFromAMemberWithTheRight(
+      PeerWay way, Row row, boolean isAtHub) {
+    Pair pair = pair(row, isAtHub);
+
+    Cid commit = transfer(way, pair, pair.peer, pair.home);
+
+    assertThat(pair.home.replica().raw(commit) != null).isEqualTo(row == Row.MEMBER);
+    assertThat(notes(pair.home).contains("secret")).isEqualTo(row == Row.MEMBER);
+    assertThat(pair.home.pendingCommits()).isEmpty();
+  }
+
+  @Test
+  void givenANeighbourThatTookANoteOfARevokedDevice_whenItReachesTheHub_thenOnlyItsOwnPasses() {
+    SimulatedMember neighbour = fleet.join("neighbour", "", Map.of());
+    SimulatedMember stolen = fleet.join("stolen", "", Map.of());
+    for (String name : List.of("neighbour", "stolen")) {
+      fleet.network.part("hub-a", name);
+    }
+    fleet.hub.fleet().revoke("stolen", false);
+    stolen.replication().setReplicator(neighbour.asTarget(false));
+    write(stolen, "forged", EncryptionChoice.NONE);
+    fleet.await("the neighbour has the note", () -> notes(neighbour).contains("forged"));
+    write(neighbour, "honest", EncryptionChoice.NONE);
+
+    fleet.network.join("hub-a", "neighbour");
+    fleet.await("the hub has the neighbour's note", () -> notes(fleet.hub).contains("honest"));
+    fleet.awaitState(fleet.hub, "neighbour", State.FAILING);
+
+    assertThat(notes(fleet.hub)).doesNotContain("forged");
+    assertThat(stolen.host().isConnected(neighbour.id())).isFalse();
+  }
+}

@@ -1,0 +1,84 @@
+package io.defradb.replication.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.defradb.db.erasure.Erasures;
+import io.defradb.db.feed.Feed;
+import io.defradb.db.feed.FeedState;
+import io.defradb.db.merge.Replica;
+import io.defradb.db.order.OrderLimits;
+import io.defradb.db.order.OrderMaintainer;
+import io.defradb.db.reclaim.Reclaimer;
+import io.defradb.db.retention.Retention;
+import io.defradb.db.txn.StoreDatabase;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.graphql.execution.JsonFilters;
+import io.defradb.storage.KeyValueStore.Durability;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Random;
+
+/** Runs the background work of a {@link SimulatedNode} on its simulated clock. */
+public final class SimulatedRetention implements Retention.Worker {
+  public final Feed feed;
+  public final Retention retention;
+  public final Erasures erasures;
+  private final Reclaimer reclaimer;
+  private final SimulatedProcess process;
+  private long rounds;
+
+  public SimulatedRetention(
+      SimulatedProcess process, Replica replica, InstantSource clock, Random random) {
+    this.process = process;
+    StoreDatabase database = replica.storeDatabase();
+    var orders = new OrderMaintainer(database, replica.store(), OrderLimits.DEFAULT, this::check);
+    feed =
+        new Feed(
+            database,
+            FeedState.open(replica.store(), Durability.SYNC, "", random),
+            replica.events(),
+            clock);
+    retention =
+        new Retention(database, replica.store(), feed, clock, JsonFilters::parse, orders, this);
+    reclaimer = new Reclaimer(database, replica.store(), feed, orders, this::check);
+    erasures = new Erasures(database, feed, reclaimer, JsonFilters::parse, clock);
+    scheduleRound();
+  }
+
+  private void scheduleRound() {
+    process.schedule(
+        Duration.ofSeconds(1).dividedBy(Retention.ROUNDS_PER_SECOND),
+        () -> {
+          scheduleRound();
+          retention.round();
+          if (++rounds % Retention.ROUNDS_PER_SECOND == 0) {
+            reclaim();
+          }
+        });
+  }
+
+  private void reclaim() {
+    try {
+      reclaimer.run();
+      erasures.advance();
+    } catch (DefraException failure) {
+      assertThat(failure.code()).isEqualTo(ErrorCode.STORAGE_FULL);
+    }
+  }
+
+  @Override
+  public void wake() {
+    process
+        .workers()
+        .execute(
+            () -> {
+              if (retention.step()) {
+                wake();
+              }
+            });
+  }
+
+  @Override
+  public void check() {}
+}

@@ -1,0 +1,84 @@
+package io.defradb.replication.testing;
+
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.Sharing;
+import io.defradb.schema.CollectionVersion;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Enforced rights that a test sets for each peer. Other peers send and receive everything. */
+public final class TestSharing implements Sharing {
+  private final Map<PeerId, Optional<String>> filters = new HashMap<>();
+  private final Set<PeerId> readers = new HashSet<>();
+  private final Set<String> rejectedSigners = new HashSet<>();
+  private final Set<PeerId> authorities = new HashSet<>();
+  private boolean isEnforced = true;
+  private boolean subscribesUsed;
+
+  public void sendNothing(SimulatedNode peer) {
+    filters.put(peer.id(), Optional.empty());
+  }
+
+  public void sendSite(SimulatedNode peer, String site) {
+    send(peer, "{\"site\":{\"_eq\":\"" + site + "\"}}");
+  }
+
+  public void send(SimulatedNode peer, String filter) {
+    filters.put(peer.id(), Optional.of(filter));
+  }
+
+  public void receiveNothing(SimulatedNode peer) {
+    readers.add(peer.id());
+  }
+
+  public void rejectSigner(String did) {
+    rejectedSigners.add(did);
+  }
+
+  public void admitAll() {
+    readers.clear();
+    rejectedSigners.clear();
+  }
+
+  public void setEnforced(boolean isOn) {
+    isEnforced = isOn;
+  }
+
+  public void subscribeUsedAt(SimulatedNode hub) {
+    subscribesUsed = true;
+    authorities.add(hub.id());
+  }
+
+  @Override
+  public boolean isEnforced() {
+    return isEnforced;
+  }
+
+  @Override
+  public Optional<String> sentFilter(PeerId peer, CollectionVersion collection) {
+    return isEnforced && filters.containsKey(peer) ? filters.get(peer) : Optional.of(UNFILTERED);
+  }
+
+  @Override
+  public boolean receives(PeerId peer, CollectionVersion collection) {
+    return !isEnforced || !readers.contains(peer);
+  }
+
+  @Override
+  public boolean admitsSigner(PeerId peer, CollectionVersion collection, String signer) {
+    return !rejectedSigners.contains(signer);
+  }
+
+  @Override
+  public boolean isAuthority(PeerId peer) {
+    return authorities.contains(peer);
+  }
+
+  @Override
+  public boolean subscribesUsed(CollectionVersion collection) {
+    return subscribesUsed;
+  }
+}
