@@ -1,5 +1,6 @@
 package io.defradb.fuzz;
 
+import io.defradb.testing.SeedRange;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -13,12 +14,13 @@ import org.junit.jupiter.params.provider.EnumSource;
  * -Dfuzz.seconds=600 -Dfuzz.seed=7} runs longer.
  */
 @Tag("slow")
+@Tag("seeded")
 class FuzzTest {
   private static final boolean IS_LONG = System.getProperty("fuzz.seconds") != null;
   private static final Duration TIME =
       Duration.ofMillis(
           (long) (1000 * Double.parseDouble(System.getProperty("fuzz.seconds", "2"))));
-  private static final long SEED = Long.getLong("fuzz.seed", 20251109);
+  private static final long SEED = SeedRange.of("fuzz", 20251109, 1).first();
 
   @TempDir Path folder;
 

@@ -2,6 +2,7 @@ package io.defradb.connect.iceberg;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.defradb.testing.Seeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -12,7 +13,6 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Random changes and erasures, written by tasks that are killed, become zombies, lose responses of
@@ -28,13 +28,8 @@ class TasksSimulationTest extends LakeFixture {
   private Random random;
   private int depth;
 
-  static IntStream seeds() {
-    int first = Integer.getInteger("iceberg.from", 1);
-    return IntStream.range(first, first + Integer.getInteger("iceberg.seeds", 1));
-  }
-
   @ParameterizedTest
-  @MethodSource("seeds")
+  @Seeds(name = "iceberg", count = 1)
   void givenFaults_whenTheTopicIsWritten_thenTheTableEqualsTheCollection(int seed)
       throws Exception {
     random = new Random(seed);

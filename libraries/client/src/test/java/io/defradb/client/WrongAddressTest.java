@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.defradb.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -20,10 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WrongAddressTest {
   @Test
   void givenNobodyAtThePort_whenQueried_thenItSaysThatTheConnectionWasRefused() throws Exception {
-    int port;
-    try (var unused = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = unused.getLocalPort();
-    }
+    int port = FreePorts.next();
     assertThatThrownBy(() -> client("http://127.0.0.1:" + port).changesInfo())
         .hasMessage(
             "no response from the node. URL: http://127.0.0.1:%d, Reason: connection refused",

@@ -8,6 +8,7 @@ import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.document.ValueCbor;
 import io.defradb.multiformats.Bytes;
+import io.defradb.testing.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -15,13 +16,12 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class ConvergencePropertyTest {
   private record Write(long priority, Bytes data) {}
 
   @ParameterizedTest
-  @ValueSource(longs = {71, 72, 73})
+  @Seeds(first = 71, count = 3)
   void givenTheSameWrites_whenMergedInAnyOrderAndRepeated_thenTheSameOneStays(long seed) {
     var random = new Random(seed);
     for (int i = 0; i < 2_000; i++) {
@@ -61,7 +61,7 @@ class ConvergencePropertyTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {81, 82})
+  @Seeds(first = 81, count = 2)
   void givenTheSameWholeIncrements_whenAddedInAnyOrder_thenTheSumIsTheSame(long seed) {
     var random = new Random(seed);
     for (int i = 0; i < 500; i++) {

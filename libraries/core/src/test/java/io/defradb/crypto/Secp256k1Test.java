@@ -3,6 +3,7 @@ package io.defradb.crypto;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.multiformats.Bytes;
+import io.defradb.testing.Seeds;
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class Secp256k1Test {
 
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {1, 2, 3})
+  @Seeds(count = 3)
   void givenRandomKeysAndDigests_thenNativeAndFallbackGiveTheSameBytes(long seed) {
     var random = new Random(seed);
     for (int i = 0; i < 50; i++) {
@@ -61,7 +62,7 @@ class Secp256k1Test {
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {4, 5, 6})
+  @Seeds(first = 4, count = 3)
   void givenAChangedDerSignature_whenDecoded_thenItIsInvalidOrEncodesToTheSameBytes(long seed) {
     var random = new Random(seed);
     for (int i = 0; i < 5_000; i++) {

@@ -7,16 +7,16 @@ import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.testing.Seeds;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class BlockCodecPropertyTest {
   @ParameterizedTest
-  @ValueSource(longs = {11, 12, 13})
+  @Seeds(first = 11, count = 3)
   void givenAnyBlock_whenEncodedAndDecoded_thenItIsTheSame(long seed) {
     var random = new Random(seed);
     for (int i = 0; i < 2_000; i++) {
@@ -26,7 +26,7 @@ class BlockCodecPropertyTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {21, 22, 23})
+  @Seeds(first = 21, count = 3)
   void givenDamagedBytes_whenDecoded_thenTheyAreRefusedOrAreTheirOwnEncoding(long seed) {
     var random = new Random(seed);
     for (int i = 0; i < 20_000; i++) {
@@ -46,7 +46,7 @@ class BlockCodecPropertyTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {31, 32, 33})
+  @Seeds(first = 31, count = 3)
   void givenAnEncodedBlock_whenItsSignatureIsAdded_thenTheBytesAreThoseOfTheSignedBlock(long seed) {
     var random = new Random(seed);
     for (int i = 0; i < 2_000; i++) {

@@ -2,6 +2,7 @@ package io.defradb.document;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.defradb.testing.Seeds;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -9,11 +10,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class DecimalsPropertyTest {
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4})
+  @Seeds(count = 4)
   void givenAnyDouble_whenPrinted_thenItReadsBackAndNoShorterTextWould(long seed) {
     var random = new Random(seed);
     for (int i = 0; i < 5_000; i++) {
@@ -25,7 +25,7 @@ class DecimalsPropertyTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4})
+  @Seeds(count = 4)
   void givenAnyFloat_whenPrinted_thenItReadsBackAndNoShorterTextWould(long seed) {
     var random = new Random(seed);
     for (int i = 0; i < 5_000; i++) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.defradb.error.DefraException;
+import io.defradb.testing.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -171,7 +172,7 @@ class DocumentJsonTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {51, 52})
+  @Seeds(first = 51, count = 2)
   void givenPlainDecimals_whenReadAsFloat_thenTheyAreRoundedOnce(long seed) {
     var random = new Random(seed);
     for (int i = 0; i < 20_000; i++) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.defradb.error.DefraException;
+import io.defradb.testing.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Random;
@@ -81,7 +82,7 @@ class JsonWriterTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @Seeds(count = 3)
   void givenRandomText_whenWrittenFromCborAndFromAValue_thenBothReadTheSame(long seed) {
     var random = new Random(seed);
     for (int i = 0; i < 2_000; i++) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.defradb.error.DefraException;
+import io.defradb.testing.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ValueCborPropertyTest {
   @ParameterizedTest
-  @ValueSource(longs = {31, 32, 33})
+  @Seeds(first = 31, count = 3)
   void givenAnyValue_whenEncodedAndDecoded_thenItIsTheSame(long seed) {
     var random = new Random(seed);
     for (int i = 0; i < 3_000; i++) {
@@ -38,7 +39,7 @@ class ValueCborPropertyTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {41, 42})
+  @Seeds(first = 41, count = 2)
   void givenAnyBytes_whenDecodedOrPrinted_thenOnlyOurExceptionComesOut(long seed) {
     var random = new Random(seed);
     for (int i = 0; i < 20_000; i++) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.defradb.graphql.syntax.SyntaxLimits;
+import io.defradb.testing.Seeds;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -155,7 +156,7 @@ class HostileRequestTest {
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {1, 2, 3, 4, 5})
+  @Seeds(count = 5)
   void givenATextWithRandomChanges_whenParsed_thenNothingIsThrown(long seed) {
     var random = new Random(seed);
     String query =

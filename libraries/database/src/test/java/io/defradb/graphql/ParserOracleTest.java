@@ -9,6 +9,7 @@ import graphql.parser.Parser;
 import io.defradb.graphql.syntax.OperationParser;
 import io.defradb.graphql.syntax.SyntaxException;
 import io.defradb.graphql.syntax.SyntaxLimits;
+import io.defradb.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The parser accepts, rejects and understands the same texts as another implementation of GraphQL.
@@ -98,7 +98,7 @@ class ParserOracleTest {
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {11, 12, 13})
+  @Seeds(first = 11, count = 3)
   void givenTokensLeftOutOrDoubled_whenParsed_thenBothUnderstandTheSame(long seed) {
     // Directives of variables are newer than the reference's grammar.
     String rich = RICH.replace(" @d", "");

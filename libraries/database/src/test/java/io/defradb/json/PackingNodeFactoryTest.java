@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.defradb.testing.Seeds;
 import java.io.IOException;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -46,7 +47,7 @@ class PackingNodeFactoryTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5})
+  @Seeds(count = 5)
   void givenRandomNumbers_whenRead_thenEachKeepsItsValueAndType(long seed) throws IOException {
     var random = new Random(seed);
     assertReadAsUsual(

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.db.Transaction;
 import io.defradb.db.order.OrderLimits;
+import io.defradb.testing.Seeds;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -23,7 +24,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares queries on decimal fields with {@link BigDecimal}, by scans and by indexes. */
 class DecimalOracleTest {
@@ -50,12 +50,8 @@ class DecimalOracleTest {
     node.close();
   }
 
-  static IntStream seeds() {
-    return IntStream.rangeClosed(1, Integer.getInteger("decimals.seeds", 2));
-  }
-
   @ParameterizedTest
-  @MethodSource("seeds")
+  @Seeds(name = "decimals", count = 2)
   void givenRandomDecimals_whenQueried_thenTheResultsAreThoseOfBigDecimal(int seed)
       throws IOException {
     random = new Random(seed);

@@ -22,6 +22,7 @@ import io.defradb.query.operator.QueryLimits;
 import io.defradb.query.plan.ViewQueries;
 import io.defradb.request.Select;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.testing.Seeds;
 import io.defradb.v019.Dialect;
 import java.io.IOException;
 import java.sql.Connection;
@@ -33,10 +34,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Compares the documents that random filters match with the rows that H2 selects. A seed has its
@@ -55,20 +54,13 @@ class FilterOracleTest {
   /** The documents of the collection without indexes, by their field {@code id}. */
   private final List<DocId> docIds = new ArrayList<>();
 
-  static LongStream seeds() {
-    Long only = Long.getLong("filters.seed");
-    return only == null
-        ? LongStream.range(0, Long.getLong("filters.seeds", 4))
-        : LongStream.of(only);
-  }
-
   @AfterEach
   void close() {
     node.close();
   }
 
   @ParameterizedTest
-  @MethodSource("seeds")
+  @Seeds(name = "filters", first = 0, count = 4)
   void givenRandomFilters_whenAppliedByEveryRoute_thenTheyMatchWhatSqlSelects(long seed)
       throws Exception {
     node.addSchema(

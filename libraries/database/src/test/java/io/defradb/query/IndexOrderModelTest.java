@@ -10,16 +10,15 @@ import io.defradb.ddl.CollectionEditor;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexDescription;
 import io.defradb.schema.IndexRequest;
+import io.defradb.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Random queries return what a scan returns, whatever happened to the documents, the schema and the
@@ -44,20 +43,13 @@ class IndexOrderModelTest {
   private final List<String> docIds = new ArrayList<>();
   private int nextId;
 
-  static LongStream seeds() {
-    Long only = Long.getLong("orders.seed");
-    return only == null
-        ? LongStream.range(0, Long.getLong("orders.seeds", 2))
-        : LongStream.of(only);
-  }
-
   @AfterEach
   void close() {
     node.close();
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("seeds")
+  @Seeds(name = "orders", first = 0, count = 2)
   void givenAnyHistory_whenQueried_thenTheResultsAreThoseOfAScan(long seed) {
     random.setSeed(seed);
     node.addSchema(SDL);

@@ -18,6 +18,7 @@ import io.defradb.query.plan.ViewQueries;
 import io.defradb.request.Filter;
 import io.defradb.request.Order;
 import io.defradb.request.Request;
+import io.defradb.testing.Seeds;
 import io.defradb.v019.query.ReferenceSemantics;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -27,9 +28,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * An optimized plan returns the same result as the plain one, for random documents and requests.
@@ -37,12 +36,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class PlanEquivalencePropertyTest {
   private static final int REQUESTS = 40;
 
-  static LongStream seeds() {
-    return LongStream.range(0, 50);
-  }
-
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("seeds")
+  @Seeds(first = 0, count = 50)
   void givenAnyRequest_whenOptimised_thenTheAnswerIsThatOfThePlainPlan(long seed) {
     var random = new Random(seed);
     FakeStore store = documents(random);

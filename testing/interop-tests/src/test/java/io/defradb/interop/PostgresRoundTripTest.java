@@ -7,6 +7,7 @@ import io.defradb.client.ClientSettings;
 import io.defradb.client.DefraClient;
 import io.defradb.interop.SinkReports.Report;
 import io.defradb.node.DefraNode;
+import io.defradb.testing.Seeds;
 import io.defradb.testing.StubRegistry;
 import java.io.IOException;
 import java.io.StringReader;
@@ -28,7 +29,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -36,7 +36,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -46,7 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * renamed, the sink gets the {@code field.rename} that its dead letters ask for.
  *
  * <p>{@code -Droundtrip.seeds} sets the number of tables, {@code -Droundtrip.operations} the
- * statements for each, and {@code -Droundtrip.first} the first seed.
+ * statements for each, and {@code -Droundtrip.from} the first seed.
  */
 @Tag("slow")
 class PostgresRoundTripTest {
@@ -107,13 +106,8 @@ class PostgresRoundTripTest {
     select(inventory, "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots");
   }
 
-  static LongStream seeds() {
-    long first = Long.getLong("roundtrip.first", 1);
-    return LongStream.range(first, first + Integer.getInteger("roundtrip.seeds", 1));
-  }
-
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("seeds")
+  @Seeds(name = "roundtrip", count = 1)
   void givenRandomChangesOfATable_whenCopiedThroughANode_thenTheSinkReportedEveryDifference(
       long seed) throws Exception {
     String name = "customer" + seed + "s";

@@ -14,6 +14,7 @@ import io.defradb.query.filter.ValueOrder;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexDescription;
 import io.defradb.storage.KeyValueStore;
+import io.defradb.testing.SeedRange;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
@@ -34,9 +35,10 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dkill.seed=1} another sequence.
  */
 @Tag("slow")
+@Tag("seeded")
 class DatabaseKillTest {
   private static final int ROUNDS = Integer.getInteger("kill.rounds", 7);
-  private static final long SEED = Long.getLong("kill.seed", 20261);
+  private static final long SEED = SeedRange.of("kill", 20261, 1).first();
 
   @TempDir Path folder;
 

@@ -13,6 +13,7 @@ import io.defradb.document.DocId;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.testing.Seeds;
 import io.defradb.v019.json.GoJsonWording;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -31,7 +32,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** An import restores every document and every reference of an export. */
 @Tag("slow")
@@ -372,7 +372,7 @@ class BackupRoundTripTest {
    * With few names and many references most documents equal another one, or did before a change.
    */
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
+  @Seeds(count = 20)
   void givenRandomReferences_whenImportedAnyWay_thenTheyAreTheSameAndARepetitionAddsNothing(
       long seed) throws IOException {
     String sdl =
@@ -499,7 +499,7 @@ class BackupRoundTripTest {
 
   /** Exports write them with and without exponents. */
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @Seeds(count = 3)
   void givenFloatsOfAllSizes_whenImported_thenEveryBitAndDocIdIsTheSame(long seed)
       throws IOException {
     String sdl = "type Reading { f: Float64 s: Float32 l: [Float64!] j: JSON }";

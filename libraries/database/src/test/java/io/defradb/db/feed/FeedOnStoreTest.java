@@ -19,6 +19,7 @@ import io.defradb.document.Value;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Cid;
+import io.defradb.testing.Seeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.InstantSource;
@@ -33,7 +34,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The change feed of real commits, as connectors use it. */
 class FeedOnStoreTest {
@@ -224,7 +224,7 @@ class FeedOnStoreTest {
    * gives the current documents.
    */
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {1, 2, 3})
+  @Seeds(count = 3)
   void aSnapshotAndTheFeedFromItAreTheDocuments(long seed) {
     var random = new Random(seed);
     List<DocId> ids = new ArrayList<>();

@@ -18,6 +18,7 @@ import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.KeyValueStore.Durability;
 import io.defradb.storage.Snapshot;
 import io.defradb.storage.WriteBatch;
+import io.defradb.testing.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,7 +32,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Positions, filters, pages and retention, with a stored log. */
 class FeedTest {
@@ -198,7 +198,7 @@ class FeedTest {
 
   /** A reader receives each entry once, wherever it is interrupted and resumes. */
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {1, 2, 3, 4, 5})
+  @Seeds(count = 5)
   void resumingAnywhereLosesAndDoublesNothing(long seed) {
     var random = new Random(seed);
     var got = new ArrayList<Long>();

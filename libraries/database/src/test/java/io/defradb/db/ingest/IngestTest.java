@@ -27,6 +27,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.testing.Seeds;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -44,7 +45,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Records of a source are applied once, on a real store. */
 class IngestTest {
@@ -696,7 +696,7 @@ class IngestTest {
 
   /** The documents are the same, however often a sender crashes and how far it goes back. */
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+  @Seeds(count = 6)
   void replaysOfAnyRangeGiveTheSameDocumentsCountersIncluded(long seed) {
     var random = new Random(seed);
     List<IngestOperation> records = records(random);

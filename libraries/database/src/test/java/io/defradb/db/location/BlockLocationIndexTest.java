@@ -15,6 +15,7 @@ import io.defradb.storage.Snapshot;
 import io.defradb.storage.WriteBatch;
 import io.defradb.storage.rocksdb.RocksDbSettings;
 import io.defradb.storage.rocksdb.RocksDbStore;
+import io.defradb.testing.Seeds;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -28,7 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uses a real store, with tables of {@value #TABLE_SIZE_MAX} locations. */
 class BlockLocationIndexTest {
@@ -150,7 +150,7 @@ class BlockLocationIndexTest {
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  @Seeds(count = 8)
   void givenWritesFailuresAndKills_thenASnapshotHasTheBlocksOfItsEntriesAndNoOthers(long seed) {
     random = new Random(seed);
     try (KeyValueStore store = openStore()) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Cid;
+import io.defradb.testing.Seeds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class CommitPackPropertyTest {
 
@@ -42,7 +42,7 @@ class CommitPackPropertyTest {
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {1, 2, 3})
+  @Seeds(count = 3)
   void entryAndBlocksComeBackAsTheyWere(long seed) {
     var random = new Random(seed);
     for (int i = 0; i < 300; i++) {
@@ -62,7 +62,7 @@ class CommitPackPropertyTest {
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {9, 10})
+  @Seeds(first = 9, count = 2)
   void twoEntriesComeBackAsTheyWereAndEachBlockSaysWhichItCameWith(long seed) {
     var random = new Random(seed);
     for (int i = 0; i < 300; i++) {

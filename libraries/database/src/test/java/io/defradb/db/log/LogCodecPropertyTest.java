@@ -8,6 +8,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.testing.Seeds;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,12 +20,11 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class LogCodecPropertyTest {
 
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {1, 2, 3})
+  @Seeds(count = 3)
   void entriesComeBackAsTheyWere(long seed) {
     var random = new Random(seed);
     for (int i = 0; i < 300; i++) {
@@ -34,7 +34,7 @@ class LogCodecPropertyTest {
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {1, 2, 3})
+  @Seeds(count = 3)
   void imagesComeBackAsTheyWere(long seed) {
     var random = new Random(seed);
     for (int i = 0; i < 300; i++) {

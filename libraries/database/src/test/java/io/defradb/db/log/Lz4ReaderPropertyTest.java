@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.testing.Seeds;
 import java.util.Arrays;
 import java.util.Random;
 import net.jpountz.lz4.LZ4Factory;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class Lz4ReaderPropertyTest {
   private static final int TRIES = 300;
@@ -27,7 +27,7 @@ class Lz4ReaderPropertyTest {
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {1, 2, 3})
+  @Seeds(count = 3)
   void theFirstPartIsTheBeginningOfThePlainBytes(long seed) {
     Random random = new Random(seed);
     for (int i = 0; i < TRIES; i++) {
@@ -40,7 +40,7 @@ class Lz4ReaderPropertyTest {
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {6, 7})
+  @Seeds(first = 6, count = 2)
   void severalFirstPartsAreWhole(long seed) {
     Random random = new Random(seed);
     for (int i = 0; i < TRIES; i++) {
@@ -66,7 +66,7 @@ class Lz4ReaderPropertyTest {
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {4, 5})
+  @Seeds(first = 4, count = 2)
   void whatWasCutOrChangedIsReadOrRefusedAndNothingElse(long seed) {
     Random random = new Random(seed);
     for (int i = 0; i < TRIES; i++) {

@@ -3,19 +3,19 @@ package io.defradb.db.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.defradb.testing.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Random;
 import net.jpountz.lz4.LZ4Factory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class Lz4WriterPropertyTest {
   private final Lz4Writer writer = new Lz4Writer();
 
   @ParameterizedTest
-  @ValueSource(longs = {41, 42, 43})
+  @Seeds(first = 41, count = 3)
   void givenValuesOneAfterTheOther_whenWritten_thenTheLibraryReadsThemBack(long seed) {
     var random = new Random(seed);
     for (int i = 0; i < 3_000; i++) {

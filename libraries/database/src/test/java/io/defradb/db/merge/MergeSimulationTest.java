@@ -12,6 +12,7 @@ import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.testing.Seeds;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,9 +22,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
-import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Simulates several databases that write and exchange commits in random order, with lost and
@@ -38,15 +37,8 @@ class MergeSimulationTest {
   private static final int NODES = 4;
   private static final int STEPS = 250;
 
-  static LongStream seeds() {
-    Long one = Long.getLong("merge.seed");
-    return one != null
-        ? LongStream.of(one)
-        : LongStream.range(0, Integer.getInteger("merge.seeds", 25));
-  }
-
   @ParameterizedTest
-  @MethodSource("seeds")
+  @Seeds(name = "merge", first = 0, count = 25)
   void givenAnyExchange_whenAllIsQuiet_thenEveryDatabaseIsTheSame(long seed) {
     var simulation = new Simulation(seed);
     for (int i = 0; i < STEPS; i++) {

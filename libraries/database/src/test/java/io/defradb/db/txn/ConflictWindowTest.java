@@ -3,6 +3,7 @@ package io.defradb.db.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.db.overlay.LongSet;
+import io.defradb.testing.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,7 +12,6 @@ import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class ConflictWindowTest {
   private static final int FEW = 40;
@@ -27,7 +27,7 @@ class ConflictWindowTest {
    * zero.
    */
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {1, 2, 3})
+  @Seeds(count = 3)
   void whatIsReadConflictsWithLaterCommitsAlone(long seed) {
     var random = new Random(seed);
     var window = new ConflictWindow(1_000_000);

@@ -14,6 +14,7 @@ import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.KeyValueStore.Durability;
 import io.defradb.storage.Snapshot;
 import io.defradb.storage.WriteBatch;
+import io.defradb.testing.SeedRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -24,6 +25,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -123,13 +125,12 @@ class DamagedLogTest {
   }
 
   @Test
+  @Tag("seeded")
   void givenAFlippedByteOrATruncationAnywhere_whenOpened_thenItIsRefused() throws IOException {
     Path killed = killed(Durability.OS);
     long size = Files.size(log(killed));
-    int first = Integer.getInteger("log.seed", 0);
-    int seeds = Integer.getInteger("log.seed") == null ? Integer.getInteger("log.seeds", 20) : 1;
     byte[] intact = Files.readAllBytes(log(killed));
-    for (int seed = first; seed < first + seeds; seed++) {
+    for (int seed : SeedRange.of("log", 0, 20).stream().toArray()) {
       var random = new Random(seed * 7919L);
       long offset = seed % 4 == 0 ? size - 1 - random.nextInt(2050) : random.nextLong(size);
       if (random.nextInt(4) == 0) {

@@ -30,6 +30,7 @@ import io.defradb.libp2p.testing.TcpHosts;
 import io.defradb.libp2p.transport.NameLookup;
 import io.defradb.libp2p.transport.tcp.TcpLoops;
 import io.defradb.multiformats.Bytes;
+import io.defradb.testing.FreePorts;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.security.SecureRandom;
@@ -255,9 +256,7 @@ class QuicTransportTest {
   void givenNobodyAtTheQuicAddress_whenThePeerIsDialled_thenItIsReachedByTcp() throws Exception {
     TcpHosts.listening(server);
     List<Multiaddr> addresses = new ArrayList<>();
-    try (var free = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-      addresses.add(Multiaddr.parse("/ip4/127.0.0.1/udp/" + free.getLocalPort() + "/quic-v1"));
-    }
+    addresses.add(Multiaddr.parse("/ip4/127.0.0.1/udp/" + FreePorts.next() + "/quic-v1"));
     assertThatThrownBy(() -> TcpHosts.await(client.connect(addresses.get(0))))
         .satisfies(failure -> assertFails(failure, ErrorCode.PEER_UNREACHABLE));
     addresses.addAll(server.addresses());

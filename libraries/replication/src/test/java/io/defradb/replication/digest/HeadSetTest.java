@@ -3,6 +3,7 @@ package io.defradb.replication.digest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.document.DocId;
+import io.defradb.testing.Seeds;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +27,7 @@ class HeadSetTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  @Seeds(count = 8)
   void givenAnyChanges_thenSumsAreThoseOfTheDocuments(long seed) {
     var random = new Random(seed);
     var heads = new MemoryHeads();
@@ -75,7 +76,7 @@ class HeadSetTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2})
+  @Seeds(count = 2)
   void givenTheSameDocuments_whenAddedInAnyOrder_thenTheDigestIsEqual(long seed) {
     var random = new Random(seed);
     var one = new MemoryHeads();

@@ -9,18 +9,17 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.digest.DocIdRange;
 import io.defradb.replication.digest.MemoryHeads;
+import io.defradb.testing.Seeds;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares two collections by encoded messages, as two nodes do. */
@@ -126,13 +125,9 @@ class RangeComparisonTest {
     assertThat(found).isEqualTo(here.differences(there)).hasSize(1_000);
   }
 
-  static LongStream seeds() {
-    return LongStream.rangeClosed(1, 60);
-  }
-
   /** DocIDs share prefixes of any length, so that ranges are very unequal. */
   @ParameterizedTest
-  @MethodSource("seeds")
+  @Seeds(count = 60)
   void givenAnyCollections_thenExactlyTheDifferencesAreFound(long seed) {
     var random = new Random(seed);
     var here = new MemoryHeads();

@@ -13,6 +13,7 @@ import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
 import io.defradb.replication.PeerStatus;
 import io.defradb.replication.testing.MemoryNode;
+import io.defradb.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,6 @@ import java.util.Random;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class ReplicatorsTest {
   private static final String SDL =
@@ -157,7 +157,7 @@ class ReplicatorsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5})
+  @Seeds(count = 5)
   void givenRestartsAtAnyMoment_whenAllIsQuiet_thenNothingIsMissing(long seed) {
     var random = new Random(seed);
     setReplicator();

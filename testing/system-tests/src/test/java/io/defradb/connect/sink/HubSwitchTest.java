@@ -3,16 +3,15 @@ package io.defradb.connect.sink;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.defradb.testing.Seeds;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** The positions of both connectors on two real nodes. {@code -Dhubs.seeds} runs more histories. */
 @Tag("slow")
@@ -29,13 +28,8 @@ class HubSwitchTest {
     hubs.close();
   }
 
-  static LongStream seeds() {
-    return LongStream.range(0, Long.getLong("hubs.seeds", 8))
-        .map(i -> i + Long.getLong("hubs.first", 1));
-  }
-
   @ParameterizedTest
-  @MethodSource("seeds")
+  @Seeds(name = "hubs", count = 8)
   void givenDelaysLossesAndRestarts_whenAllIsDelivered_thenHubsAndEventsEqualTheRecords(long seed)
       throws InterruptedException {
     new HubHistory(hubs, seed).run(80, seed % 4 == 0);

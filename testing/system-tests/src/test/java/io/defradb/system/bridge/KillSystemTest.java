@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.defradb.testing.SeedRange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,9 +29,10 @@ import org.junit.jupiter.api.Timeout;
  * run and a summary are written to {@code target/kills.md}.
  */
 @Tag("slow")
+@Tag("seeded")
 class KillSystemTest {
   private static final int RUNS = Integer.getInteger("kill.runs", 3);
-  private static final long SEED = Long.getLong("kill.seed", 7);
+  private static final long SEED = SeedRange.of("kill", 7, 1).first();
   private static final Duration PATIENCE = Duration.ofSeconds(180);
   private static final int RECORDS_A_RUN = 200;
   private static final int KEYS = 40;

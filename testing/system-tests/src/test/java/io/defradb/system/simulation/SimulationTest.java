@@ -2,6 +2,7 @@ package io.defradb.system.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.defradb.testing.SeedRange;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,13 +21,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs simulations with many seeds. {@code -Dsimulation.seeds=300} sets their number, {@code
- * -Dsimulation.first=17} the first one. A failure names its seed. The results are written to {@code
+ * -Dsimulation.from=17} the first one. A failure names its seed. The results are written to {@code
  * target/simulation.md}.
  */
 @Tag("slow")
+@Tag("seeded")
 class SimulationTest {
-  private static final int SEEDS = Integer.getInteger("simulation.seeds", 40);
-  private static final int FIRST = Integer.getInteger("simulation.first", 1);
+  private static final SeedRange SEEDS = SeedRange.of("simulation", 1, 40);
   private static final int AT_ONCE = 4;
   private static final Duration BETWEEN_RESTARTS = Duration.ofSeconds(3);
 
@@ -41,8 +42,7 @@ class SimulationTest {
       Future<Integer> restarts =
           Executors.newSingleThreadExecutor().submit(() -> restartUntil(isDone, node));
       List<Future<Simulation.Report>> runs = new ArrayList<>();
-      for (int i = 0; i < SEEDS; i++) {
-        long seed = (long) FIRST + i;
+      for (int seed : SEEDS.stream().toArray()) {
         runs.add(threads.submit(() -> new Simulation(seed, node).run()));
       }
       List<Simulation.Report> reports = new ArrayList<>();
@@ -57,7 +57,7 @@ class SimulationTest {
       isDone.countDown();
       write(reports, restarts.get());
       assertThat(failures).isEmpty();
-      assertThat(reports).hasSize(SEEDS);
+      assertThat(reports).hasSize(SEEDS.count());
     } finally {
       threads.shutdownNow();
     }

@@ -10,7 +10,6 @@ import io.defradb.libp2p.host.NetworkHost;
 import io.defradb.libp2p.protocol.identify.ObservedAddresses;
 import io.defradb.libp2p.testing.TcpHosts;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,8 +66,6 @@ class QuicCheckTest {
     assertThat(TcpHosts.await(checks.check(connection, List.of(own)))).isEqualTo(Map.of(own, true));
     assertThat(TcpHosts.await(checks.check(connection, List.of(closed(own)))))
         .isEqualTo(Map.of(closed(own), false));
-    await()
-        .atMost(Duration.ofSeconds(20))
-        .until(() -> client.connections().size() == 1); // the server has closed the new one
+    await().until(() -> client.connections().size() == 1); // the server has closed the new one
   }
 }

@@ -11,6 +11,7 @@ import io.defradb.libp2p.protocol.identify.Identify;
 import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.libp2p.testing.Received;
 import io.defradb.multiformats.Bytes;
+import io.defradb.testing.Seeds;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -23,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Simulates many nodes in one process, with one seeded schedule. Equal seeds give equal runs. */
 @Tag("slow")
@@ -72,7 +72,7 @@ class GossipSimulationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  @Seeds(count = 8)
   void givenConnectionsThatComeAndGo_whenPublished_thenEveryMemberGetsEveryMessageOnce(long seed) {
     var hosts = new MemoryHosts(seed);
     var random = new Random(seed);

@@ -6,17 +6,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
+import io.defradb.testing.Seeds;
 import io.defradb.testing.Vectors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changed, truncated and duplicated frames are decoded, or rejected as an error of the peer. */
 class RpcPropertyTest {
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4})
+  @Seeds(count = 4)
   void givenAnyBytes_whenRead_thenTheyAreAFrameOrThePeersError(long seed) {
     var random = new Random(seed);
     List<Bytes> frames = new ArrayList<>();

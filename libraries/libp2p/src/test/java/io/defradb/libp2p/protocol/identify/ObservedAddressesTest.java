@@ -81,15 +81,19 @@ class ObservedAddressesTest {
 
   /** Connects a peer and waits until it has reported the address at which it sees the host. */
   private static Connection reporter(TcpHosts hosts, NetworkHost host, String name) {
+    NetworkHost peer = hosts.host(name);
     var identified = new CompletableFuture<Connection>();
     host.listen(
         new ConnectionListener() {
           @Override
           public void identified(Connection connection, Set<String> protocols) {
-            identified.complete(connection);
+            // An earlier peer is identified again when it pushes its protocols.
+            if (connection.remotePeer().equals(peer.id())) {
+              identified.complete(connection);
+            }
           }
         });
-    TcpHosts.await(hosts.host(name).connect(TcpHosts.addresses(host)));
+    TcpHosts.await(peer.connect(TcpHosts.addresses(host)));
     return TcpHosts.await(identified);
   }
 

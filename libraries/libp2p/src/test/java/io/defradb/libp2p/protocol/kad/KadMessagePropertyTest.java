@@ -6,15 +6,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
+import io.defradb.testing.Seeds;
 import io.defradb.testing.Vectors;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changed and truncated messages are decoded, or rejected as an error of the peer. */
 class KadMessagePropertyTest {
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4})
+  @Seeds(count = 4)
   void givenAnyBytes_whenRead_thenTheyAreAMessageOrThePeersError(long seed) {
     var random = new Random(seed);
     JsonNode messages = Vectors.file("net/kad").get("messages");

@@ -17,6 +17,7 @@ import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.testing.Seeds;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -26,7 +27,6 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Simulates nodes in one process, with one seeded schedule. */
 @Tag("slow")
@@ -51,7 +51,7 @@ class KadSimulationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @Seeds(count = 3)
   void givenAllConnectedToOne_whenAPeerIsLookedFor_thenItIsFoundAndReached(long seed) {
     var hosts = new MemoryHosts(seed);
     List<Node> nodes = new ArrayList<>();
@@ -74,7 +74,7 @@ class KadSimulationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @Seeds(count = 3)
   void givenAProvider_whenANewcomerSearchesForTheBlock_thenItFindsAndReachesIt(long seed) {
     var hosts = new MemoryHosts(seed);
     List<Node> nodes = new ArrayList<>();

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
+import io.defradb.testing.Seeds;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class DnsMessageTest {
   private static final DnsMessage RESPONSE =
@@ -59,7 +59,7 @@ class DnsMessageTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4})
+  @Seeds(count = 4)
   void givenAnyBytes_whenRead_thenTheyAreAMessageOrMalformed(long seed) {
     var random = new Random(seed);
     Bytes valid = DnsWriter.encode(RESPONSE);
