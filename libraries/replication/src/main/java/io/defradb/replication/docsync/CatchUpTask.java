@@ -4,12 +4,14 @@ import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.libp2p.transport.EventLoop;
-import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.replication.topic.CommitTopics;
 import io.defradb.replication.topic.ConnectedSubscribers;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.Scheduler;
+import io.defradb.schedule.Task;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,11 +22,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Pushes to one connected, subscribing peer the commits that the peer has missed. It finds them by
@@ -33,7 +32,6 @@ import org.slf4j.Logger;
  * runs at a time.
  */
 final class CatchUpTask {
-  private static final Logger LOG = Loggers.get("net");
 
   /** Maximum number of documents in a step, and of unacknowledged ones. */
   private static final int DOCUMENTS_MAX = 1024;
@@ -44,16 +42,17 @@ final class CatchUpTask {
    */
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(10);
 
-  /**
-   * Pause between steps while there is more to compare; doubles up to {@link #PAUSE} while the
-   * subscriber acknowledges nothing.
-   */
+  /** Pause between steps while there is more to compare. */
   private static final Duration SHORT_PAUSE = Duration.ofSeconds(1);
 
   private static final Duration PAUSE = Duration.ofSeconds(30);
 
+  /** The backoff after a failure, and while the subscriber acknowledges nothing. */
+  private static final Backoff BACKOFF = Backoff.doubling(Duration.ofSeconds(2), PAUSE);
+
   private final PeerId peer;
   private final Services services;
+  private final Task task;
 
   /** The pushes since the subscriber has connected, by the name of the document or collection. */
   private final Map<String, Push> pushes = new HashMap<>();
@@ -63,24 +62,19 @@ final class CatchUpTask {
 
   /**
    * The newest log entry at the previous step. Later ones may still be on their way to the
-   * subscriber.
+   * subscriber. It is -1 before the stored progress is read.
    */
-  private long announced;
-
-  private Duration pause = SHORT_PAUSE;
-  private volatile boolean isStopped;
-  private volatile EventLoop.@Nullable Timer timer;
+  private long announced = -1;
 
   /** The services shared by the tasks of all subscribers. */
   record Services(
       Database database,
       PeerId self,
-      EventLoop loop,
       CommitTopics topics,
       PeerHeads heads,
       ConnectedSubscribers subscribers,
       Predicate<PeerId> hasHeadExchange,
-      Executor workers) {}
+      Scheduler scheduler) {}
 
   /**
    * The last push of a document or collection. A subscriber acknowledges commits before it merges
@@ -107,22 +101,20 @@ final class CatchUpTask {
   CatchUpTask(PeerId peer, Services services) {
     this.peer = peer;
     this.services = services;
+    this.task =
+        services.scheduler.task("Comparing a subscriber's documents", peer, BACKOFF, this::step);
   }
 
   /** Starts with the changes after those that the subscriber is known to have. */
   void start() {
-    onWorker(this::begin);
+    task.request();
   }
 
   void stop() {
-    isStopped = true;
-    EventLoop.Timer last = timer;
-    if (last != null) {
-      last.cancel();
-    }
+    task.close();
   }
 
-  private void begin() {
+  private Outcome begin() {
     try (Transaction transaction = services.database.begin(true)) {
       progress = SubscriberProgress.read(transaction, peer);
       announced = transaction.log().newestSeq();
@@ -130,7 +122,7 @@ final class CatchUpTask {
     if (!services.hasHeadExchange.test(peer)) {
       store(); // so that a new subscriber is known even if it disconnects before the first step
     }
-    continueAfter(FIRST_PAUSE);
+    return new Outcome.Repeat(FIRST_PAUSE);
   }
 
   private void store() {
@@ -140,54 +132,19 @@ final class CatchUpTask {
     }
   }
 
-  private void continueAfter(Duration pause) {
-    if (!isStopped) {
-      timer = services.loop.schedule(pause, () -> onWorker(this::step));
+  private CompletionStage<Outcome> step() {
+    if (announced < 0) {
+      return begin().now();
     }
-  }
-
-  private void onWorker(Runnable task) {
-    try {
-      services.workers.execute(
-          () -> {
-            try {
-              task.run();
-            } catch (RuntimeException failure) {
-              failed(task, failure);
-            }
-          });
-    } catch (RejectedExecutionException full) {
-      failed(task, full);
-    }
-  }
-
-  private void failed(Runnable task, RuntimeException failure) {
-    LOG.atDebug()
-        .addKeyValue("Peer", peer)
-        .addKeyValue("Error", failure.getMessage())
-        .log("Comparing a subscriber's documents failed");
-    if (!isStopped) {
-      timer = services.loop.schedule(PAUSE, () -> onWorker(task));
-    }
-  }
-
-  private void step() {
-    if (isStopped || services.hasHeadExchange.test(peer)) {
-      return;
+    if (services.hasHeadExchange.test(peer)) {
+      return Outcome.DONE.now();
     }
     Step step = read();
-    var unused =
-        subscribed(step.changes)
-            .thenCompose(
-                changes ->
-                    heads(changes)
-                        .thenAccept(heads -> onWorker(() -> compared(step, changes, heads))))
-            .whenComplete(
-                (done, failure) -> {
-                  if (failure != null) {
-                    continueAfter(PAUSE);
-                  }
-                });
+    return subscribed(step.changes)
+        .thenCompose(
+            changes ->
+                heads(changes)
+                    .thenApplyAsync(heads -> compared(step, changes, heads), services.scheduler));
   }
 
   private Step read() {
@@ -261,10 +218,10 @@ final class CatchUpTask {
         : services.heads.request(peer, documents);
   }
 
-  private void compared(
+  private Outcome compared(
       Step step, List<LocalChanges.Newest> changes, Map<DocId, List<Cid>> peerHeads) {
-    if (isStopped) { // the subscriptions of a disconnected peer are unknown
-      return;
+    if (task.isClosed()) { // the subscriptions of a disconnected peer are unknown
+      return Outcome.DONE;
     }
     Set<String> lacking = new HashSet<>();
     for (LocalChanges.Newest next : changes) {
@@ -277,11 +234,12 @@ final class CatchUpTask {
       }
     }
     boolean isFurther = step.seq > progress.seq();
-    Duration longer = pause.multipliedBy(2);
-    pause = isFurther ? SHORT_PAUSE : longer.compareTo(PAUSE) < 0 ? longer : PAUSE;
     progress = new SubscriberProgress(step.seq, lacking);
     store();
-    continueAfter(step.isMore ? pause : PAUSE);
+    if (!step.isMore) {
+      return new Outcome.Repeat(services.scheduler.vary(PAUSE));
+    }
+    return isFurther ? new Outcome.Repeat(SHORT_PAUSE) : Outcome.RETRY;
   }
 
   private void push(PushLog log) {

@@ -8,11 +8,10 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.gossipsub.PubSub;
 import io.defradb.replication.topic.CommitTopics;
 import io.defradb.replication.topic.ConnectedSubscribers;
+import io.defradb.schedule.Scheduler;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /**
@@ -22,21 +21,17 @@ import java.util.function.Predicate;
  * subscriber is stored, so it continues after a restart of either node. Thread-safe and
  * non-blocking.
  */
-public final class SubscriberCatchUp
-    implements PubSub.NewPeerListener, ConnectionListener, AutoCloseable {
+public final class SubscriberCatchUp implements PubSub.NewPeerListener, ConnectionListener {
   private final Host host;
   private final CatchUpTask.Services services;
 
   /** The connected subscribers. Used on the host's event loop only. */
   private final Map<PeerId, CatchUpTask> tasks = new HashMap<>();
 
-  private volatile boolean isClosed;
-
   /**
    * Creates the service. Register it with the host and the topics.
    *
    * @param hasHeadExchange returns whether a connected peer supports the head exchange
-   * @param workers reads and writes the store
    */
   public SubscriberCatchUp(
       Host host,
@@ -45,21 +40,19 @@ public final class SubscriberCatchUp
       PeerHeads heads,
       ConnectedSubscribers subscribers,
       Predicate<PeerId> hasHeadExchange,
-      Executor workers) {
+      Scheduler scheduler) {
     this.host = host;
     this.services =
         new CatchUpTask.Services(
-            database, host.id(), host.loop(), topics, heads, subscribers, hasHeadExchange, workers);
+            database, host.id(), topics, heads, subscribers, hasHeadExchange, scheduler);
   }
 
   @Override
   public void arrived(PeerId peer, Set<String> subscribed) {
     stop(peer);
-    if (!isClosed) {
-      var task = new CatchUpTask(peer, services);
-      tasks.put(peer, task);
-      task.start();
-    }
+    var task = new CatchUpTask(peer, services);
+    tasks.put(peer, task);
+    task.start();
   }
 
   @Override
@@ -75,11 +68,5 @@ public final class SubscriberCatchUp
     if (task != null) {
       task.stop();
     }
-  }
-
-  @Override
-  public void close() {
-    isClosed = true;
-    host.loop().execute(() -> List.copyOf(tasks.keySet()).forEach(this::stop));
   }
 }

@@ -18,6 +18,11 @@ import io.defradb.replication.Sharing;
 import io.defradb.replication.replicator.Replicators;
 import io.defradb.replication.rpc.RpcServer;
 import io.defradb.replication.rpc.SingleMessages;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.PeerTasks;
+import io.defradb.schedule.Scheduler;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +42,8 @@ import java.util.stream.Stream;
 public final class ErasureExchange implements ErasurePeers, ConnectionListener, AutoCloseable {
   private static final int REQUESTS_MAX = 256;
   private static final int FAIR_REQUESTS = 2;
+  private static final Backoff BACKOFF =
+      Backoff.doubling(Duration.ofSeconds(2), Duration.ofMinutes(30));
 
   private final Host host;
   private final Signer key;
@@ -61,18 +68,19 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
       Erasures erasures,
       Sharing sharing,
       Replicators replicators,
-      Executor workers) {
+      Scheduler scheduler) {
     this.host = host;
     this.key = key;
     this.database = database;
     this.erasures = erasures;
     this.sharing = sharing;
     this.replicators = replicators;
-    this.workers = workers;
+    this.workers = scheduler.workers();
     follower = new JournalFollower(host, key, database, erasures.processor(), sharing, workers);
-    notices = new PeerTasks(host, workers, host::isConnected, this::announce);
-    reads = new PeerTasks(host, workers, host::isConnected, follower::follow);
-    dials = new PeerTasks(host, workers, peer -> !host.isConnected(peer), this::dial);
+    notices =
+        new PeerTasks(scheduler, "Announcing erasures", BACKOFF, host::isConnected, this::announce);
+    reads = new PeerTasks(scheduler, "Reading erasures", BACKOFF, host::isConnected, this::read);
+    dials = new PeerTasks(scheduler, "Dialling for erasures", BACKOFF, this::isDialled, this::dial);
   }
 
   /** Registers the protocol with the host. Call it before the host listens. */
@@ -132,8 +140,12 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
         new ErasureRecords(transaction.local()), !sharing.isEnforced() || sharing.isHub(peer), key);
   }
 
+  private CompletionStage<Outcome> read(PeerId peer) {
+    return follower.follow(peer).thenApply(isSettled -> isSettled ? Outcome.DONE : Outcome.RETRY);
+  }
+
   /** Remembers a peer, and tells it if this node has records that it may lack. */
-  private CompletionStage<Boolean> announce(PeerId peer) {
+  private CompletionStage<Outcome> announce(PeerId peer) {
     boolean isCapable = isCapable(peer);
     boolean isNews;
     Bytes end;
@@ -156,7 +168,7 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
               });
     }
     if (!isCapable || end == null || Objects.equals(end, announced.get(peer))) {
-      return CompletableFuture.completedFuture(true);
+      return Outcome.DONE.now();
     }
     announced.put(peer, end);
     return new ErasureRequest(true, end, List.of())
@@ -166,7 +178,7 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
               if (failure != null) {
                 announced.remove(peer);
               }
-              return failure == null;
+              return failure == null ? Outcome.DONE : Outcome.failed(failure);
             });
   }
 
@@ -202,11 +214,13 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
     }
   }
 
+  private boolean isDialled(PeerId peer) {
+    return !host.isConnected(peer) && replicators.exists(peer);
+  }
+
   /** Connects to the target of a replicator, which an idle replicator would not do for hours. */
-  private CompletionStage<Boolean> dial(PeerId peer) {
-    return replicators.exists(peer)
-        ? host.connect(new PeerAddresses(peer, List.of())).thenApply(connection -> true)
-        : CompletableFuture.completedFuture(true);
+  private CompletionStage<Outcome> dial(PeerId peer) {
+    return host.connect(new PeerAddresses(peer, List.of())).thenApply(connection -> Outcome.DONE);
   }
 
   @Override
@@ -261,8 +275,5 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
   @Override
   public void close() {
     erasures.connect(ErasurePeers.NONE);
-    notices.close();
-    reads.close();
-    dials.close();
   }
 }

@@ -4,13 +4,15 @@ import io.defradb.event.EventBus;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.transport.EventLoop;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.Scheduler;
+import io.defradb.schedule.Task;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,19 +27,18 @@ final class LogWaits implements ConnectionListener, AutoCloseable {
   private static final Duration DELAY_PER_WAIT = Duration.ofNanos(50_000);
 
   private final EventLoop loop;
-  private final Executor workers;
+  private final Task scans;
   private final WaitScan scan;
   private final EventBus.Subscription subscription;
   private final Map<Connection, LogWait> waiting = new LinkedHashMap<>();
   private Version version = new Version(0, 0);
-  private boolean isScanning;
 
   /** Counts the changes of the store, and the calls of {@link #wakeAll}. */
   record Version(long store, long sharing) {}
 
-  LogWaits(EventLoop loop, EventBus bus, Executor workers, WaitScan scan) {
-    this.loop = loop;
-    this.workers = workers;
+  LogWaits(Scheduler scheduler, EventBus bus, WaitScan scan) {
+    this.loop = scheduler.loop();
+    this.scans = scheduler.task("Scanning the log for waiting peers", Backoff.LOCAL, this::runScan);
     this.scan = scan;
     this.subscription = bus.subscribe(advanced -> changed());
   }
@@ -111,42 +112,25 @@ final class LogWaits implements ConnectionListener, AutoCloseable {
 
   private synchronized void changed() {
     version = new Version(version.store + 1, version.sharing);
-    if (!isScanning) {
-      scanLater();
+    if (!waiting.isEmpty()) {
+      scans.request(delay());
     }
   }
 
-  private synchronized void scanLater() {
-    isScanning = !waiting.isEmpty();
-    if (isScanning) {
-      loop.schedule(DELAY.plus(DELAY_PER_WAIT.multipliedBy(waiting.size())), this::submitScan);
-    }
+  private synchronized Duration delay() {
+    return DELAY.plus(DELAY_PER_WAIT.multipliedBy(waiting.size()));
   }
 
-  private void submitScan() {
-    try {
-      workers.execute(this::runScan);
-    } catch (RejectedExecutionException full) {
-      scanLater();
-    }
-  }
-
-  private void runScan() {
-    Version scanned = version();
+  private CompletionStage<Outcome> runScan() {
     List<LogWait> waits = waits();
-    boolean isMore = false;
     try {
-      isMore = scan.run(waits);
+      if (scan.run(waits)) {
+        scans.request();
+      }
     } catch (RuntimeException failure) {
       waits.forEach(LogWait::wake); // each request then reads the entries, and reports its failure
-    } finally {
-      synchronized (this) {
-        isScanning = false;
-        if (isMore || !version.equals(scanned)) {
-          scanLater();
-        }
-      }
     }
+    return new Outcome.Pause(delay()).now();
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Sha256;
 import io.defradb.replication.headexchange.ChainCodec;
 import io.defradb.replication.rpc.SingleMessages;
+import io.defradb.schedule.Scheduler;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
@@ -61,12 +62,12 @@ public final class PullServer implements AutoCloseable {
       PageReader reader,
       EventBus events,
       Function<PeerId, CompletionStage<Principal>> identities,
-      Executor workers) {
+      Scheduler scheduler) {
     this.loop = host.loop();
     this.reader = reader;
-    this.waits = new LogWaits(loop, events, workers, new WaitScan(reader));
+    this.waits = new LogWaits(scheduler, events, new WaitScan(reader));
     this.identities = identities;
-    this.workers = workers;
+    this.workers = scheduler.workers();
     byte[] start = ByteBuffer.allocate(Long.BYTES).putLong(loop.nanoTime()).array();
     this.instance = Bytes.wrap(Arrays.copyOf(Sha256.hash(start), Long.BYTES));
     host.listen(waits);

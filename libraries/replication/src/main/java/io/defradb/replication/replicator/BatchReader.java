@@ -34,6 +34,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -92,8 +95,15 @@ final class BatchReader {
   }
 
   /** See {@link PushAuthorizer#identify}. Call it before reading anything. */
-  void identify(ReplicatorTask.Setting setting, Consumer<RuntimeException> failed, Runnable next) {
-    recipient.identify(setting, failed, next);
+  CompletionStage<Void> identify(Executor workers) {
+    return recipient.identify(target, workers);
+  }
+
+  /** Connects and awaits the peer's protocols, which determine how to push, then identifies it. */
+  CompletionStage<Void> connect(Executor workers) {
+    CompletableFuture<Void> protocols = target.awaitIdentified(peer).toCompletableFuture();
+    return protocols.thenComposeAsync(
+        known -> identify(workers), protocols.isDone() ? Runnable::run : workers);
   }
 
   /**

@@ -15,8 +15,10 @@ import io.defradb.replication.scope.Scope;
 import io.defradb.replication.scope.Scopes;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -61,11 +63,10 @@ final class PushAuthorizer {
   }
 
   /**
-   * Runs {@code next} on a worker when the peer's permissions are known. Call it on a worker.
-   *
-   * @param failed called if the peer cannot be asked for its identity; nothing may be pushed then
+   * Completes on a worker when the peer's permissions are known. Call it on a worker. It fails if
+   * the peer cannot be asked for its identity; nothing may be pushed then.
    */
-  void identify(ReplicatorTask.Setting setting, Consumer<RuntimeException> failed, Runnable next) {
+  CompletionStage<Void> identify(PushTarget target, Executor workers) {
     boolean hasPolicies = hasPolicies();
     ReplicatorState state =
         hasPolicies && replicators != null ? replicators.find(peer).orElse(null) : null;
@@ -74,29 +75,24 @@ final class PushAuthorizer {
     boolean needsIdentity = hasPolicies && !isTrusted;
     // The scope of a peer is certain only after the peer has been admitted and has responded.
     if (!needsIdentity && !scopes.isEnforced()) {
-      next.run();
-      return;
+      return CompletableFuture.completedFuture(null);
     }
-    var unused =
-        setting
-            .target()
-            .identity(peer)
-            .whenComplete(
-                (identity, failure) ->
-                    setting.onWorker(
-                        failed,
-                        () -> {
-                          if (failure != null) {
-                            throw unavailable(failure);
-                          }
-                          if (needsIdentity) {
-                            use(identity);
-                          }
-                          if (pushedScopes != null && scopes.isEnforced()) {
-                            pushedScopes.update();
-                          }
-                          next.run();
-                        }));
+    return target
+        .identity(peer)
+        .handleAsync(
+            (identity, failure) -> {
+              if (failure != null) {
+                throw unavailable(failure);
+              }
+              if (needsIdentity) {
+                use(identity);
+              }
+              if (pushedScopes != null && scopes.isEnforced()) {
+                pushedScopes.update();
+              }
+              return null;
+            },
+            workers);
   }
 
   private boolean hasPolicies() {

@@ -1,63 +1,53 @@
 package io.defradb.replication.replicator;
 
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.replication.Problem;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.Scheduler;
+import io.defradb.schedule.Task;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The background task that finds out when a peer begins to show documents that it has stored, for
  * example because it has got their key. It pushes their newest commits again, without the blocks
  * below them: a few documents at a time, and all of them once the first ones are shown.
  *
- * <p>While no such document is known, it asks the peer for them, with growing pauses. The peer can
- * have got commits in other ways than by a push, or have changed its schema.
+ * <p>While no such document is known, it asks the peer for them, with backoff. The peer can have
+ * got commits in other ways than by a push, or have changed its schema.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // failures are handled at the end of the chain
 final class RecheckTask {
   private static final int FEW = 4;
   private static final int MANY = 256;
   private static final Duration LIMIT = Duration.ofSeconds(30);
-  private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
-  private static final Duration PAUSE_MAX = Duration.ofSeconds(20);
-  private static final Duration PAUSE_IDLE = Duration.ofMinutes(10);
+  private static final Duration ROUND_DELAY = Duration.ofSeconds(1);
+  private static final Backoff ROUNDS =
+      Backoff.doubling(Duration.ofSeconds(2), Duration.ofSeconds(20));
 
-  private static final Duration PAUSE_IDLE_MAX = Duration.ofHours(3);
+  /** The delay of the first request on a connection, so that the head exchange goes first. */
+  private static final Duration REQUEST_DELAY = Duration.ofSeconds(20);
+
+  private static final Backoff REQUESTS =
+      Backoff.intervals(Backoff.doubling(Duration.ofMinutes(10), Duration.ofHours(3)).steps());
 
   private final PeerId peer;
   private final ReplicatorStore store;
   private final ReplicatorProblems problems;
   private final BatchReader reader;
-  private final ReplicatorTask.Setting setting;
+  private final PushTarget target;
+  private final Scheduler scheduler;
+  private final Task rounds;
+  private final Task requests;
 
-  /**
-   * The last name of the previous round; empty at the start of a pass. Used by one round at a time.
-   */
+  /** The last name of the previous round; empty at the start of a pass. */
   private String last = "";
 
-  private Duration pause = PAUSE_MIN;
-  private EventLoop.@Nullable Timer timer;
-  private State state = State.IDLE;
-
-  /** The delay of the next request. On a new connection, the comparison of heads goes first. */
-  private Duration requestDelay = PAUSE_IDLE;
-
-  private enum State {
-    /** The timer is set for the next request to the peer, if at all. */
-    IDLE,
-    /** A round is running or scheduled. */
-    BUSY,
-    /** Names were added since the running round began. */
-    WOKEN,
-    STOPPED
-  }
+  private int roundSize = FEW;
 
   RecheckTask(
       PeerId peer,
@@ -69,117 +59,67 @@ final class RecheckTask {
     this.store = store;
     this.problems = problems;
     this.reader = reader;
-    this.setting = setting;
+    this.target = setting.target();
+    this.scheduler = setting.scheduler();
+    this.rounds = scheduler.task("Rechecking documents", peer, ROUNDS, this::runRound);
+    this.requests = scheduler.task("Requesting problems", peer, REQUESTS, this::request);
   }
 
   /** Schedules a round and an early request, because the peer has connected. */
-  synchronized void connected() {
-    requestDelay = PAUSE_MAX;
+  void connected() {
     wake();
+    requests.resetBackoff();
+    requests.request(scheduler.vary(REQUEST_DELAY));
   }
 
-  /** Schedules a round, unless one is running or scheduled. */
-  synchronized void wake() {
-    if (state == State.IDLE) {
-      pause = PAUSE_MIN;
-      awaitRound();
-    } else if (state == State.BUSY) {
-      state = State.WOKEN;
+  /** Schedules a round. */
+  void wake() {
+    rounds.request(ROUND_DELAY);
+  }
+
+  void stop() {
+    rounds.close();
+    requests.close();
+  }
+
+  private CompletionStage<Outcome> runRound() {
+    List<String> rest = problems.beginRecheck(last, roundSize);
+    List<String> names = rest.isEmpty() ? problems.beginRecheck("", roundSize) : rest;
+    roundSize = FEW;
+    if (names.isEmpty()) {
+      return Outcome.DONE.now();
     }
+    last = names.get(names.size() - 1);
+    return reader.identify(scheduler).thenCompose(known -> push(names));
   }
 
-  synchronized void stop() {
-    state = State.STOPPED;
-    cancelTimer();
-  }
-
-  private synchronized boolean isStopped() {
-    return state == State.STOPPED;
-  }
-
-  private synchronized void awaitRound() {
-    if (state != State.STOPPED) {
-      state = State.BUSY;
-      cancelTimer();
-      timer = setting.loop().schedule(pause, () -> begin(FEW));
-      Duration longer = pause.multipliedBy(2);
-      pause = longer.compareTo(PAUSE_MAX) < 0 ? longer : PAUSE_MAX;
-    }
-  }
-
-  private void cancelTimer() {
-    if (timer != null) {
-      timer.cancel();
-    }
-  }
-
-  private void failed(RuntimeException failure) {
-    awaitRound(); // the replicator's other tasks report the state of connection and store
-  }
-
-  private void begin(int max) {
-    setting.onWorker(
-        this::failed,
-        () -> {
-          List<String> names = problems.beginRecheck(last, max);
-          List<String> round = names.isEmpty() ? problems.beginRecheck("", max) : names;
-          if (round.isEmpty()) {
-            idle();
-          } else {
-            last = round.get(round.size() - 1);
-            reader.identify(setting, this::failed, () -> push(round));
-          }
-        });
-  }
-
-  private void push(List<String> names) {
+  private CompletionStage<Outcome> push(List<String> names) {
     List<PushItem> items =
         reader.pending(names, Map.of()).stream().map(PushItem::headsOnly).toList();
-    new BatchDelivery(setting.target(), peer, items, LIMIT, this::isStopped)
+    return new BatchDelivery(target, peer, items, LIMIT, rounds::isClosed)
         .start()
-        .thenAccept(result -> setting.onWorker(this::failed, () -> pushed(items, result)));
+        .thenApplyAsync(result -> pushed(items, result), scheduler);
   }
 
-  private void pushed(List<PushItem> items, BatchDelivery.Result result) {
-    if (!isStopped() && !result.isUnreachable() && problems.endRecheck(items, result)) {
-      begin(MANY);
-    } else {
-      awaitRound();
+  private Outcome pushed(List<PushItem> items, BatchDelivery.Result result) {
+    if (rounds.isClosed() || result.isUnreachable() || !problems.endRecheck(items, result)) {
+      return Outcome.RETRY;
     }
+    roundSize = MANY;
+    return Outcome.Step.CONTINUE;
   }
 
-  private synchronized void idle() {
-    if (state == State.WOKEN) {
-      awaitRound();
-    } else if (state == State.BUSY) {
-      state = State.IDLE;
-      awaitRequest();
+  private CompletionStage<Outcome> request() {
+    if (!rounds.isIdle()) {
+      return new Outcome.Repeat(REQUEST_DELAY).now();
     }
-  }
-
-  private synchronized void awaitRequest() {
-    if (state == State.IDLE) {
-      cancelTimer();
-      timer =
-          setting
-              .loop()
-              .schedule(requestDelay, () -> setting.onWorker(this::failed, this::request));
-    }
-  }
-
-  private void request() {
-    synchronized (this) {
-      Duration longer = Collections.max(List.of(PAUSE_IDLE, requestDelay.multipliedBy(2)));
-      requestDelay = Collections.min(List.of(longer, PAUSE_IDLE_MAX));
-    }
-
     CompletionStage<?> done = CompletableFuture.completedFuture(null);
     for (String id : store.find(peer).map(ReplicatorState::collectionIds).orElseGet(TreeSet::new)) {
       done =
-          done.thenCompose(previous -> setting.target().unshown(peer, id))
-              .thenAcceptAsync(reported -> suspect(id, reported), setting.workers());
+          done.thenCompose(previous -> target.unshown(peer, id))
+              .thenAcceptAsync(reported -> suspect(id, reported), scheduler);
     }
-    done.whenComplete((all, failure) -> awaitRequest());
+    return done.thenApply(all -> Outcome.RETRY);
   }
 
   private void suspect(String collectionId, List<Problem> reported) {

@@ -1,10 +1,11 @@
 package io.defradb.replication.replicator;
 
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.replication.pushlog.PushLog;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.Task;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,35 +14,27 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The background task that finds the rejected documents that a peer has received by another route.
  * It asks for a few documents at a time, with backoff, and continues at once while it finds some.
  * Thread-safe.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // a request that fails counts as a missing commit
 final class RejectionWatch {
   private static final int PER_ROUND = 8;
   private static final Duration LIMIT = Duration.ofSeconds(30);
-  private static final Duration PAUSE_MIN = Duration.ofSeconds(2);
-  private static final Duration PAUSE_MAX = Duration.ofMinutes(5);
+  private static final Duration FIRST_DELAY = Duration.ofSeconds(2);
+  private static final Backoff BACKOFF = Backoff.doubling(FIRST_DELAY, Duration.ofMinutes(5));
 
   private final PeerId peer;
   private final ReplicatorProgress progress;
   private final BatchReader reader;
   private final ReplicatorTask.Setting setting;
   private final Consumer<Set<String>> onReceived;
+  private final Task task;
 
   /** The last name of the previous round; empty at the start of a pass. */
-  private volatile String last = "";
-
-  private Duration pause = PAUSE_MIN;
-
-  /** The timer of the scheduled or running round; {@code null} while nothing is rejected. */
-  private EventLoop.@Nullable Timer timer;
-
-  private boolean isStopped;
+  private String last = "";
 
   /** Creates the task. {@code onReceived} runs on a worker, with names whose heads the peer has. */
   RejectionWatch(
@@ -55,44 +48,31 @@ final class RejectionWatch {
     this.reader = reader;
     this.setting = setting;
     this.onReceived = onReceived;
+    this.task = setting.scheduler().task("Checking rejected documents", peer, BACKOFF, this::run);
   }
 
-  /** Schedules a round if documents are rejected, unless one is running or scheduled. */
-  synchronized void wake() {
-    if (timer == null) {
-      pause = PAUSE_MIN;
-      awaitRound();
+  /** Schedules a round if documents are rejected. */
+  void wake() {
+    if (hasRejections()) {
+      task.request(FIRST_DELAY);
     }
   }
 
-  synchronized void stop() {
-    isStopped = true;
-    if (timer != null) {
-      timer.cancel();
-    }
+  void stop() {
+    task.close();
   }
 
-  private synchronized boolean isStopped() {
-    return isStopped;
+  private boolean hasRejections() {
+    return !progress.rejectedAfter("", 1).isEmpty();
   }
 
-  private synchronized void awaitRound() {
-    timer = null;
-    if (!isStopped && !progress.rejectedAfter("", 1).isEmpty()) {
-      timer = setting.loop().schedule(pause, () -> setting.onWorker(this::failed, this::begin));
-      pause = Collections.min(List.of(pause.multipliedBy(3).dividedBy(2), PAUSE_MAX));
-    }
+  private CompletionStage<Outcome> run() {
+    return hasRejections()
+        ? reader.identify(setting.scheduler()).thenCompose(known -> probe())
+        : Outcome.DONE.now();
   }
 
-  private void failed(RuntimeException failure) {
-    awaitRound(); // the replicator's other tasks report the state of connection and store
-  }
-
-  private void begin() {
-    reader.identify(setting, this::failed, this::probe);
-  }
-
-  private void probe() {
+  private CompletionStage<Outcome> probe() {
     List<String> names = progress.rejectedAfter(last, PER_ROUND + 1);
     last = names.size() > PER_ROUND ? names.get(PER_ROUND - 1) : "";
     Set<String> received = ConcurrentHashMap.newKeySet();
@@ -112,17 +92,14 @@ final class RejectionWatch {
                     });
       }
     }
-    done.whenComplete((all, failure) -> setting.onWorker(this::failed, () -> end(received)));
+    return done.thenApplyAsync(all -> probed(received), setting.scheduler());
   }
 
-  private void end(Set<String> received) {
-    if (!received.isEmpty() && !isStopped()) {
-      onReceived.accept(new TreeSet<>(received));
-      if (!last.isEmpty()) {
-        begin();
-        return;
-      }
+  private Outcome probed(Set<String> received) {
+    if (received.isEmpty() || task.isClosed()) {
+      return Outcome.RETRY;
     }
-    awaitRound();
+    onReceived.accept(new TreeSet<>(received));
+    return last.isEmpty() ? Outcome.RETRY : Outcome.Step.CONTINUE;
   }
 }

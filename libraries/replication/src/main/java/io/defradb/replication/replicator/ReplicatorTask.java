@@ -6,6 +6,10 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.libp2p.transport.LinkException;
 import io.defradb.replication.Problem;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.Scheduler;
+import io.defradb.schedule.Task;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -13,9 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * results are stored in order. A document that fails or takes long becomes pending and does not
  * delay others. If the peer is unreachable, the delay between attempts grows.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // failures are handled at the end of the chain
 final class ReplicatorTask {
   /**
    * Maximum number of pending documents of a peer, to limit memory. At the limit the log is still
@@ -33,7 +34,6 @@ final class ReplicatorTask {
    */
   static final int PENDING_MAX = 100_000;
 
-  private static final Duration NO_WORKER = Duration.ofSeconds(1);
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
   /** Time after which the last pushes of a batch are left to the {@link RetryTask}. */
@@ -44,8 +44,8 @@ final class ReplicatorTask {
 
   private static final RetryTask.Pace RETRY_PACE =
       new RetryTask.Pace(Duration.ofSeconds(1), Duration.ofMinutes(5));
-  private static final List<Duration> UNREACHABLE =
-      List.of(
+  private static final Backoff UNREACHABLE =
+      Backoff.of(
           Duration.ofSeconds(1),
           Duration.ofSeconds(2),
           Duration.ofSeconds(5),
@@ -55,28 +55,18 @@ final class ReplicatorTask {
   private final PeerId peer;
   private final ReplicatorStore store;
   private final BatchReader reader;
-  private final Setting setting;
+  private final PushTarget target;
   private final ReplicatorProgress progress;
   private final RetryTask retryTask;
   private final ReplicatorProblems problems;
   private final RecheckTask recheckTask;
   private final RejectionWatch rejectionWatch;
-  private final Backoff backoff;
+  private final Scheduler scheduler;
+  private final Task task;
   private final PushWindow window = new PushWindow();
 
   /** Whether the connection broke during the last batch. Used by the running step only. */
   private boolean wasInterrupted;
-
-  private boolean isStepRunning;
-  private boolean isWoken;
-  private boolean isStopped;
-
-  private EventLoop.@Nullable Timer timer;
-
-  /** Wakes the task when a rate limit allows more. */
-  private EventLoop.@Nullable Timer rateTimer;
-
-  private long rateDueNanos;
 
   /**
    * The services and settings shared by all replicators.
@@ -84,32 +74,7 @@ final class ReplicatorTask {
    * @param retryIntervals delays between retries of pending documents; the last one repeats
    */
   record Setting(
-      PushTarget target,
-      Executor workers,
-      EventLoop loop,
-      InstantSource clock,
-      List<Duration> retryIntervals) {
-
-    /**
-     * Runs {@code task} on a worker and passes its exceptions to {@code failed}. If no worker is
-     * available, it is retried later without storing a failure: the caller may be a commit that
-     * woke this task, and would wait for itself.
-     */
-    void onWorker(Consumer<RuntimeException> failed, Runnable task) {
-      try {
-        workers.execute(
-            () -> {
-              try {
-                task.run();
-              } catch (RuntimeException failure) {
-                failed.accept(failure);
-              }
-            });
-      } catch (RejectedExecutionException full) {
-        loop.schedule(NO_WORKER, () -> onWorker(failed, task));
-      }
-    }
-  }
+      PushTarget target, Scheduler scheduler, InstantSource clock, List<Duration> retryIntervals) {}
 
   ReplicatorTask(
       PeerId peer,
@@ -120,9 +85,11 @@ final class ReplicatorTask {
     this.peer = peer;
     this.store = store;
     this.reader = reader;
-    this.setting = setting;
-    this.backoff = new Backoff(setting.loop()::nanoTime);
-    this.problems = new ReplicatorProblems(problemStore, setting.loop()::nanoTime);
+    this.target = setting.target();
+    this.scheduler = setting.scheduler();
+    Backoff backoff = UNREACHABLE.atMost(Backoff.intervals(setting.retryIntervals()));
+    this.task = scheduler.task("Pushing commits", peer, backoff, this::step);
+    this.problems = new ReplicatorProblems(problemStore, scheduler.loop()::nanoTime);
     this.recheckTask = new RecheckTask(peer, store, problems, reader, setting);
     this.progress =
         new ReplicatorProgress(
@@ -179,132 +146,70 @@ final class ReplicatorTask {
     wake();
   }
 
-  /** Starts a step if none is running. Call it when there may be something to push. Thread-safe. */
+  /** Requests a step. Call it when there may be something to push. */
   void wake() {
-    synchronized (this) {
-      isWoken = true;
-      if (isStepRunning || isStopped || timer != null) {
-        return;
-      }
-      isStepRunning = true;
-      isWoken = false;
-    }
-    begin();
+    task.request();
   }
 
-  /** Starts a step, which first stores the results that have arrived. */
-  private void begin() {
-    if (window.isEmpty()) {
-      identify();
-    } else {
-      setting.onWorker(this::failed, this::storeResults);
-    }
-  }
-
-  private void storeResults() {
-    long now = setting.loop().nanoTime();
-    for (var flight = window.takeEnded(now); flight != null; flight = window.takeEnded(now)) {
-      if (isStopped() || !delivered(flight.batch(), flight.result().join())) {
-        return;
-      }
-    }
-    if (canRead()) {
-      identify();
-    } else {
-      endStep();
-    }
-  }
-
-  private boolean canRead() {
-    return window.isEmpty() || window.isOpen() && setting.target().takesBatches(peer);
-  }
-
-  /** Continues when the peer's protocols are known, as they determine how to push. */
-  private void identify() {
-    setting
-        .target()
-        .awaitIdentified(peer)
-        .whenComplete(
-            (identified, failure) ->
-                setting.onWorker(
-                    this::failed, () -> reader.identify(setting, this::failed, this::step)));
-  }
-
-  /** Resumes as soon as the {@link Backoff} allows it, because the peer has connected. */
+  /** See {@link Task#connected}. */
   void connected() {
-    synchronized (this) {
-      cancelTimer();
-      backoff.connected();
-      if (!backoff.left().isZero() && !isStopped) {
-        timer = setting.loop().schedule(backoff.left(), this::due);
-      }
-    }
     retryTask.connected();
     recheckTask.connected();
-    wake();
+    task.connected();
   }
 
   /** Stops pushing. Running pushes complete, but their results are not stored. */
-  synchronized void stop() {
-    isStopped = true;
-    cancelTimer();
+  void stop() {
+    task.close();
     retryTask.stop();
     recheckTask.stop();
     rejectionWatch.stop();
   }
 
-  /** Returns the delay after a failure, at most the configured interval for pending documents. */
-  private Duration pause(int failures) {
-    List<Duration> intervals = setting.retryIntervals();
-    Duration standard = UNREACHABLE.get(Math.min(failures, UNREACHABLE.size() - 1));
-    Duration configured = intervals.get(Math.min(failures, intervals.size() - 1));
-    return standard.compareTo(configured) < 0 ? standard : configured;
+  /** Stores the results that have arrived, and starts to deliver the next batch if it may. */
+  private CompletionStage<Outcome> step() {
+    return CompletableFuture.completedFuture(window)
+        .thenCompose(same -> storeResults())
+        .exceptionallyAsync(failure -> failed(BatchDelivery.cause(failure)), scheduler);
   }
 
-  private synchronized void cancelTimer() {
-    if (timer != null) {
-      timer.cancel();
-      timer = null;
+  private CompletionStage<Outcome> storeResults() {
+    long now = scheduler.loop().nanoTime();
+    for (var flight = window.takeEnded(now);
+        flight != null && !task.isClosed();
+        flight = window.takeEnded(now)) {
+      BatchDelivery.Result result = flight.result().join();
+      if (isRepeated(result)) {
+        return failed(result.failure()).now();
+      }
+      store(flight.batch(), result);
+      task.resetBackoff();
     }
+    return canRead()
+        ? reader.connect(scheduler).thenCompose(known -> pushNext())
+        : Outcome.Step.WAIT.now();
   }
 
-  private void step() {
+  private boolean canRead() {
+    return !task.isClosed() && (window.isEmpty() || window.isOpen() && target.takesBatches(peer));
+  }
+
+  private CompletionStage<Outcome> pushNext() {
     ReplicatorState stored = store.find(peer).orElse(null);
-    PushBatch pushBatch =
-        stored == null || isStopped()
+    PushBatch batch =
+        stored == null || task.isClosed()
             ? null
             : reader.next(window.after(stored), stored, this::awaitRate);
-    if (pushBatch == null) {
-      endStep();
-    } else if (pushBatch.entering().isEmpty()) {
-      deliver(pushBatch);
-    } else {
-      setting
-          .target()
-          .connect(peer)
-          .whenComplete(
-              (done, failure) ->
-                  setting.onWorker(this::failed, () -> deliverNew(pushBatch, failure)));
+    if (batch == null) {
+      return Outcome.Step.WAIT.now();
     }
+    return batch.entering().isEmpty()
+        ? deliver(batch).now()
+        : target.connect(peer).thenApplyAsync(connection -> deliverNew(batch), scheduler);
   }
 
-  private synchronized void awaitRate(Duration delay) {
-    Duration pause = delay.compareTo(RATE_PAUSE_MAX) < 0 ? delay : RATE_PAUSE_MAX;
-    long dueNanos = setting.loop().nanoTime() + pause.toNanos();
-    if (rateTimer == null || dueNanos - rateDueNanos < 0) {
-      if (rateTimer != null) {
-        rateTimer.cancel();
-      }
-      rateDueNanos = dueNanos;
-      rateTimer = setting.loop().schedule(pause, this::rateDue);
-    }
-  }
-
-  private void rateDue() {
-    synchronized (this) {
-      rateTimer = null;
-    }
-    wake();
+  private void awaitRate(Duration delay) {
+    task.request(delay.compareTo(RATE_PAUSE_MAX) < 0 ? delay : RATE_PAUSE_MAX);
   }
 
   /**
@@ -312,43 +217,31 @@ final class ReplicatorTask {
    * peer learns when they cease to match, also after a crash of this node. A peer that is not
    * connected receives none of them, so nothing is stored then.
    */
-  private void deliverNew(PushBatch pushBatch, @Nullable Throwable failure) {
-    if (failure != null) {
-      failed(BatchDelivery.cause(failure));
-      return;
-    }
-    store.change(peer, state -> state, Set.of(), Set.of(), pushBatch.entering());
-    deliver(pushBatch);
+  private Outcome deliverNew(PushBatch batch) {
+    store.change(peer, state -> state, Set.of(), Set.of(), batch.entering());
+    return deliver(batch);
   }
 
-  private void deliver(PushBatch pushBatch) {
-    var delivery =
-        new BatchDelivery(setting.target(), peer, pushBatch.others(), LIMIT, this::isStopped);
-    long now = setting.loop().nanoTime();
+  private Outcome deliver(PushBatch batch) {
+    var delivery = new BatchDelivery(target, peer, batch.others(), LIMIT, task::isClosed);
+    long now = scheduler.loop().nanoTime();
     CompletableFuture<BatchDelivery.Result> result = delivery.start(window.ended());
-    window.add(new PushWindow.Flight(pushBatch, delivery, result, now));
-    EventLoop.Timer slow = setting.loop().schedule(SLOW, () -> leaveSlowPushes(delivery));
-    result.thenRun(
-        () -> {
-          slow.cancel();
-          wake();
-        });
-    if (canRead()) {
-      begin();
-    } else {
-      endStep();
-    }
+    window.add(new PushWindow.Flight(batch, delivery, result, now));
+    EventLoop.Timer slow = scheduler.loop().schedule(SLOW, () -> leaveSlowPushes(delivery));
+    var unused =
+        result.thenRun(
+            () -> {
+              slow.cancel();
+              wake();
+            });
+    return canRead() ? Outcome.Step.CONTINUE : Outcome.Step.WAIT;
   }
 
   /** Leaves the pushes to other implementations alone, because their stages would be repeated. */
   private void leaveSlowPushes(BatchDelivery delivery) {
-    if (setting.target().takesBlocks(peer) && !delivery.leaveSlowPushes()) {
-      setting.loop().schedule(SLOW, () -> leaveSlowPushes(delivery));
+    if (target.takesBlocks(peer) && !delivery.leaveSlowPushes()) {
+      scheduler.loop().schedule(SLOW, () -> leaveSlowPushes(delivery));
     }
-  }
-
-  private synchronized boolean isStopped() {
-    return isStopped;
   }
 
   /**
@@ -359,22 +252,22 @@ final class ReplicatorTask {
     return store.find(peer).map(ReplicatorState::isActive).orElse(false);
   }
 
-  /** Stores the result of a batch. Returns false if the step has failed instead. */
-  private boolean delivered(PushBatch pushBatch, BatchDelivery.Result result) {
+  /** Returns whether a batch has not reached the peer, and is pushed again as a whole. */
+  private boolean isRepeated(BatchDelivery.Result result) {
     // A batch that breaks two connections may contain a document that cannot pass.
     boolean isInterruptedAgain = wasInterrupted && result.isInterrupted();
     wasInterrupted = result.isInterrupted();
-    if (result.isUnreachable()
+    return result.isUnreachable()
         && !isInterruptedAgain
-        && !LinkException.isCausedBy(result.failure(), LinkException.Reason.RELAY_LIMIT)) {
-      failed(result.failure());
-      return false;
-    }
+        && !LinkException.isCausedBy(result.failure(), LinkException.Reason.RELAY_LIMIT);
+  }
+
+  /** Stores the result of a batch, whose failed and slow documents become pending. */
+  private void store(PushBatch pushBatch, BatchDelivery.Result result) {
     Set<String> pending = new HashSet<>(result.failed());
     pushBatch.longItems().forEach(pushItem -> pending.add(pushItem.name()));
     if (!store.canAdd(peer, pending, PENDING_MAX)) {
-      failed(new DefraException(ErrorCode.BUSY, "too many pending documents", "Max", PENDING_MAX));
-      return false;
+      throw new DefraException(ErrorCode.BUSY, "too many pending documents", "Max", PENDING_MAX);
     }
     progress.reported(pushBatch.others(), result);
     boolean isAll = result.failure() == null;
@@ -389,45 +282,15 @@ final class ReplicatorTask {
       retryTask.addFailed(pending, storeResult);
       retryTask.pushSoon(result.unfinished());
     }
-
-    synchronized (this) {
-      backoff.reset();
-    }
-    return true;
   }
 
   /**
    * Handles a step whose items could not be pushed or whose result could not be stored. All batches
    * in the window are repeated later.
    */
-  private void failed(@Nullable Throwable failure) {
+  private Outcome failed(@Nullable Throwable failure) {
     window.abandon();
     progress.unreachable(failure);
-    synchronized (this) {
-      isStepRunning = false;
-      if (!isStopped) {
-        cancelTimer();
-        backoff.failed(pause(backoff.failures()), failure);
-        timer = setting.loop().schedule(backoff.left(), this::due);
-      }
-    }
-  }
-
-  private void due() {
-    synchronized (this) {
-      timer = null;
-    }
-    wake();
-  }
-
-  private void endStep() {
-    boolean isMore;
-    synchronized (this) {
-      isStepRunning = false;
-      isMore = isWoken && !isStopped;
-    }
-    if (isMore) {
-      wake();
-    }
+    return Outcome.failed(failure);
   }
 }

@@ -20,6 +20,7 @@ import io.defradb.replication.Replicator;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.replication.scope.Scope;
 import io.defradb.replication.scope.Scopes;
+import io.defradb.schedule.Scheduler;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,7 +33,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +67,7 @@ public final class Replicators implements AutoCloseable {
       Host host,
       PushTarget target,
       EventBus events,
-      Executor workers,
+      Scheduler scheduler,
       InstantSource clock,
       List<Duration> retryIntervals,
       FilterCompiler filterCompiler) {
@@ -75,7 +75,7 @@ public final class Replicators implements AutoCloseable {
     this.filterCompiler = filterCompiler;
     this.host = host;
     this.store = new ReplicatorStore(database);
-    this.setting = new ReplicatorTask.Setting(target, workers, host.loop(), clock, retryIntervals);
+    this.setting = new ReplicatorTask.Setting(target, scheduler, clock, retryIntervals);
     this.subscription = events.subscribe(advanced -> tasks.values().forEach(ReplicatorTask::wake));
     host.listen(new Arrivals());
   }
@@ -83,16 +83,16 @@ public final class Replicators implements AutoCloseable {
   /** Resumes the stored replicators. */
   public void start() {
     store.all().forEach(this::run);
-    host.loop().schedule(RIGHTS_PAUSE, this::checkRights);
+    setting
+        .scheduler()
+        .periodic("Checking the rights of replicators", RIGHTS_PAUSE, this::checkRights)
+        .request(RIGHTS_PAUSE);
   }
 
   /** Lets replicators notice changed rights of their peers, which add nothing to the log. */
   private void checkRights() {
-    if (!isClosed) {
-      if (setting.target().scopes().isEnforced()) {
-        tasks.values().forEach(ReplicatorTask::wake);
-      }
-      host.loop().schedule(RIGHTS_PAUSE, this::checkRights);
+    if (setting.target().scopes().isEnforced()) {
+      tasks.values().forEach(ReplicatorTask::wake);
     }
   }
 

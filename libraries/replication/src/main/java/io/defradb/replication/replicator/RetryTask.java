@@ -2,16 +2,19 @@ package io.defradb.replication.replicator;
 
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.multiformats.Cid;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.Task;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CompletionStage;
 
 /**
  * The background task that retries failed pushes of commits to one peer, in parallel with new
@@ -21,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * minutes. They keep what they have received when they give up, so the next attempt gets further.
  * If a round takes longer than the interval after it, the next round follows almost immediately.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // failures are handled at the end of the chain
 final class RetryTask {
   private static final int PER_ROUND = 256;
   private static final Duration SHORTEST = Duration.ofSeconds(1);
@@ -31,6 +33,7 @@ final class RetryTask {
   private final BatchReader reader;
   private final ReplicatorTask.Setting setting;
   private final Pace pace;
+  private final Task task;
 
   /**
    * Held while pending names are added, read or removed, so that these operations do not overlap.
@@ -45,24 +48,12 @@ final class RetryTask {
    */
   private String last = "";
 
-  private final Backoff backoff;
-
-  /** Pending names that have not failed, and are pushed during the pause of those that have. */
+  /** Pending names that have not failed, and are pushed during the backoff of those that have. */
   private final Set<String> urgent = new TreeSet<>();
 
-  private boolean isRefusedInPass;
-  private boolean isRunning;
-  private boolean isStopped;
+  private boolean isRejectedInPass;
 
-  /** Whether names may have become pending since the running round has read them. */
-  private boolean isWoken;
-
-  private EventLoop.@Nullable Timer timer;
-
-  /** Whether the timer waits for postponed names only, so that new ones need not wait for it. */
-  private boolean isTimerForPostponed;
-
-  /** Names that are pushed together: a part of a pass, or urgent ones during a pause. */
+  /** Names that are pushed together: a part of a pass, or urgent ones during the backoff. */
   private record Round(List<String> names, Instant begun, boolean isUrgent) {}
 
   /**
@@ -85,57 +76,28 @@ final class RetryTask {
     this.reader = reader;
     this.setting = setting;
     this.pace = pace;
-    this.backoff = new Backoff(setting.loop()::nanoTime);
-  }
-
-  /** Pushes the pending names, unless that is already running or scheduled. */
-  void wake() {
-    synchronized (this) {
-      isWoken = true;
-      if (isRunning || isStopped || timer != null) {
-        return;
-      }
-      if (urgent.isEmpty() && !backoff.left().isZero()) {
-        awaitBackoff();
-        return;
-      }
-      isRunning = true;
-    }
-    begin();
-  }
-
-  private void begin() {
-    setting
-        .target()
-        .awaitIdentified(peer)
-        .whenComplete(
-            (identified, failure) ->
-                setting.onWorker(
-                    this::failed, () -> reader.identify(setting, this::failed, this::pushNext)));
+    List<Duration> steps = new ArrayList<>(List.of(SHORTEST));
+    steps.addAll(setting.retryIntervals());
+    this.task =
+        setting.scheduler().task("Retrying pushes", peer, Backoff.intervals(steps), this::run);
   }
 
   /** Retries immediately, and forgets earlier failures. */
   void restart() {
-    synchronized (this) {
-      backoff.reset();
-    }
-    connected();
+    task.resetBackoff();
+    task.request();
   }
 
-  /** Retries as soon as the {@link Backoff} allows it, because the peer has connected. */
+  /** See {@link Task#connected}. */
   void connected() {
-    synchronized (this) {
-      cancelTimer();
-      backoff.connected();
-    }
-    wake();
+    task.connected();
   }
 
   /** Lets pending names that have not failed be pushed without waiting for those that have. */
   synchronized void pushSoon(Set<String> names) {
     names.stream().limit(PER_ROUND - urgent.size()).forEach(urgent::add);
-    if (!names.isEmpty() && !isRunning && !backoff.left().isZero()) {
-      awaitBackoff();
+    if (!names.isEmpty()) {
+      task.requestUrgently(pace.initialDelay());
     }
   }
 
@@ -152,48 +114,35 @@ final class RetryTask {
       }
       storePending.run();
     }
-    synchronized (this) {
-      if (isRunning) {
-        return;
-      }
-      if (timer == null || isTimerForPostponed) {
-        await(pace.initialDelay());
-      }
-    }
+    task.request(pace.initialDelay());
   }
 
-  synchronized void stop() {
-    isStopped = true;
-    cancelTimer();
+  void stop() {
+    task.close();
   }
 
-  private synchronized boolean isStopped() {
-    return isStopped;
+  private CompletionStage<Outcome> run() {
+    return reader
+        .connect(setting.scheduler())
+        .thenCompose(known -> push(next()))
+        .exceptionallyAsync(this::failed, setting.scheduler());
   }
 
-  private synchronized void cancelTimer() {
-    if (timer != null) {
-      timer.cancel();
-      timer = null;
+  private CompletionStage<Outcome> push(Round round) {
+    if (round.isUrgent() && round.names().isEmpty()) {
+      return Outcome.Step.CONTINUE.now();
     }
-  }
-
-  private void pushNext() {
-    Round round = next();
-    List<String> names = round.names();
-    if (names.isEmpty()) {
-      end();
-      return;
+    if (round.names().isEmpty()) {
+      Duration postponed = retryQueue.postponed();
+      return (postponed == null ? Outcome.DONE : new Outcome.Repeat(postponed)).now();
     }
-    List<DocId> longHistories = reader.longHistories(names);
-    if (longHistories.isEmpty()) {
-      deliver(round, Map.of());
-    } else {
-      setting
-          .target()
-          .heads(peer, longHistories)
-          .thenAccept(heads -> setting.onWorker(this::failed, () -> deliver(round, heads)));
-    }
+    List<DocId> longHistories = reader.longHistories(round.names());
+    return longHistories.isEmpty()
+        ? deliver(round, Map.of())
+        : setting
+            .target()
+            .heads(peer, longHistories)
+            .thenComposeAsync(heads -> deliver(round, heads), setting.scheduler());
   }
 
   /** Returns the next names of the pass, so that failing ones do not delay the others. */
@@ -202,10 +151,9 @@ final class RetryTask {
     synchronized (pendingLock) {
       synchronized (this) {
         failedMeanwhile.clear();
-        isWoken = false;
         List<String> waiting = List.copyOf(urgent);
         urgent.clear();
-        if (!waiting.isEmpty() && !backoff.left().isZero()) {
+        if (task.isBackingOff()) {
           return new Round(waiting, now, true);
         }
       }
@@ -218,23 +166,23 @@ final class RetryTask {
     }
   }
 
-  private void deliver(Round round, Map<DocId, List<Cid>> peerHeads) {
+  private CompletionStage<Outcome> deliver(Round round, Map<DocId, List<Cid>> peerHeads) {
     List<PushItem> items = reader.pending(round.names(), peerHeads);
-    new BatchDelivery(setting.target(), peer, items, pace.limit(), this::isStopped)
+    return new BatchDelivery(setting.target(), peer, items, pace.limit(), task::isClosed)
         .start()
-        .whenComplete(
-            (result, failure) ->
-                setting.onWorker(this::failed, () -> delivered(round, items, result)));
+        .thenApplyAsync(result -> delivered(round, items, result), setting.scheduler());
   }
 
-  private void delivered(Round round, List<PushItem> items, BatchDelivery.Result result) {
-    if (isStopped()) {
-      return;
+  private Outcome delivered(Round round, List<PushItem> items, BatchDelivery.Result result) {
+    if (task.isClosed()) {
+      return Outcome.DONE;
     }
+    Outcome failed =
+        new Outcome.Failed(
+            result.failure(), Duration.between(round.begun(), setting.clock().instant()));
     if (result.isUnreachable() && !result.isInterrupted()) {
       retryQueue.unreachable(result.failure());
-      awaitNext(round.begun(), result.failure());
-      return;
+      return failed;
     }
     retryQueue.reported(items, result);
     Set<String> acknowledged = new HashSet<>(round.names());
@@ -257,25 +205,21 @@ final class RetryTask {
 
     if (!result.failed().isEmpty()) {
       retryQueue.failed(result.failed(), result.failure());
-      isRefusedInPass |= !round.isUrgent();
+      isRejectedInPass |= !round.isUrgent();
     }
     if (round.isUrgent()) {
-
-      awaitBackoff();
-    } else if (!isPassOver && result.isInterrupted() && acknowledged.isEmpty()) {
-      awaitNext(round.begun(), result.failure());
-    } else if (!isPassOver) {
-      begin();
-    } else if (isRefusedInPass) {
-      isRefusedInPass = false;
-      if (retryQueue.postponed() == null) {
-        awaitNext(round.begun(), result.failure());
-      } else {
-        awaitOthers();
-      }
-    } else {
-      endPass(acknowledged.size() < round.names().size());
+      return Outcome.Step.CONTINUE;
     }
+    if (!isPassOver) {
+      return result.isInterrupted() && acknowledged.isEmpty() ? failed : Outcome.Step.CONTINUE;
+    }
+    if (isRejectedInPass) {
+      isRejectedInPass = false;
+      // If the queue postpones the failed names, a short pause limits the rate of failures.
+      return retryQueue.postponed() == null ? failed : continueAfter(SHORTEST);
+    }
+    boolean hasNewChanges = acknowledged.size() < round.names().size();
+    return hasNewChanges ? continueAfter(pace.initialDelay()) : Outcome.AGAIN;
   }
 
   /** Returns the name after which the pass continues, so that untried names come next. */
@@ -285,78 +229,13 @@ final class RetryTask {
         .reduce(round.names().get(0), (earlier, later) -> later);
   }
 
-  /**
-   * Ends a pass in which all pushes succeeded. {@code isMore} is true if some names have new
-   * changes.
-   */
-  private void endPass(boolean isMore) {
-    synchronized (this) {
-      backoff.reset();
-      if (isMore) {
-        isRunning = false;
-        await(pace.initialDelay());
-        return;
-      }
-    }
-    begin();
+  private Outcome continueAfter(Duration pause) {
+    task.request();
+    return new Outcome.Pause(pause);
   }
 
-  private void end() {
-    Duration postponed = retryQueue.postponed();
-    synchronized (this) {
-      isRunning = false;
-      if (timer == null && (isWoken || !failedMeanwhile.isEmpty())) {
-        await(pace.initialDelay());
-      } else if (timer == null && postponed != null) {
-        await(postponed);
-        isTimerForPostponed = true;
-      }
-    }
-  }
-
-  /**
-   * Pauses briefly after a pass whose failed names are postponed, to limit the rate of failures.
-   */
-  private synchronized void awaitOthers() {
-    backoff.reset();
-    isRunning = false;
-    await(SHORTEST);
-  }
-
-  private synchronized void awaitNext(Instant begun, @Nullable Throwable failure) {
-    int rounds = backoff.failures();
-    List<Duration> intervals = setting.retryIntervals();
-    Duration interval =
-        rounds == 0 ? SHORTEST : intervals.get(Math.min(rounds - 1, intervals.size() - 1));
-
-    Duration left = interval.minus(Duration.between(begun, setting.clock().instant()));
-    backoff.failed(left.compareTo(SHORTEST) < 0 ? SHORTEST : left, failure);
-    awaitBackoff();
-  }
-
-  private synchronized void awaitBackoff() {
-    isRunning = false;
-    Duration left = backoff.left();
-    await(urgent.isEmpty() || left.compareTo(pace.initialDelay()) < 0 ? left : pace.initialDelay());
-  }
-
-  private synchronized void await(Duration delay) {
-    if (!isStopped) {
-      cancelTimer();
-      isTimerForPostponed = false;
-      timer = setting.loop().schedule(delay, this::due);
-    }
-  }
-
-  private void due() {
-    synchronized (this) {
-      timer = null;
-    }
-    wake();
-  }
-
-  private void failed(RuntimeException failure) {
-    retryQueue.unreachable(failure);
-    awaitNext(setting.clock().instant(), failure);
+  private Outcome failed(Throwable failure) {
+    retryQueue.unreachable(BatchDelivery.cause(failure));
+    return Outcome.failed(failure);
   }
 }

@@ -8,6 +8,9 @@ import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.pushlog.PushLog;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.RetryTimer;
+import io.defradb.schedule.Scheduler;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -15,12 +18,12 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -40,12 +43,13 @@ public final class SubscriberPusher implements AutoCloseable {
       List.of(Duration.ofSeconds(5), Duration.ofSeconds(10), Duration.ofSeconds(30));
 
   /** Delays before the failed push of a document is repeated; the last one repeats. */
-  private static final List<Duration> DOCUMENT_PAUSES =
-      List.of(
-          Duration.ofSeconds(5),
-          Duration.ofSeconds(15),
-          Duration.ofMinutes(1),
-          Duration.ofMinutes(5));
+  private static final Backoff DOCUMENTS =
+      Backoff.intervals(
+          List.of(
+              Duration.ofSeconds(5),
+              Duration.ofSeconds(15),
+              Duration.ofMinutes(1),
+              Duration.ofMinutes(5)));
 
   private final Database database;
   private final Host host;
@@ -64,18 +68,17 @@ public final class SubscriberPusher implements AutoCloseable {
     CompletionStage<Set<String>> subscriptions(PeerId peer, Collection<String> ids);
   }
 
-  /** Creates the pusher. {@code workers} read the store. */
   public SubscriberPusher(
       Database database,
       Host host,
       PushTarget target,
       PeerSubscriptions peerSubscriptions,
-      Executor workers,
+      Scheduler scheduler,
       InstantSource clock) {
     this.database = database;
     this.host = host;
     this.peerSubscriptions = peerSubscriptions;
-    this.setting = new ReplicatorTask.Setting(target, workers, host.loop(), clock, PEER_PAUSES);
+    this.setting = new ReplicatorTask.Setting(target, scheduler, clock, PEER_PAUSES);
     host.listen(new DisconnectionListener());
   }
 
@@ -95,28 +98,21 @@ public final class SubscriberPusher implements AutoCloseable {
     }
     return queues
         .computeIfAbsent(new QueueKey(peer, log.isLong()), key -> new SubscriberQueue(key.peer()))
-        .add(log.chain(), former == null ? PendingPush.of(log) : former);
+        .add(log.chain(), former == null ? newPush(log) : former);
   }
 
-  /**
-   * A document or collection whose newest heads the peer has not acknowledged.
-   *
-   * @param failures number of failed attempts
-   * @param dueNanos time of the next attempt after a failure
-   */
+  private PendingPush newPush(PushLog log) {
+    return new PendingPush(
+        log.collectionId(),
+        new RetryTimer(setting.scheduler(), DOCUMENTS),
+        new CompletableFuture<>());
+  }
+
+  /** A document or collection whose newest heads the peer has not acknowledged. */
   private record PendingPush(
-      String collectionId, int failures, long dueNanos, CompletableFuture<Void> acknowledged) {
-    static PendingPush of(PushLog log) {
-      return new PendingPush(log.collectionId(), 0, 0, new CompletableFuture<>());
-    }
-
-    PendingPush afterFailure(long nowNanos) {
-      Duration pause = DOCUMENT_PAUSES.get(Math.min(failures, DOCUMENT_PAUSES.size() - 1));
-      return new PendingPush(collectionId, failures + 1, nowNanos + pause.toNanos(), acknowledged);
-    }
-
-    Duration delay(long nowNanos) {
-      return failures == 0 ? Duration.ZERO : Duration.ofNanos(Math.max(0, dueNanos - nowNanos));
+      String collectionId, RetryTimer retries, CompletableFuture<Void> acknowledged) {
+    boolean isPostponed() {
+      return !retries.left().isZero();
     }
   }
 
@@ -141,7 +137,7 @@ public final class SubscriberPusher implements AutoCloseable {
     CompletableFuture<Void> add(String name, PendingPush added) {
       synchronized (this) {
         PendingPush known = pushes.get(name);
-        if (known != null && isPostponed(known)) {
+        if (known != null && known.isPostponed()) {
           return known.acknowledged;
         }
         if (known == null && pushes.size() >= NAMES_MAX) {
@@ -163,14 +159,10 @@ public final class SubscriberPusher implements AutoCloseable {
       return pushes.remove(name);
     }
 
-    private boolean isPostponed(PendingPush push) {
-      return !push.delay(host.loop().nanoTime()).isZero();
-    }
-
     @Override
     public synchronized List<String> pending(String last, int max) {
       return pushes.tailMap(last, false).entrySet().stream()
-          .filter(push -> !isPostponed(push.getValue()))
+          .filter(push -> !push.getValue().isPostponed())
           .limit(max)
           .map(Map.Entry::getKey)
           .toList();
@@ -178,10 +170,9 @@ public final class SubscriberPusher implements AutoCloseable {
 
     @Override
     public synchronized @Nullable Duration postponed() {
-      long now = host.loop().nanoTime();
       return pushes.values().stream()
-          .filter(push -> push.failures > 0)
-          .map(push -> push.delay(now))
+          .filter(push -> push.retries.hasFailed())
+          .map(push -> push.retries.left())
           .min(Duration::compareTo)
           .orElse(null);
     }
@@ -202,16 +193,15 @@ public final class SubscriberPusher implements AutoCloseable {
 
     @Override
     public void failed(Set<String> failed, @Nullable Throwable failure) {
-      long now = host.loop().nanoTime();
       for (String name : failed) {
-        PendingPush push;
-        synchronized (this) {
-          push = pushes.computeIfPresent(name, (same, before) -> before.afterFailure(now));
-        }
-        if (push != null) {
-          removeUnlessSubscribed(name, push.collectionId);
-        }
+        postpone(name).ifPresent(push -> removeUnlessSubscribed(name, push.collectionId));
       }
+    }
+
+    private synchronized Optional<PendingPush> postpone(String name) {
+      Optional<PendingPush> push = Optional.ofNullable(pushes.get(name));
+      push.ifPresent(found -> found.retries.backOff());
+      return push;
     }
 
     private void removeUnlessSubscribed(String name, String collectionId) {

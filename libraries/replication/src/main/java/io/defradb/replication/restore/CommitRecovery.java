@@ -8,12 +8,15 @@ import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.headexchange.HeadExchange;
 import io.defradb.replication.replicator.PushProgress;
 import io.defradb.replication.replicator.Replicators;
 import io.defradb.replication.rpc.RpcException;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.Scheduler;
+import io.defradb.schedule.Task;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -24,7 +27,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Asks the target of each replicator, after every start of the node, for the commits that it has
@@ -40,12 +42,10 @@ import org.slf4j.Logger;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures are handled at the end of the chain
 public final class CommitRecovery implements ConnectionListener {
-  private static final Logger LOG = Loggers.get("net");
 
-  /** Pause after a pass that could not fetch everything; it doubles each time. */
-  private static final Duration PAUSE_MIN = Duration.ofSeconds(20);
-
-  private static final Duration PAUSE_MAX = Duration.ofHours(1);
+  /** The backoff after a pass that could not fetch everything. */
+  private static final Backoff BACKOFF =
+      Backoff.doubling(Duration.ofSeconds(40), Duration.ofHours(1));
 
   /** Longest time for which the position stays after a change of this node. */
   private static final Duration POSITION_PAUSE = Duration.ofMinutes(10);
@@ -63,6 +63,7 @@ public final class CommitRecovery implements ConnectionListener {
   private final SignedHeads signedHeads;
   private final CommitReturn commitReturn;
   private final Executor workers;
+  private final Scheduler scheduler;
   private final long startSeq;
   private final Map<PeerId, Target> targets = new ConcurrentHashMap<>();
 
@@ -73,14 +74,15 @@ public final class CommitRecovery implements ConnectionListener {
       SentCommits sentCommits,
       SignedHeads signedHeads,
       CommitReturn commitReturn,
-      Executor workers) {
+      Scheduler scheduler) {
     this.database = database;
     this.host = host;
     this.replicators = replicators;
     this.sentCommits = sentCommits;
     this.signedHeads = signedHeads;
     this.commitReturn = commitReturn;
-    this.workers = workers;
+    this.workers = scheduler.workers();
+    this.scheduler = scheduler;
     try (Transaction transaction = database.begin(true)) {
       this.startSeq = transaction.log().newestSeq();
     }
@@ -91,10 +93,10 @@ public final class CommitRecovery implements ConnectionListener {
     Set<PeerId> peers = replicators.peers();
     // A suspended replicator keeps its target, which would otherwise list this run's commits.
     targets.keySet().removeIf(peer -> !replicators.exists(peer));
-    peers.forEach(peer -> target(peer).run());
+    peers.forEach(peer -> target(peer).task.request());
   }
 
-  /** Continues with a target without waiting for the end of a pause. */
+  /** Continues with a target without waiting for the end of a backoff. */
   public void resume(PeerId peer) {
     if (replicators.peers().contains(peer)) {
       target(peer).resume();
@@ -110,10 +112,11 @@ public final class CommitRecovery implements ConnectionListener {
     return targets.computeIfAbsent(peer, Target::new);
   }
 
-  /** The recovery from one peer. It runs one attempt at a time. */
+  /** The recovery from one peer. */
   private final class Target {
     private final PeerId peer;
     private final SignedHeads.Search search;
+    private final Task task;
 
     /**
      * Whether this node has everything that the peer has from it. This lasts until the node stops.
@@ -125,10 +128,6 @@ public final class CommitRecovery implements ConnectionListener {
      */
     private volatile boolean isSearched;
 
-    private boolean isRunning;
-    private boolean isResumed;
-    private long dueNanos = host.loop().nanoTime();
-    private Duration pause = PAUSE_MIN;
     private volatile long advancedSeq;
 
     /** The end of the peer's log when this run first reached it; {@code null} = not requested. */
@@ -139,53 +138,28 @@ public final class CommitRecovery implements ConnectionListener {
     Target(PeerId peer) {
       this.peer = peer;
       this.search = signedHeads.new Search(peer, startSeq);
+      this.task = scheduler.task("Looking for lost commits", peer, BACKOFF, this::run);
     }
 
     void resume() {
-      synchronized (this) {
-        isResumed = !isRecovered;
-        isSearched = false; // the peer may have been upgraded
-      }
-      run();
+      isSearched = false; // the peer may have been upgraded
+      task.requestUrgently(Duration.ZERO);
     }
 
-    void run() {
-      synchronized (this) {
-        boolean isDue = isResumed || host.loop().nanoTime() - dueNanos >= 0;
-        if (isRunning || !isDue || ((isRecovered || isSearched) && !host.isConnected(peer))) {
-          return;
-        }
-        isRunning = true;
-        isResumed = false;
+    private CompletionStage<Outcome> run() {
+      if (!replicators.peers().contains(peer)
+          || ((isRecovered || isSearched) && !host.isConnected(peer))) {
+        return Outcome.Step.WAIT.now();
       }
-      CompletionStage<Duration> attempt = isRecovered ? advance() : recover();
-      attempt.whenComplete(this::ended);
+      CompletionStage<Outcome> attempt =
+          isRecovered ? advanceIfDue().thenApply(stored -> Outcome.DONE) : recover();
+      return attempt.exceptionally(this::awaitPoll);
     }
 
-    /** Ends an attempt. After a failure, such as an unreachable peer, the next poll repeats it. */
-    private void ended(@Nullable Duration delay, @Nullable Throwable failure) {
-      if (failure != null) {
-        LOG.atDebug()
-            .addKeyValue("Peer", peer)
-            .addKeyValue("Error", failure.getMessage())
-            .log("Looking for lost commits failed");
-      }
-      boolean isAgain;
-      synchronized (this) {
-        isRunning = false;
-        dueNanos = host.loop().nanoTime() + (delay == null ? 0 : delay.toNanos());
-        isResumed &= !isRecovered;
-        isAgain = isResumed;
-      }
-      if (isAgain) {
-        run();
-      }
-    }
-
-    private CompletionStage<Duration> advance() {
-      return CompletableFuture.completedFuture(peer)
-          .thenComposeAsync(any -> advanceIfDue(), workers)
-          .thenApply(stored -> Duration.ZERO);
+    /** Lets the next poll repeat an attempt that has failed, as with an unreachable peer. */
+    private Outcome awaitPoll(Throwable failure) {
+      scheduler.report("Looking for lost commits", peer, Outcome.failed(failure));
+      return Outcome.Step.WAIT;
     }
 
     private CompletionStage<Void> advanceIfDue() {
@@ -208,15 +182,15 @@ public final class CommitRecovery implements ConnectionListener {
               });
     }
 
-    private CompletionStage<Duration> recover() {
+    private CompletionStage<Outcome> recover() {
       return host.connect(new PeerAddresses(peer, List.of()))
           .thenComposeAsync(connection -> recoverConnected(), workers);
     }
 
-    private CompletionStage<Duration> recoverConnected() {
+    private CompletionStage<Outcome> recoverConnected() {
       Set<String> protocols = host.peers().protocols(peer);
       if (protocols.isEmpty()) {
-        return CompletableFuture.completedFuture(Duration.ZERO); // resumed when they are known
+        return Outcome.Step.WAIT.now(); // resumed when they are known
       }
       if (isSearched || !protocols.contains(HeadExchange.PROTOCOL)) {
         return searchHeads();
@@ -276,19 +250,17 @@ public final class CommitRecovery implements ConnectionListener {
               });
     }
 
-    private synchronized Duration passed(boolean isComplete) {
+    private Outcome passed(boolean isComplete) {
       isRecovered = isComplete;
-      Duration delay = isComplete ? Duration.ZERO : pause;
-      pause = pause.multipliedBy(2).compareTo(PAUSE_MAX) < 0 ? pause.multipliedBy(2) : PAUSE_MAX;
-      return delay;
+      return isComplete ? Outcome.DONE : Outcome.RETRY;
     }
 
-    private CompletionStage<Duration> searchHeads() {
+    private CompletionStage<Outcome> searchHeads() {
       isSearched = true;
       return search
           .next()
           .thenComposeAsync(own -> commitReturn.fetch(peer, own), workers)
-          .thenApply(hasAll -> Duration.ZERO);
+          .thenApply(hasAll -> Outcome.DONE);
     }
 
     private Bytes stored() {

@@ -14,7 +14,6 @@ import java.util.concurrent.Executor;
 final class AnnouncingServices implements AutoCloseable {
   private final SubscriberPusher pusher;
   private final CommitAnnouncer announcer;
-  private final SubscriberCatchUp catchUp;
 
   AnnouncingServices(
       PeerContext context, GossipServices gossip, BlockServices blocks, PushingServices pushing) {
@@ -24,7 +23,12 @@ final class AnnouncingServices implements AutoCloseable {
     CommitTopics topics = gossip.commitTopics;
     pusher =
         new SubscriberPusher(
-            database, host, pushing.target, topics::subscriptions, workers, context.clock());
+            database,
+            host,
+            pushing.target,
+            topics::subscriptions,
+            context.scheduler(),
+            context.clock());
     var subscribers =
         new HostSubscribers(
             host,
@@ -35,10 +39,10 @@ final class AnnouncingServices implements AutoCloseable {
             blocks.scopes);
     announcer =
         new CommitAnnouncer(
-            database, topics, host.id(), context.events(), workers, host.loop(), subscribers);
+            database, topics, host.id(), context.events(), context.scheduler(), subscribers);
     gossip.pubSub.listen(
         new NewPeerNotifier(database, topics, host.id(), subscribers, workers, context.clock()));
-    catchUp =
+    var catchUp =
         new SubscriberCatchUp(
             host,
             database,
@@ -46,7 +50,7 @@ final class AnnouncingServices implements AutoCloseable {
             gossip.heads,
             subscribers,
             peer -> HeadExchange.isSupportedBy(host, peer),
-            workers);
+            context.scheduler());
     gossip.pubSub.listen(catchUp);
     host.listen(catchUp);
   }
@@ -54,7 +58,6 @@ final class AnnouncingServices implements AutoCloseable {
   @Override
   public void close() {
     announcer.close();
-    catchUp.close();
     pusher.close();
   }
 }

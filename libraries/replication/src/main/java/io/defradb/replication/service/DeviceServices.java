@@ -16,6 +16,7 @@ import io.defradb.libp2p.protocol.relay.RelayTransport;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.docsync.PeerHeads;
 import io.defradb.replication.schema.SchemaPuller;
+import io.defradb.schedule.Scheduler;
 import io.defradb.schema.CollectionVersion;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -44,7 +45,6 @@ public final class DeviceServices implements AutoCloseable {
   private final ReceivingServices receiving;
   private final PushingServices pushing;
   private final LinkServices links;
-  private final PeriodicTasks periodicTasks;
 
   /** Creates the services; no peer is contacted yet. */
   public DeviceServices(
@@ -58,30 +58,24 @@ public final class DeviceServices implements AutoCloseable {
     RelayTransport.serve(host);
     var settings =
         new ReplicationSettings(ReplicationSettings.Topics.DEFAULT, RETRY_INTERVALS, policy);
+    var workers = PeerContext.newWorkers();
     context =
         new PeerContext(
             host,
-            PeerContext.newWorkers(),
+            workers,
             settings,
             sharing,
             key,
             database,
             events,
             clock,
-            random);
+            random,
+            new Scheduler(host.loop(), workers, random));
     gossip = new GossipServices(context);
     blocks = new BlockServices(context, gossip);
     receiving = new ReceivingServices(context, gossip, blocks, true);
     pushing = new PushingServices(context, gossip, blocks, receiving);
     links = new LinkServices(context, receiving, pushing);
-    periodicTasks =
-        new PeriodicTasks(
-            host.loop(),
-            context.workers(),
-            List.of(
-                receiving.receiver::retryPendingCommits,
-                pushing.recovery::poll,
-                () -> host.loop().execute(host::refreshAddresses)));
   }
 
   /**
@@ -93,7 +87,10 @@ public final class DeviceServices implements AutoCloseable {
     tcp.host().bind(addresses);
     receiving.start();
     blocks.start();
-    periodicTasks.start();
+    context.maintain("Retrying pending commits", receiving.receiver::retryPendingCommits);
+    context.maintain("Looking for lost commits", pushing.recovery::poll);
+    context.maintain(
+        "Refreshing addresses", () -> tcp.host().loop().execute(tcp.host()::refreshAddresses));
     if (hasDiscovery && tcp.host().listensBeyondLoopback()) {
       tcp.discover();
     }
@@ -137,7 +134,7 @@ public final class DeviceServices implements AutoCloseable {
 
   @Override
   public void close() {
-    periodicTasks.close();
+    context.scheduler().close();
     receiving.close();
     pushing.close();
     blocks.close();

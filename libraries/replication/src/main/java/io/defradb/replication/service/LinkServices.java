@@ -23,6 +23,7 @@ import io.defradb.replication.pushlog.PushLogReceiver;
 import io.defradb.replication.replicator.FilterCompiler;
 import io.defradb.replication.replicator.Replicators;
 import io.defradb.replication.rights.RightsExchange;
+import io.defradb.schedule.Scheduler;
 import io.defradb.schema.CollectionVersion;
 import java.time.InstantSource;
 import java.util.List;
@@ -67,6 +68,10 @@ public final class LinkServices {
   /** Returns the executor for tasks that read or write the store. It rejects tasks when full. */
   public Executor workers() {
     return context.workers();
+  }
+
+  public Scheduler scheduler() {
+    return context.scheduler();
   }
 
   public InstantSource clock() {
@@ -163,7 +168,7 @@ public final class LinkServices {
             erasures,
             context.sharing(),
             pushing.replicators,
-            workers());
+            scheduler());
     exchange.start();
     pushing.afterClose =
         () -> {

@@ -6,6 +6,8 @@ import io.defradb.engine.DaemonThreads;
 import io.defradb.event.EventBus;
 import io.defradb.libp2p.host.Host;
 import io.defradb.replication.Sharing;
+import io.defradb.schedule.Scheduler;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -28,10 +30,17 @@ record PeerContext(
     Database database,
     EventBus events,
     InstantSource clock,
-    RandomGenerator random)
+    RandomGenerator random,
+    Scheduler scheduler)
     implements AutoCloseable {
   private static final int WORKERS_MIN = 2;
   private static final int TASKS_MAX = 200_000;
+  private static final Duration MAINTENANCE_PERIOD = Duration.ofSeconds(30);
+
+  /** Runs a maintenance job now, and then periodically until the scheduler is closed. */
+  void maintain(String name, Runnable job) {
+    scheduler.periodic(name, MAINTENANCE_PERIOD, job).request();
+  }
 
   static ExecutorService newWorkers() {
     int count = Math.max(WORKERS_MIN, Runtime.getRuntime().availableProcessors());

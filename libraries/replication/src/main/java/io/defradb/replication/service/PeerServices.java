@@ -21,6 +21,7 @@ import io.defradb.replication.provider.ProvidedHeads;
 import io.defradb.replication.provider.TopicPeers;
 import io.defradb.replication.pushlog.PushLogReceiver;
 import io.defradb.replication.topic.RequestReplyTopics;
+import io.defradb.schedule.Scheduler;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -48,7 +49,6 @@ public final class PeerServices implements AutoCloseable {
   private final AnnouncingServices announcing;
   private final Replication replication;
   private final LinkServices links;
-  private final PeriodicTasks periodicTasks;
 
   /** Creates the services; no peer is contacted before {@link #listen}. */
   public PeerServices(
@@ -113,7 +113,16 @@ public final class PeerServices implements AutoCloseable {
     this.network = network;
     context =
         new PeerContext(
-            network.host(), workers, config, sharing, key, database, events, clock, random);
+            network.host(),
+            workers,
+            config,
+            sharing,
+            key,
+            database,
+            events,
+            clock,
+            random,
+            new Scheduler(network.host().loop(), workers, random));
     gossip = new GossipServices(context);
     blocks = new BlockServices(context, gossip);
     receiving = new ReceivingServices(context, gossip, blocks, false);
@@ -121,10 +130,9 @@ public final class PeerServices implements AutoCloseable {
     links = new LinkServices(context, receiving, pushing);
     announcing = new AnnouncingServices(context, gossip, blocks, pushing);
     replication = new PeerReplication(network, context, receiving, pushing, links);
-    periodicTasks = new PeriodicTasks(network.host().loop(), workers, maintenanceTasks());
   }
 
-  private List<Runnable> maintenanceTasks() {
+  private void startMaintenance() {
     Host host = network.host();
     Database database = context.database();
     BlockProviders providers = network.providers();
@@ -136,21 +144,24 @@ public final class PeerServices implements AutoCloseable {
             receiving.documentSync,
             this::peersWithoutHeadExchange,
             context.workers());
-    return List.of(
-        receiving.receiver::retryPendingCommits,
-        pushing.recovery::poll,
-        network::refreshCertificate,
-        receiving.subscriptions::updateDocuments,
-        polling::fetchNext,
+    var topicPeers = new TopicPeers(receiving.subscriptions::topicNames, providers, host);
+    var pending =
+        new PendingCommitSearch(database, receiving.merges, providers, host, context.clock());
+    context.maintain("Retrying pending commits", receiving.receiver::retryPendingCommits);
+    context.maintain("Looking for lost commits", pushing.recovery::poll);
+    context.maintain("Loading the peer certificate", network::refreshCertificate);
+    context.maintain("Updating subscriptions", receiving.subscriptions::updateDocuments);
+    context.maintain("Fetching subscribed documents", polling::fetchNext);
+    context.maintain(
+        "Announcing heads",
         () -> {
           // Every peer can read provider records.
           if (!context.sharing().isEnforced() && !hasOnlyReplicatingPeer()) {
             providedHeads.announce();
           }
-        },
-        new TopicPeers(receiving.subscriptions::topicNames, providers, host)::search,
-        new PendingCommitSearch(database, receiving.merges, providers, host, context.clock())
-            ::search);
+        });
+    context.maintain("Searching for subscribers", topicPeers::search);
+    context.maintain("Searching for pending commits", pending::search);
   }
 
   /**
@@ -169,7 +180,7 @@ public final class PeerServices implements AutoCloseable {
       network.peersExpected().complete(null);
     }
     pushing.replicators.start();
-    periodicTasks.start();
+    startMaintenance();
   }
 
   /**
@@ -275,7 +286,7 @@ public final class PeerServices implements AutoCloseable {
   /** Disconnects from all peers. Acknowledged commits are stored. */
   @Override
   public void close() {
-    periodicTasks.close();
+    context.scheduler().close();
     receiving.close();
     announcing.close();
     pushing.close();

@@ -68,7 +68,7 @@ final class PushingServices implements AutoCloseable {
             host,
             target,
             context.events(),
-            workers,
+            context.scheduler(),
             context.clock(),
             context.settings().retryIntervals(),
             filters);
@@ -82,7 +82,7 @@ final class PushingServices implements AutoCloseable {
                 database, blocks.scopes, gossip.heads, blocks.bitswap, replicators, did, workers),
             new CommitReturn(
                 database, blocks.scopes, receiving::fetchOwn, replicators, did, workers),
-            workers);
+            context.scheduler());
     host.listen(recovery);
     pullServer =
         new PullServer(
@@ -90,7 +90,7 @@ final class PushingServices implements AutoCloseable {
             new PageReader(database, blocks.scopes, filters, blocks.pacer),
             context.events(),
             identities::prove,
-            workers);
+            context.scheduler());
   }
 
   /** Returns the progress of each replicator, with the problems of its peer's identity. */

@@ -9,12 +9,15 @@ import io.defradb.db.log.Origin;
 import io.defradb.event.EventBus;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
-import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.pushlog.BundledBlocks;
 import io.defradb.replication.pushlog.PushLog;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.Scheduler;
+import io.defradb.schedule.Task;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,11 +26,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Publishes this node's new commits to subscribing peers on the pub/sub topics of their document
@@ -35,13 +37,8 @@ import org.slf4j.Logger;
  * not repeated. Best effort: commits made while no peer is connected are skipped. While rights are
  * enforced, {@link DirectAnnouncements} takes the place of gossip.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // announcements are best effort
 public final class CommitAnnouncer implements AutoCloseable {
-  private static final Logger LOG = Loggers.get("net");
   private static final int BATCH = 128;
-
-  /** Delay before the next attempt if no worker is available or the store could not be read. */
-  private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private final Database database;
   private final CommitTopics topics;
@@ -50,63 +47,49 @@ public final class CommitAnnouncer implements AutoCloseable {
   /** The commits that the next announcement brings along. */
   private final Set<Cid> unannounced = new HashSet<>();
 
-  private final Executor workers;
   private final ConnectedSubscribers connectedSubscribers;
   private final SubscriberNotifier subscriberNotifier;
   private final DirectAnnouncements direct;
   private final EventLoop loop;
   private final AnnouncementThrottle throttle = new AnnouncementThrottle();
   private final EventBus.Subscription subscription;
-  private final AtomicBoolean isRunning = new AtomicBoolean();
-  private final AtomicBoolean isDue = new AtomicBoolean();
-  private volatile boolean isClosed;
-
-  /** Accessed only while {@link #isRunning}. */
-  private EventLoop.@Nullable Timer timer;
-
-  private volatile long seen;
+  private final Task task;
+  private final AtomicLong seen = new AtomicLong();
   private volatile long newest;
 
   /** A message about a document or collection, with its receivers. */
   private record Announcement(String id, Bytes message, Predicate<PeerId> isRecipient) {}
 
-  /**
-   * Creates an announcer that starts with the next commit.
-   *
-   * @param workers read the store
-   * @param loop provides the clock and timers
-   */
+  /** Creates an announcer that starts with the next commit. */
   public CommitAnnouncer(
       Database database,
       CommitTopics topics,
       PeerId self,
       EventBus events,
-      Executor workers,
-      EventLoop loop,
+      Scheduler scheduler,
       ConnectedSubscribers connectedSubscribers) {
     this.database = database;
     this.topics = topics;
     this.self = self;
-    this.workers = workers;
-    this.loop = loop;
+    this.loop = scheduler.loop();
+    this.task = scheduler.task("Announcing commits", Backoff.LOCAL, this::run);
     this.connectedSubscribers = connectedSubscribers;
-    this.direct = new DirectAnnouncements(database, topics, self, connectedSubscribers, workers);
+    this.direct =
+        new DirectAnnouncements(database, topics, self, connectedSubscribers, scheduler.workers());
     this.subscriberNotifier = new SubscriberNotifier(topics, connectedSubscribers, loop);
     try (Transaction transaction = database.begin(true)) {
-      this.seen = transaction.log().newestSeq();
+      this.newest = transaction.log().newestSeq();
     }
-    this.newest = seen;
+    this.seen.set(newest);
     this.subscription = events.subscribe(event -> advanced(event.lastSeq()));
   }
 
   /** Handles a new commit. Called on the committing thread. */
   private void advanced(long lastSeq) {
     newest = lastSeq;
-    if (isRunning.compareAndSet(false, true)) {
-      skipUnheard(); // saves a node without peers a task for each commit
-      isRunning.set(false);
+    if (!skipUnheard() && lastSeq > seen.get()) { // a node without peers needs no run
+      task.request();
     }
-    wake();
   }
 
   /** Skips the commits so far if no peer is connected, and returns whether it did. */
@@ -114,43 +97,15 @@ public final class CommitAnnouncer implements AutoCloseable {
     long last = newest;
     boolean isUnheard = connectedSubscribers.isEmpty();
     if (isUnheard) {
-      seen = last;
+      seen.accumulateAndGet(last, Math::max);
     }
     return isUnheard;
   }
 
-  private void wake() {
-    if (!isClosed && (newest > seen || isDue.get()) && isRunning.compareAndSet(false, true)) {
-      try {
-        workers.execute(this::run);
-      } catch (RuntimeException full) { // further commits do not try until then
-        loop.schedule(PAUSE, this::runLater);
-      }
-    }
-  }
-
-  private void runLater() {
-    isRunning.set(false);
-    wake();
-  }
-
-  private void due() {
-    isDue.set(true);
-    wake();
-  }
-
-  private void awaitDue() {
-    Duration delay = throttle.delay(loop.nanoTime());
-    if (timer != null) {
-      timer.cancel();
-    }
-    timer = delay == null || isClosed ? null : loop.schedule(delay, this::due);
-  }
-
-  private void run() {
+  private CompletionStage<Outcome> run() {
     List<Announcement> batch = new ArrayList<>();
     List<DirectAnnouncements.Change> changes = new ArrayList<>();
-    boolean isRead = read(batch, changes);
+    Outcome outcome = read(batch, changes);
     if (connectedSubscribers.scopes().isEnforced()) {
       batch.clear();
     }
@@ -160,31 +115,20 @@ public final class CommitAnnouncer implements AutoCloseable {
       published[i] = topics.publish(one.id, one.message, one.isRecipient).toCompletableFuture();
     }
     CompletableFuture<Void> all = CompletableFuture.allOf(published);
-    (changes.isEmpty() ? all : all.thenCompose(done -> direct.announce(changes)))
-        .whenComplete(
-            (done, failure) -> {
-              isRunning.set(false);
-              if (isRead) {
-                wake();
-              } else {
-                loop.schedule(PAUSE, this::wake);
-              }
-            });
+    return (changes.isEmpty() ? all : all.thenCompose(done -> direct.announce(changes)))
+        .handle((done, failure) -> outcome);
   }
 
-  /** Collects the commits to announce and returns whether they could be read. */
-  private boolean read(List<Announcement> batch, List<DirectAnnouncements.Change> changes) {
+  /** Collects the commits to announce. Those before a failure are still announced. */
+  private Outcome read(List<Announcement> batch, List<DirectAnnouncements.Change> changes) {
     try {
-      if (isDue.getAndSet(false)) {
-        throttle.takeDue(loop.nanoTime()).forEach(log -> announceHeldBack(log, batch));
-      }
+      throttle.takeDue(loop.nanoTime()).forEach(log -> announceHeldBack(log, batch));
       readLog(batch, changes);
-      awaitDue();
-      return true;
     } catch (RuntimeException failure) {
-      LOG.atWarn().addKeyValue("Error", failure.getMessage()).log("Announcing commits failed");
-      return false;
+      return Outcome.failed(failure);
     }
+    Duration delay = newest > seen.get() ? Duration.ZERO : throttle.delay(loop.nanoTime());
+    return delay == null ? Outcome.DONE : new Outcome.Repeat(delay);
   }
 
   private void readLog(List<Announcement> batch, List<DirectAnnouncements.Change> changes) {
@@ -192,11 +136,11 @@ public final class CommitAnnouncer implements AutoCloseable {
       return;
     }
     try (Transaction transaction = database.begin(true);
-        LogReader.Entries entries = transaction.log().after(seen)) {
+        LogReader.Entries entries = transaction.log().after(seen.get())) {
       LogEntry next = entries.next();
       for (int i = 0; i < BATCH && next != null; i++) {
         LogEntry entry = next;
-        seen = entry.seq(); // even if it cannot be announced
+        seen.accumulateAndGet(entry.seq(), Math::max); // even if it cannot be announced
         next = entries.next();
         if (next != null && isPartOfCreation(entry, next)) {
           unannounced.add(Objects.requireNonNull(entry.cid()));
@@ -334,7 +278,7 @@ public final class CommitAnnouncer implements AutoCloseable {
 
   @Override
   public void close() {
-    isClosed = true;
+    task.close();
     subscription.close();
   }
 }

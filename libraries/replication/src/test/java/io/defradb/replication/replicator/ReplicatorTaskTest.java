@@ -10,10 +10,12 @@ import io.defradb.multiformats.Cid;
 import io.defradb.replication.PeerStatus;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.replication.testing.MemoryNode;
+import io.defradb.schedule.Scheduler;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -40,7 +42,7 @@ class ReplicatorTaskTest {
           a.host(),
           new ScriptedTarget(this::answer),
           a.replica().events(),
-          this::work,
+          new Scheduler(a.host().loop(), this::work, new Random(1)),
           InstantSource.system(),
           List.of(Duration.ofMinutes(1)),
           FilterCompiler.UNSUPPORTED);

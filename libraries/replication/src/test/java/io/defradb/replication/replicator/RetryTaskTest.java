@@ -8,12 +8,14 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.testing.MemoryNode;
+import io.defradb.schedule.Scheduler;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -62,8 +64,7 @@ class RetryTaskTest {
     var setting =
         new ReplicatorTask.Setting(
             target,
-            Runnable::run,
-            hosts.network().schedule(),
+            new Scheduler(hosts.network().schedule(), Runnable::run, new Random(1)),
             InstantSource.system(),
             List.of(Duration.ofMinutes(1)));
     var reader =
@@ -91,7 +92,7 @@ class RetryTaskTest {
                   pushed.add(log.cid());
                   return pushed.size() == 1 ? older : ScriptedTarget.acknowledged();
                 }));
-    run.wake();
+    run.restart();
     assertThat(pushed).hasSize(1);
     a.replica().update("User", docId, "{\"name\":\"newer\"}");
     run.addFailed(
@@ -118,7 +119,7 @@ class RetryTaskTest {
                     new DocId(last).equals(log.docId())
                         ? ScriptedTarget.acknowledged()
                         : ScriptedTarget.refused()));
-    run.wake();
+    run.restart();
     boolean isAcknowledged =
         hosts
             .network()

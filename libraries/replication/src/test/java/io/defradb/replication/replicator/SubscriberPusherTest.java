@@ -13,6 +13,7 @@ import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.replication.testing.MemoryNode;
+import io.defradb.schedule.Scheduler;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -47,7 +49,7 @@ class SubscriberPusherTest {
           reference,
           (peer, ids) ->
               CompletableFuture.completedFuture(isSubscribed ? Set.copyOf(ids) : Set.of()),
-          a.host().loop(),
+          new Scheduler(a.host().loop(), a.host().loop(), new Random(1)),
           InstantSource.system());
 
   /** Traverses everything below a commit before merging it, unless it is stopped. */

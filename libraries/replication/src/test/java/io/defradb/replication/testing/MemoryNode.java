@@ -29,6 +29,7 @@ import io.defradb.replication.rpc.RpcClient;
 import io.defradb.replication.rpc.RpcServer;
 import io.defradb.replication.scope.Scopes;
 import io.defradb.replication.subdag.SubDags;
+import io.defradb.schedule.Scheduler;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
@@ -47,6 +48,7 @@ public final class MemoryNode {
   private final MemoryHosts hosts;
   private final NetworkHost host;
   private final Replica replica;
+  private final Scheduler scheduler;
   private final SubDags subDags;
   private final MergeQueue merges;
   private final PushLogReceiver receiver;
@@ -79,6 +81,7 @@ public final class MemoryNode {
     this.replica = replica;
     host = hosts.host(name);
     var workers = host.loop();
+    scheduler = new Scheduler(host.loop(), workers, new Random(name.hashCode()));
     merges = new MergeQueue(replica.database(), workers, InstantSource.system(), 10_000);
     var client = new RpcClient(host);
     var identities = new PeerIdentities(client, host.id(), null, InstantSource.system());
@@ -113,7 +116,7 @@ public final class MemoryNode {
         host,
         target,
         replica.events(),
-        host.loop(),
+        scheduler,
         InstantSource.system(),
         List.of(Duration.ofSeconds(30), Duration.ofMinutes(1)),
         FilterCompiler.UNSUPPORTED);

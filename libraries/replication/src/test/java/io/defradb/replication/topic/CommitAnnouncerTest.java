@@ -23,6 +23,7 @@ import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.pushlog.PushLog;
+import io.defradb.schedule.Scheduler;
 import io.defradb.storage.memory.MemoryStore;
 import java.time.Duration;
 import java.time.Instant;
@@ -90,8 +91,7 @@ class CommitAnnouncerTest {
         new CommitTopics(teller.topics, "", peer -> true),
         teller.host.id(),
         replica.events(),
-        teller.host.loop(),
-        teller.host.loop(),
+        new Scheduler(teller.host.loop(), teller.host.loop(), new Random(1)),
         audience);
   }
 
@@ -209,8 +209,7 @@ class CommitAnnouncerTest {
         new CommitTopics(teller.topics, "", peer -> true),
         teller.host.id(),
         replica.events(),
-        teller.host.loop(),
-        teller.host.loop(),
+        new Scheduler(teller.host.loop(), teller.host.loop(), new Random(1)),
         audience);
     busy.left.set(1000);
     replica.create("User", "{\"name\":\"Bob\"}", EncryptionChoice.NONE);
@@ -227,13 +226,15 @@ class CommitAnnouncerTest {
         new CommitTopics(teller.topics, "", peer -> true),
         teller.host.id(),
         replica.events(),
-        task -> {
-          if (refusals.getAndDecrement() > 0) {
-            throw new RejectedExecutionException("full");
-          }
-          teller.host.loop().execute(task);
-        },
-        teller.host.loop(),
+        new Scheduler(
+            teller.host.loop(),
+            task -> {
+              if (refusals.getAndDecrement() > 0) {
+                throw new RejectedExecutionException("full");
+              }
+              teller.host.loop().execute(task);
+            },
+            new Random(1)),
         audience);
     Node reader = node("d");
     List<PushLog> announced = new ArrayList<>();
