@@ -36,8 +36,8 @@ public final class Backlog {
   /**
    * A collection that is to be pushed.
    *
-   * @param backfill the DocID after which no document was pushed; {@code null} = the log has the
-   *     rest
+   * @param backfill the DocID after which no document was pushed; {@code null} if all existing
+   *     documents have been pushed
    */
   private record Pushed(
       CollectionVersion version, Predicate<DocId> matches, @Nullable String backfill) {}
@@ -85,7 +85,7 @@ public final class Backlog {
       long pushedSeq = state == null || backfill(id, filter) != null ? 0 : state.position(id);
       return docId ->
           isSelected(collection, test, docId, () -> flow.lastSharedSeq(docId) > pushedSeq);
-    } catch (DefraException misfit) {
+    } catch (DefraException mismatch) {
       return any -> true; // the whole collection waits until the filter fits
     }
   }

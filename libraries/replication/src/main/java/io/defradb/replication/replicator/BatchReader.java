@@ -1,24 +1,16 @@
 package io.defradb.replication.replicator;
 
 import io.defradb.acp.Principal;
-import io.defradb.dag.Block;
-import io.defradb.dag.DagLink;
 import io.defradb.db.CommitReader;
 import io.defradb.db.Database;
 import io.defradb.db.DocumentCursor;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
-import io.defradb.db.log.LogEntry;
-import io.defradb.db.log.LogReader;
-import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
-import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.pacing.FlowGroup;
 import io.defradb.replication.pacing.FlowPacer;
-import io.defradb.replication.pushlog.BundledBlocks;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.replication.replicator.DocumentSelection.Occasion;
 import io.defradb.schema.CollectionVersion;
@@ -27,8 +19,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,14 +38,10 @@ import org.jspecify.annotations.Nullable;
  * number of existing documents.
  */
 final class BatchReader {
-  private static final int DOCUMENTS_MAX = 256;
-  private static final int ENTRIES_MAX = 1024;
-
   private final Database database;
-  private final PeerId self;
+  private final PushItems reader;
   private final PeerId peer;
   private final PushTarget target;
-  private final boolean isReplicator;
   private final PushAuthorizer recipient;
   private final DocumentMatcher matcher;
   private final FlowPacer pacer;
@@ -85,11 +71,10 @@ final class BatchReader {
       @Nullable ReplicatorStore replicators,
       FilterCompiler filterCompiler) {
     this.database = database;
-    this.self = self;
+    this.reader = new PushItems(self, peer, target, replicators != null);
     this.peer = peer;
     this.target = target;
     this.pacer = target.pacer();
-    this.isReplicator = replicators != null;
     this.recipient = new PushAuthorizer(database, target.scopes(), peer, replicators);
     this.matcher = new DocumentMatcher(filterCompiler);
   }
@@ -158,7 +143,7 @@ final class BatchReader {
     }
     boolean isLogNext = !logNext.add(collectionId.get()) && logNext.remove(collectionId.get());
     PushBatch unread = isLogNext ? fromLog(group, state, transaction, true) : null;
-    return unread == null ? older(group, collectionId.get(), state, transaction) : unread;
+    return unread == null ? fromExisting(group, collectionId.get(), state, transaction) : unread;
   }
 
   /** Returns whether a collection waits until its filter fits its active version again. */
@@ -211,13 +196,13 @@ final class BatchReader {
         var docId = new DocId(name);
         String collectionId =
             collection == null ? transaction.commits().collectionOf(docId).orElse("") : name;
-        if (isReplicator
+        if (reader.isReplicator()
             && !ReplicatorTargets.isPushed(transaction, peer, state, collectionId, docId)) {
           items.add(new PushItem(name, List.of()));
         } else if (collection == null) {
           Set<Cid> known = Set.copyOf(peerHeads.getOrDefault(docId, List.of()));
           items.add(
-              document(
+              changedDocument(
                   docId,
                   transaction,
                   any -> false,
@@ -231,9 +216,9 @@ final class BatchReader {
     }
   }
 
-  private PushBatch older(
+  private PushBatch fromExisting(
       FlowGroup group, String collectionId, ReplicatorState state, Transaction transaction) {
-    int max = Math.min(DOCUMENTS_MAX, group.changesMax());
+    int max = Math.min(PushBatch.DOCUMENTS_MAX, group.changesMax());
     String after = state.backfill().getOrDefault(collectionId, "");
     CollectionVersion collection = active(transaction, collectionId);
     var selection = new DocumentSelection(transaction, peer, state, recipient, matcher);
@@ -252,7 +237,7 @@ final class BatchReader {
           count++;
           if (recipient.mayRead(transaction, collectionId, last)
               && selection.selects(collection, next, Occasion.EXISTING)) {
-            items.add(document(last, collection, transaction));
+            items.add(existingDocument(last, collection, transaction));
           }
         }
       }
@@ -277,136 +262,69 @@ final class BatchReader {
   /** Reads the log. {@code hasExisting} is true if existing documents remain to be pushed. */
   private @Nullable PushBatch fromLog(
       FlowGroup group, ReplicatorState state, Transaction transaction, boolean hasExisting) {
-    Map<DocId, LogChanges> documents = new LinkedHashMap<>();
-    Set<DocId> received = new HashSet<>();
-    Set<String> chains = new LinkedHashSet<>();
-    Set<String> flows = group.collectionIds();
-    long last = flows.stream().mapToLong(state::position).min().orElseThrow();
-    int count = 0;
-    int changes = 0;
-    LogEntry entry;
-    DocId created = null;
-    try (LogReader.Entries entries = transaction.log().after(last)) {
-      for (entry = entries.next(); entry != null; entry = entries.next()) {
-        DocId docId = entry.docId();
-        boolean isFull =
-            count >= ENTRIES_MAX
-                || documents.size() >= DOCUMENTS_MAX
-                || changes >= group.changesMax();
-        // The two commits of a keyed create stay together, so that the peer shows one change.
-        if (isFull && !(docId != null && docId.equals(created))) {
-          break;
-        }
-        created = entry.heads().isEmpty() ? docId : null;
-        last = entry.seq();
-        count++;
-        String flow =
-            docId != null && state.docIds().contains(docId.text())
-                ? ReplicatorState.SINGLE_DOCUMENTS
-                : LoggedCollection.id(transaction, entry);
-        if (!flows.contains(flow) || last <= state.position(flow)) {
-          continue;
-        }
-        if (!isFromPeer(entry)) {
-          note(entry, flow, state, documents, chains);
-          changes++;
-        } else if (docId != null && !state.filters().isEmpty()) {
-          received.add(docId);
-        }
-      }
-    }
-    if (count == 0) {
+    var segment = new LogSegment(transaction, peer, state, group);
+    if (segment.entries == 0) {
       return null;
     }
-    long end = last;
     var selection = new DocumentSelection(transaction, peer, state, recipient, matcher);
+    List<PushItem> items = changedDocuments(segment, selection, transaction);
+    for (String collectionId : segment.chains) {
+      transaction
+          .catalog()
+          .activeById(collectionId)
+          .ifPresent(collection -> items.add(chain(collection, transaction)));
+    }
+    pacer.selected(peer, group, segment.changes);
+    long end = segment.lastSeq;
+    return new PushBatch(
+        items,
+        current ->
+            current.withPosition(group.collectionIds(), end).restartBackfill(selection.paused()),
+        selection.entering(),
+        selection.leaving(),
+        segment.isFull || hasExisting);
+  }
+
+  /** Reads the documents of a segment that the filters select. */
+  private List<PushItem> changedDocuments(
+      LogSegment segment, DocumentSelection selection, Transaction transaction) {
     List<PushItem> items = new ArrayList<>();
-    boolean takesBatches = entry != null && target.takesBatches(peer);
+    boolean isBacklog = segment.isFull && target.takesBatches(peer);
     Map<String, Boolean> unchecked = new HashMap<>();
     Predicate<String> isUnchecked =
         collectionId ->
             unchecked.computeIfAbsent(collectionId, id -> recipient.mayReadAll(transaction, id));
-    documents.forEach(
+    segment.documents.forEach(
         (docId, changed) -> {
-          boolean isReceived = received.remove(docId);
           int leaving = selection.leaving().size();
-          if (selection.selects(docId, isReceived ? Occasion.RECEIVED : Occasion.CHANGED)) {
+          if (selection.selects(
+              docId, segment.received.remove(docId) ? Occasion.RECEIVED : Occasion.CHANGED)) {
             // A document that leaves its filter has no later push.
-            boolean isStepwise = takesBatches && selection.leaving().size() == leaving;
+            boolean isStepwise = isBacklog && selection.leaving().size() == leaving;
+            BinaryOperator<List<Cid>> choice =
+                (all, shared) ->
+                    isStepwise && shared.equals(all)
+                        ? selection.matchingOr(
+                            docId,
+                            changed.headsAtEnd(all, segment.lastSeq, transaction.commits()),
+                            all)
+                        : shared;
             transaction.commits().prefetch(changed.lastSeq());
-            items.add(
-                document(
-                    docId,
-                    transaction,
-                    isUnchecked,
-                    (all, shared) ->
-                        isStepwise && shared.equals(all)
-                            ? selection.matchingOr(
-                                docId, changed.headsAtEnd(all, end, transaction.commits()), all)
-                            : shared,
-                    changed::contains));
+            items.add(changedDocument(docId, transaction, isUnchecked, choice, changed::contains));
           }
         });
-    received.forEach(docId -> selection.selects(docId, Occasion.RECEIVED)); // nothing to push
-    for (String collectionId : chains) {
-      CollectionVersion collection = active(transaction, collectionId);
-      if (collection != null) {
-        items.add(chain(collection, transaction));
-      }
-    }
-    pacer.selected(peer, group, changes);
-    return new PushBatch(
-        items,
-        current -> current.withPosition(flows, end).again(selection.paused()),
-        selection.entering(),
-        selection.leaving(),
-        entry != null || hasExisting);
-  }
-
-  private boolean isFromPeer(LogEntry entry) {
-    return entry.origin() instanceof Origin.Remote remote
-        && remote.peerId().equals(peer.toString());
-  }
-
-  private static void note(
-      LogEntry entry,
-      String flow,
-      ReplicatorState state,
-      Map<DocId, LogChanges> documents,
-      Set<String> chains) {
-    DocId docId = entry.docId();
-    if (flow.equals(ReplicatorState.SINGLE_DOCUMENTS)
-        ? docId == null || !state.docIds().contains(docId.text()) // a dropped collection
-        : isAhead(docId, state.backfill().get(flow))) {
-      return;
-    }
-    if (entry.kind() == LogEntry.Kind.COLLECTION) {
-      if (!state.isFiltered(flow)) { // it names all documents
-        chains.add(flow);
-      }
-    } else if (docId != null) {
-      documents.computeIfAbsent(docId, id -> new LogChanges()).add(entry);
-    }
+    segment.received.forEach(
+        docId -> selection.selects(docId, Occasion.RECEIVED)); // nothing to push
+    return items;
   }
 
   /**
-   * Returns whether the push of existing documents will still reach a document, and then send its
-   * current state.
-   *
-   * @param docId {@code null} for the collection's own chain, which comes last
-   * @param last the last existing document that was pushed, {@code null} = all were
-   */
-  private static boolean isAhead(@Nullable DocId docId, @Nullable String last) {
-    return last != null && (docId == null || docId.text().compareTo(last) > 0);
-  }
-
-  /**
-   * Reads a document.
+   * Reads a changed or pending document; it has no commits if the peer may not read it.
    *
    * @param isUnchecked tests whether the peer may read all documents of a collection
    * @param choice maps all heads and the shared heads to the heads to push
    */
-  private PushItem document(
+  private PushItem changedDocument(
       DocId docId,
       Transaction transaction,
       Predicate<String> isUnchecked,
@@ -424,16 +342,18 @@ final class BatchReader {
       }
       shared = recipient.sharedHeads(transaction, id, docId, shared);
     }
-    return document(
+    return reader.document(
         docId, id, choice.apply(heads.composite(), shared), transaction.commits(), isLacking);
   }
 
-  private PushItem document(DocId docId, CollectionVersion collection, Transaction transaction) {
+  /** Reads a document that the peer may read, and of which it has nothing. */
+  private PushItem existingDocument(
+      DocId docId, CollectionVersion collection, Transaction transaction) {
     CommitReader commits = transaction.commits();
     Optional<CommitReader.Tip> tip = commits.tip(collection, docId);
     tip.ifPresent(found -> commits.prefetch(found.seq()));
     List<Cid> heads = tip.map(CommitReader.Tip::heads).orElse(List.of());
-    return document(
+    return reader.document(
         docId,
         collection.collectionId(),
         recipient.sharedHeads(transaction, collection.collectionId(), docId, heads),
@@ -441,92 +361,10 @@ final class BatchReader {
         below -> true);
   }
 
-  private PushItem document(
-      DocId docId,
-      String collectionId,
-      List<Cid> heads,
-      CommitReader commits,
-      Predicate<Cid> isLacking) {
-    List<PushLog> logs = new ArrayList<>();
-    heads.forEach(head -> add(logs, docId, head, collectionId, commits, isLacking));
-    if (target.takesBlocks(peer)) {
-      return new PushItem(docId.text(), logs);
-    }
-    List<PushItem.Stage> stages = new ArrayList<>();
-    long height = 0;
-    for (Cid head : heads) {
-      var history = HistoryStages.below(commits, head, isLacking);
-      for (HistoryStages.Segment segment : history.segments()) {
-        Bytes raw = commits.raw(segment.newest());
-        if (raw != null) {
-          var log = new PushLog(docId, segment.newest(), collectionId, self, raw);
-          stages.add(new PushItem.Stage(log, lastOf(commits, segment)));
-        }
-      }
-      height = Math.max(height, history.height());
-    }
-    return new PushItem(docId.text(), stages, logs, height);
-  }
-
-  /**
-   * Returns the parts of the oldest and of the newest commit of a segment, because the order in
-   * which a peer requests chains is undefined. The newest commit itself is pushed and thus never
-   * requested.
-   */
-  private static Set<Cid> lastOf(CommitReader commits, HistoryStages.Segment segment) {
-    Set<Cid> all = new HashSet<>(Set.of(segment.oldest()));
-    addParts(all, segment.oldest(), commits);
-    addParts(all, segment.newest(), commits);
-    all.remove(segment.newest());
-    return all;
-  }
-
-  /** Adds a commit's signature, its fields and their signatures. */
-  private static void addParts(Set<Cid> all, Cid commit, CommitReader commits) {
-    commits
-        .block(commit)
-        .ifPresent(
-            block -> {
-              addTo(all, block.signature());
-              for (DagLink link : block.links()) {
-                all.add(link.cid());
-                addTo(all, commits.block(link.cid()).map(Block::signature).orElse(null));
-              }
-            });
-  }
-
-  private static void addTo(Set<Cid> cids, @Nullable Cid cid) {
-    if (cid != null) {
-      cids.add(cid);
-    }
-  }
-
   private PushItem chain(CollectionVersion collection, Transaction transaction) {
-    List<PushLog> logs = new ArrayList<>();
-    CommitReader commits = transaction.commits();
-    if (recipient.mayRead(transaction, collection.collectionId(), null)) {
-      commits
-          .collectionHeads(collection)
-          .forEach(cid -> add(logs, null, cid, collection.collectionId(), commits, below -> false));
-    }
-    return new PushItem(collection.collectionId(), logs);
-  }
-
-  private void add(
-      List<PushLog> logs,
-      @Nullable DocId docId,
-      Cid cid,
-      String collectionId,
-      CommitReader commits,
-      Predicate<Cid> isLacking) {
-    Bytes raw = commits.raw(cid);
-    if (raw != null) {
-      List<Bytes> below =
-          isReplicator && target.takesBlocks(peer)
-              ? BundledBlocks.ofCall(commits, cid, isLacking)
-              : List.of();
-      logs.add(new PushLog(docId, cid, collectionId, self, raw, below));
-    }
+    return recipient.mayRead(transaction, collection.collectionId(), null)
+        ? reader.chain(collection, transaction)
+        : new PushItem(collection.collectionId(), List.of());
   }
 
   private static @Nullable CollectionVersion active(Transaction transaction, String collectionId) {

@@ -20,6 +20,8 @@ record PushBatch(
     List<SentDocument> entering,
     List<SentDocument> leaving,
     boolean isFull) {
+  static final int DOCUMENTS_MAX = 256;
+
   PushBatch {
     items = List.copyOf(items);
     entering = List.copyOf(entering);

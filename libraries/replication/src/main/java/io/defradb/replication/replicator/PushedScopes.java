@@ -68,7 +68,7 @@ final class PushedScopes {
       if (!changed.isEmpty()) {
         store.change(
             peer,
-            state -> state == null ? null : state.again(changed.keySet()),
+            state -> state == null ? null : state.restartBackfill(changed.keySet()),
             store.find(peer).map(ReplicatorState::docIds).orElseGet(TreeSet::new),
             Set.of());
       }

@@ -20,7 +20,7 @@ final class ReplicatorChanges {
    * @param known the state before; {@code null} if the replicator is new
    * @param filters by collection ID
    */
-  static ReplicatorState filtered(
+  static ReplicatorState withFilters(
       ReplicatorState state, @Nullable ReplicatorState known, Map<String, String> filters) {
     var all = new TreeMap<>(state.filters());
     List<String> changed = new ArrayList<>();
@@ -34,18 +34,18 @@ final class ReplicatorChanges {
           boolean wasWhole = last == null ? known != null && known.hasPushed(id) : last.wasWhole();
           all.put(id, new CollectionFilter(json, wasWhole));
         });
-    return state.withFilters(all).again(changed);
+    return state.withFilters(all).restartBackfill(changed);
   }
 
   /** Sets whether the peer is trusted. If it becomes trusted, withheld documents are pushed. */
-  static ReplicatorState trusting(
+  static ReplicatorState withTrust(
       ReplicatorState state, @Nullable Boolean trusted, Set<String> protectedIds) {
     return trusted == null || trusted == state.isTrusted()
         ? state
-        : state.withTrusted(trusted).again(protectedIds);
+        : state.withTrusted(trusted).restartBackfill(protectedIds);
   }
 
-  static ReplicatorState added(
+  static ReplicatorState withAdded(
       @Nullable ReplicatorState known,
       PeerAddresses target,
       Set<String> collectionIds,
@@ -86,7 +86,7 @@ final class ReplicatorChanges {
         known.ahead());
   }
 
-  static ReplicatorState removed(
+  static ReplicatorState without(
       ReplicatorState known, List<String> collections, Set<String> ids, List<String> docIds) {
     var leftCollections = new TreeSet<>(known.collectionIds());
     var leftDocuments = new TreeSet<>(known.docIds());

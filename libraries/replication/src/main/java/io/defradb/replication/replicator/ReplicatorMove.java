@@ -49,7 +49,7 @@ public record ReplicatorMove(Database database, Replicators replicators) {
     backfill.keySet().retainAll(ids);
     filters.keySet().retainAll(ids);
     ReplicatorState moved =
-        ReplicatorChanges.added(null, to, ids, List.of(), source.cursor(), source.since())
+        ReplicatorChanges.withAdded(null, to, ids, List.of(), source.cursor(), source.since())
             .withBackfill(backfill)
             .withFilters(filters);
     for (String id : ids) {

@@ -225,7 +225,7 @@ record ReplicatorState(
   }
 
   /** Restarts pushing the existing documents of those collections that are pushed completely. */
-  ReplicatorState again(Collection<String> collections) {
+  ReplicatorState restartBackfill(Collection<String> collections) {
     var again = new TreeMap<>(backfill);
     collections.stream().filter(id -> collectionIds.contains(id)).forEach(id -> again.put(id, ""));
     return withBackfill(again);

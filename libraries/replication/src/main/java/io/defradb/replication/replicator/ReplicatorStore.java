@@ -220,7 +220,7 @@ final class ReplicatorStore {
     Set<String> protectedIds = isOther ? protectedCollections() : Set.of();
     change(
         peer,
-        now -> now == null ? null : now.again(protectedIds).withReader(did),
+        now -> now == null ? null : now.restartBackfill(protectedIds).withReader(did),
         isOther ? state.docIds() : Set.of(),
         Set.of());
   }

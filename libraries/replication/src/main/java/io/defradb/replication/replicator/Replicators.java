@@ -157,9 +157,9 @@ public final class Replicators implements AutoCloseable {
         store.change(
             target.id(),
             known ->
-                ReplicatorChanges.trusting(
-                    ReplicatorChanges.filtered(
-                        ReplicatorChanges.added(
+                ReplicatorChanges.withTrust(
+                    ReplicatorChanges.withFilters(
+                        ReplicatorChanges.withAdded(
                             known, target, docIds.isEmpty() ? ids : Set.of(), docIds, lastSeq, now),
                         known,
                         filtersById),
@@ -219,7 +219,7 @@ public final class Replicators implements AutoCloseable {
               if (known == null) {
                 throw new DefraException(ErrorCode.KEY_NOT_FOUND, "replicator not found");
               }
-              ReplicatorState rest = ReplicatorChanges.removed(known, collections, ids, docIds);
+              ReplicatorState rest = ReplicatorChanges.without(known, collections, ids, docIds);
               return rest.isEmpty() ? null : rest;
             });
     use(peer, left);
@@ -244,7 +244,7 @@ public final class Replicators implements AutoCloseable {
                 return known;
               }
               ReplicatorState rest =
-                  ReplicatorChanges.removed(known, ids, Set.copyOf(ids), List.of());
+                  ReplicatorChanges.without(known, ids, Set.copyOf(ids), List.of());
               return rest.isEmpty() ? null : rest;
             });
     use(peer, left);
@@ -254,7 +254,8 @@ public final class Replicators implements AutoCloseable {
   public synchronized void pushAgain(PeerId peer) {
     use(
         peer,
-        store.change(peer, known -> known == null ? null : known.again(known.collectionIds())));
+        store.change(
+            peer, known -> known == null ? null : known.restartBackfill(known.collectionIds())));
   }
 
   /** Pushes some documents to a peer again. */
@@ -408,12 +409,12 @@ public final class Replicators implements AutoCloseable {
       for (Map.Entry<String, CollectionFilter> filter : state.filters().entrySet()) {
         CollectionVersion collection =
             transaction.catalog().activeById(filter.getKey()).orElse(null);
-        DefraException misfit =
+        DefraException mismatch =
             collection == null ? null : matcher.misfit(transaction, collection, filter.getValue());
-        if (collection != null && misfit != null) {
+        if (collection != null && mismatch != null) {
           return collection.name()
               + " is not pushed, as its active version does not fit the filter: "
-              + misfit.getMessage();
+              + mismatch.getMessage();
         }
       }
     }

@@ -54,10 +54,10 @@ class ReplicatorStateTest {
   /** The result of an earlier push must not end a push that has begun again meanwhile. */
   @Test
   void givenANewFilter_whenAnEarlierPushOfExistingDocumentsEnds_thenTheNewOneContinues() {
-    ReplicatorState before = STATE.again(List.of("users"));
+    ReplicatorState before = STATE.restartBackfill(List.of("users"));
     var filters = new TreeMap<String, CollectionFilter>();
     filters.put("users", new CollectionFilter("{\"age\":{\"_gt\":21}}", true));
-    ReplicatorState again = before.withFilters(filters).again(List.of("users"));
+    ReplicatorState again = before.withFilters(filters).restartBackfill(List.of("users"));
     assertThat(again.withPushed("users", before, null)).isEqualTo(again);
     assertThat(again.withPushed("users", again, "bae-1").backfill())
         .containsEntry("users", "bae-1");
@@ -70,7 +70,7 @@ class ReplicatorStateTest {
   void givenARemovedFilter_whenAllExistingDocumentsWerePushed_thenItIsForgotten() {
     var filters = new TreeMap<String, CollectionFilter>();
     filters.put("users", new CollectionFilter(CollectionFilter.NONE, false));
-    ReplicatorState removed = STATE.withFilters(filters).again(List.of("users"));
+    ReplicatorState removed = STATE.withFilters(filters).restartBackfill(List.of("users"));
     assertThat(removed.isFiltered("users")).isFalse();
     assertThat(removed.withPushed("users", removed, "bae-1").filters()).containsKey("users");
     assertThat(removed.withPushed("users", removed, null)).isEqualTo(STATE);
@@ -79,8 +79,8 @@ class ReplicatorStateTest {
   /** The earlier push has left out what the previous identity may not read. */
   @Test
   void givenAnotherIdentity_whenAnEarlierPushOfExistingDocumentsEnds_thenTheNewOneContinues() {
-    ReplicatorState before = STATE.withReader("").again(List.of("users"));
-    ReplicatorState again = before.again(List.of("users")).withReader("did:key:z6Mk");
+    ReplicatorState before = STATE.withReader("").restartBackfill(List.of("users"));
+    ReplicatorState again = before.restartBackfill(List.of("users")).withReader("did:key:z6Mk");
     assertThat(again.withPushed("users", before, null)).isEqualTo(again);
   }
 }

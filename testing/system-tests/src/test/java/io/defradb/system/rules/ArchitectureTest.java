@@ -36,6 +36,7 @@ class ArchitectureTest {
           "sourcehub",
           "fleet",
           "replication",
+          "schedule",
           "embedded",
           "ddl",
           "graphql",

@@ -1,0 +1,4 @@
+@NullMarked
+package io.defradb.schedule;
+
+import org.jspecify.annotations.NullMarked;
