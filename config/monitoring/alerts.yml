@@ -104,6 +104,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The TLS certificate of {{ $labels.instance }} expires within a week"
+      - alert: BackgroundTaskFails
+        expr: increase(defradb_task_failures_total[10m]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.task }} keeps failing on {{ $labels.instance }}"
       - alert: RequestsFail
         expr: rate(defradb_http_faults_total[5m]) > 0
         for: 5m

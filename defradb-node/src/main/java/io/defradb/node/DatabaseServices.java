@@ -64,7 +64,7 @@ final class DatabaseServices implements AutoCloseable {
             System::nanoTime,
             random.nextInt(TransactionSessions.ID_MIN, 1_000_000_000));
     this.transfers = new Transfers(config.rootDirectory(), clock, random);
-    engine.every(Duration.ofMinutes(1), transfers::expire);
+    engine.every("Deleting expired transfers", Duration.ofMinutes(1), transfers::expire);
     this.httpApiFactory =
         new HttpApiFactory(
             engine.database(),
@@ -82,7 +82,7 @@ final class DatabaseServices implements AutoCloseable {
             clock);
     engine.refreshViewsWith(httpApiFactory::refreshViews);
     if (!NativeMemory.isTrimmedByJava()) {
-      engine.every(NATIVE_MEMORY, new NativeMemory());
+      engine.every("Releasing native memory", NATIVE_MEMORY, new NativeMemory());
     }
   }
 

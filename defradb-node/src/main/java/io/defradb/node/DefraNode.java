@@ -25,6 +25,7 @@ import io.defradb.http.tls.TlsSettings;
 import io.defradb.identity.Identity;
 import io.defradb.identity.PublicIdentity;
 import io.defradb.logging.Loggers;
+import io.defradb.logging.TaskFailures;
 import io.defradb.replication.Replication;
 import io.defradb.replication.service.PeerServices;
 import io.defradb.storage.KeyValueStore;
@@ -37,6 +38,7 @@ import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -164,7 +166,7 @@ public final class DefraNode implements AutoCloseable {
       node.listen(done(httpServer), joinToken);
       if (renewal != null) {
         node.renewal = renewal;
-        renewal.start(node::refreshCertificate);
+        renewal.start(node::refreshCertificate, stats.taskFailures());
       }
       return node;
     } catch (RuntimeException | Error failure) {
@@ -266,6 +268,16 @@ public final class DefraNode implements AutoCloseable {
   private @Nullable PeerServices peers() {
     NetworkServices services = network;
     return services == null ? null : services.peers();
+  }
+
+  private List<TaskFailures> taskFailures() {
+    var parts =
+        new ArrayList<>(List.of(databaseServices.engine().taskFailures(), stats.taskFailures()));
+    PeerServices peers = peers();
+    if (peers != null) {
+      parts.add(peers.links().host().loop().taskFailures());
+    }
+    return parts;
   }
 
   private @Nullable Replication replication() {
@@ -543,6 +555,7 @@ public final class DefraNode implements AutoCloseable {
                 () -> databaseServices.retention().summaries(),
                 DefraNode.this::peers,
                 () -> fleet().status());
+        page.registerTasks(DefraNode.this::taskFailures);
         page.registerTls(
             Objects.requireNonNull(server), () -> renewal == null ? 0 : renewal.failures());
         if (!config.store().isInMemory()) {

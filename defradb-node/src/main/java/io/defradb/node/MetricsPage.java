@@ -7,6 +7,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.fleet.FleetStatus;
 import io.defradb.http.connection.HttpServer;
 import io.defradb.http.dispatch.HttpStats;
+import io.defradb.logging.TaskFailures;
 import io.defradb.replication.service.PeerServices;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.telemetry.MetricNames;
@@ -78,6 +79,10 @@ final class MetricsPage {
     FunctionCounter.builder(
             MetricNames.TLS_RENEWAL_FAILURES, this, page -> (double) renewalFailures.getAsLong())
         .register(registry);
+  }
+
+  void registerTasks(Supplier<List<TaskFailures>> failures) {
+    registry.getPrometheusRegistry().register(new TaskMetrics(failures));
   }
 
   /** Adds the free space of the disk that has this directory. */

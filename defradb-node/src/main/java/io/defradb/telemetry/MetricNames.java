@@ -18,6 +18,7 @@ public final class MetricNames {
   public static final String HTTP_STREAMS = "defradb.http.streams";
   public static final String TLS_EXPIRY = "defradb.tls.certificate.expiry.seconds";
   public static final String TLS_RENEWAL_FAILURES = "defradb.tls.renewal.failures";
+  public static final String TASK_FAILURES = "defradb.task.failures";
   public static final String QUERIES_LONG = "defradb.queries.long";
   public static final String QUERIES_ABANDONED = "defradb.queries.abandoned";
   public static final String QUERIES_OVERDUE = "defradb.queries.overdue";
@@ -126,6 +127,7 @@ public final class MetricNames {
           entry(QUERIES_LONG, "Long queries that are running or queued"),
           entry(TLS_EXPIRY, "Unix time at which the HTTPS certificate expires; +Inf without TLS"),
           entry(TLS_RENEWAL_FAILURES, "Failed attempts to renew the certificate by ACME"),
+          entry(TASK_FAILURES, "Failed runs of a background task, which runs again later"),
           entry(QUERIES_ABANDONED, "Queries cancelled because the client disconnected"),
           entry(QUERIES_OVERDUE, "Queries cancelled because they exceeded query-timeout"),
           entry(QUERIES_SLOW, "Queries and mutations that took at least the time of slow-query"),

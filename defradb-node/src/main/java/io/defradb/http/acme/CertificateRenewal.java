@@ -3,6 +3,7 @@ package io.defradb.http.acme;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.logging.Loggers;
+import io.defradb.logging.TaskFailures;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.channels.UnresolvedAddressException;
@@ -95,19 +96,26 @@ public final class CertificateRenewal implements AutoCloseable {
    * Starts the thread that renews the certificate.
    *
    * @param reload makes the servers read the file again
+   * @param taskFailures counts the errors that are not failed orders
    */
-  public synchronized void start(Runnable reload) {
-    thread = threads.newThread(() -> run(reload));
+  public synchronized void start(Runnable reload, TaskFailures taskFailures) {
+    thread = threads.newThread(() -> run(reload, taskFailures));
     thread.start();
   }
 
-  private void run(Runnable reload) {
+  private void run(Runnable reload, TaskFailures taskFailures) {
+    Runnable round =
+        () -> {
+          if (renewIfDue()) {
+            reload.run();
+          }
+        };
     try {
       while (!isClosed) {
-        if (renewIfDue()) {
-          reload.run();
-        }
-        long millis = Duration.between(clock.instant(), nextAttempt()).toMillis();
+        long millis =
+            taskFailures.run("Renewing the TLS certificate", round)
+                ? Duration.between(clock.instant(), nextAttempt()).toMillis()
+                : CHECK_MILLIS;
         if (!isClosed) { // acme4j clears the interrupt of a request
           Thread.sleep(Math.max(1, Math.min(millis, CHECK_MILLIS)));
         }

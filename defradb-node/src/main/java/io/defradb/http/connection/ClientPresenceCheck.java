@@ -1,6 +1,7 @@
 package io.defradb.http.connection;
 
 import io.defradb.http.dispatch.RunningQuery;
+import io.defradb.logging.TaskFailures;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -19,11 +20,14 @@ final class ClientPresenceCheck {
   private final ChannelHandlerContext ctx;
   private final ResponseWriter writer;
   private final RunningQuery query;
+  private final TaskFailures failures;
   private long pauseMillis = FIRST_MILLIS;
   private boolean isHalfWritten;
   private @Nullable ScheduledFuture<?> next;
 
-  ClientPresenceCheck(ChannelHandlerContext ctx, ResponseWriter writer, RunningQuery query) {
+  ClientPresenceCheck(
+      ChannelHandlerContext ctx, ResponseWriter writer, RunningQuery query, TaskFailures failures) {
+    this.failures = failures;
     this.ctx = ctx;
     this.writer = writer;
     this.query = query;
@@ -35,15 +39,19 @@ final class ClientPresenceCheck {
   }
 
   private void check() {
+    failures.run("Checking for a disconnected client", this::writePart);
+    if (ctx.channel().isActive()) {
+      next = ctx.executor().schedule(this::check, pauseMillis, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void writePart() {
     if (isHalfWritten) {
       complete();
       pauseMillis *= 2;
     } else if (query.isRunning()) {
       isHalfWritten = true;
       writer.beginInterim(ctx);
-    }
-    if (ctx.channel().isActive()) {
-      next = ctx.executor().schedule(this::check, pauseMillis, TimeUnit.MILLISECONDS);
     }
   }
 

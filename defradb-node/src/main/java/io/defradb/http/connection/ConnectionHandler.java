@@ -246,7 +246,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<HttpObject> {
     }
     var run = new RequestExecution(server, request, client(ctx), new Receiver(ctx, request));
     query = run.query();
-    presence = new ClientPresenceCheck(ctx, writer, run.query());
+    presence = new ClientPresenceCheck(ctx, writer, run.query(), server.stats().taskFailures());
     if (isInputClosed) {
       checkPresence(request);
     }

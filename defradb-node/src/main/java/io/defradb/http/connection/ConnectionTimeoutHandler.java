@@ -1,6 +1,7 @@
 package io.defradb.http.connection;
 
 import io.defradb.http.HttpSettings;
+import io.defradb.logging.TaskFailures;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -43,6 +44,7 @@ final class ConnectionTimeoutHandler extends ChannelInboundHandlerAdapter {
 
   private final HttpSettings settings;
   private final HeaderMemoryBudget heads;
+  private final TaskFailures failures;
   private Incoming incoming = Incoming.NOTHING;
   private boolean isResponding;
   private long sinceNanos = System.nanoTime();
@@ -52,7 +54,8 @@ final class ConnectionTimeoutHandler extends ChannelInboundHandlerAdapter {
   private @Nullable ScheduledFuture<?> check;
   private volatile long idleSinceNanos = System.nanoTime();
 
-  ConnectionTimeoutHandler(HttpSettings settings, HeaderMemoryBudget heads) {
+  ConnectionTimeoutHandler(HttpSettings settings, HeaderMemoryBudget heads, TaskFailures failures) {
+    this.failures = failures;
     this.settings = settings;
     this.heads = heads;
   }
@@ -74,7 +77,10 @@ final class ConnectionTimeoutHandler extends ChannelInboundHandlerAdapter {
     check =
         ctx.executor()
             .scheduleWithFixedDelay(
-                () -> check(ctx), CHECK_SECONDS, CHECK_SECONDS, TimeUnit.SECONDS);
+                failures.guard("Checking HTTP timeouts", () -> check(ctx)),
+                CHECK_SECONDS,
+                CHECK_SECONDS,
+                TimeUnit.SECONDS);
   }
 
   void stop() {

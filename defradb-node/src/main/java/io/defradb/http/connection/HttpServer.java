@@ -17,6 +17,7 @@ import io.defradb.http.scheduling.LongQueryScheduler;
 import io.defradb.http.scheduling.WorkerPool;
 import io.defradb.http.scheduling.Workers;
 import io.defradb.http.tls.TlsContext;
+import io.defradb.logging.TaskFailures;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -38,6 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -98,10 +100,19 @@ public final class HttpServer implements AutoCloseable {
     this.loops = new EventLoops(cores, threads);
     EventLoop timers = loops.acceptor();
     boolean canGrow = settings.longQueriesMax() > 0;
-    var pool = new WorkerPool(settings.workers(), settings.waitingMax(), canGrow, threads, timers);
+    var pool =
+        new WorkerPool(
+            settings.workers(),
+            settings.waitingMax(),
+            canGrow,
+            threads,
+            timers,
+            stats.taskFailures());
     this.workers = pool.executor();
     this.probeWorkers =
-        new WorkerPool(PROBE_WORKERS, PROBES_WAITING_MAX, false, threads, timers).executor();
+        new WorkerPool(
+                PROBE_WORKERS, PROBES_WAITING_MAX, false, threads, timers, stats.taskFailures())
+            .executor();
     var cors = new CorsPolicy(settings.allowedOrigins());
     this.context =
         new ServerContext(
@@ -183,27 +194,30 @@ public final class HttpServer implements AutoCloseable {
     }
     apiDeployment = new ApiDeployment(httpApi);
     listener.config().setAutoRead(true);
-    loops
-        .acceptor()
-        .scheduleWithFixedDelay(
-            () -> Workers.offer(workers, served().httpApi().transactions()::sweep),
-            SWEEP_SECONDS,
-            SWEEP_SECONDS,
-            TimeUnit.SECONDS);
-    loops
-        .acceptor()
-        .scheduleWithFixedDelay(
-            () -> context.memory().refuseLate(MEMORY_WAIT_MAX), 1, 1, TimeUnit.SECONDS);
+    every(
+        "Ending idle transactions",
+        Duration.ofSeconds(SWEEP_SECONDS),
+        workers,
+        () -> served().httpApi().transactions().sweep());
+    every(
+        "Rejecting requests that wait for memory",
+        Duration.ofSeconds(1),
+        Runnable::run,
+        () -> context.memory().refuseLate(MEMORY_WAIT_MAX));
     if (tls != null) {
-      long checkMillis = settings.certificateCheck().toMillis();
-      loops
-          .acceptor()
-          .scheduleWithFixedDelay(
-              () -> Workers.offer(workers, tls::refresh),
-              checkMillis,
-              checkMillis,
-              TimeUnit.MILLISECONDS);
+      every("Reloading the TLS certificate", settings.certificateCheck(), workers, tls::refresh);
     }
+  }
+
+  /** Runs a task after each pause. A run is skipped if the executor is full. */
+  private void every(String name, Duration pause, Executor executor, Runnable task) {
+    TaskFailures failures = context.stats().taskFailures();
+    Runnable submit = () -> Workers.offer(executor, failures.guard(name, task));
+    long millis = pause.toMillis();
+    loops
+        .acceptor()
+        .scheduleWithFixedDelay(
+            failures.guard(name, submit), millis, millis, TimeUnit.MILLISECONDS);
   }
 
   private ApiDeployment served() {
@@ -293,7 +307,9 @@ public final class HttpServer implements AutoCloseable {
   private final class Initializer extends ChannelInitializer<SocketChannel> {
     @Override
     protected void initChannel(SocketChannel channel) {
-      var clock = new ConnectionTimeoutHandler(settings, new HeaderMemoryBudget(context.memory()));
+      var clock =
+          new ConnectionTimeoutHandler(
+              settings, new HeaderMemoryBudget(context.memory()), context.stats().taskFailures());
       limit.watch(channel, clock);
       connections.add(channel);
       MaxMessagesRecvByteBufAllocator reads = channel.config().getRecvByteBufAllocator();

@@ -1,5 +1,7 @@
 package io.defradb.http.dispatch;
 
+import io.defradb.logging.Loggers;
+import io.defradb.logging.TaskFailures;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -19,6 +21,12 @@ public final class HttpStats {
   private final AtomicInteger longQueries = new AtomicInteger();
   private final AtomicInteger connections = new AtomicInteger();
   private final AtomicInteger streams = new AtomicInteger();
+  private final TaskFailures taskFailures = new TaskFailures(Loggers.get("http"));
+
+  /** Returns the failures of the server's background tasks. */
+  public TaskFailures taskFailures() {
+    return taskFailures;
+  }
 
   /** Completed requests of every status. */
   public long requests() {

@@ -1,5 +1,6 @@
 package io.defradb.http.scheduling;
 
+import io.defradb.logging.TaskFailures;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
@@ -23,6 +24,7 @@ public final class WorkerPool {
   private final TaskQueue queue;
   private final ScheduledExecutorService clock;
   private final boolean canGrow;
+  private final TaskFailures failures;
   private final AtomicBoolean isWatched = new AtomicBoolean();
 
   /**
@@ -35,7 +37,9 @@ public final class WorkerPool {
       int waitingMax,
       boolean canGrow,
       ThreadFactory factory,
-      ScheduledExecutorService clock) {
+      ScheduledExecutorService clock,
+      TaskFailures failures) {
+    this.failures = failures;
     this.clock = clock;
     this.canGrow = canGrow;
     this.queue = new TaskQueue(waitingMax, this::watch);
@@ -83,7 +87,7 @@ public final class WorkerPool {
   private void check(long takenBefore) {
     if (!queue.isEmpty()) {
       if (queue.taken() == takenBefore) {
-        addThread();
+        failures.run("Adding an HTTP worker", this::addThread);
         clock.schedule(this::removeThread, FURTHER_THREAD_MILLIS, TimeUnit.MILLISECONDS);
       }
       scheduleCheck();

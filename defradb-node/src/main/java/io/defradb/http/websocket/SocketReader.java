@@ -57,7 +57,10 @@ final class SocketReader extends SimpleChannelInboundHandler<WebSocketFrame> {
     timers.add(
         ctx.executor()
             .scheduleWithFixedDelay(
-                () -> ping(ctx), pingMillis, pingMillis, TimeUnit.MILLISECONDS));
+                server.stats().taskFailures().guard("Pinging a WebSocket", () -> ping(ctx)),
+                pingMillis,
+                pingMillis,
+                TimeUnit.MILLISECONDS));
   }
 
   private void ping(ChannelHandlerContext ctx) {

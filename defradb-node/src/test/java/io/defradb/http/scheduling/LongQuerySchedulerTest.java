@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.defradb.acp.Principal;
 import io.defradb.http.CallerQuota;
+import io.defradb.logging.Loggers;
+import io.defradb.logging.TaskFailures;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -25,7 +27,8 @@ class LongQuerySchedulerTest {
   private final AtomicInteger queries = new AtomicInteger();
   private final AtomicLong nanos = new AtomicLong();
   private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
-  private final WorkerPool pool = new WorkerPool(1, 10, true, Thread::new, clock);
+  private final WorkerPool pool =
+      new WorkerPool(1, 10, true, Thread::new, clock, new TaskFailures(Loggers.get("http")));
   private final LongQueryScheduler turns = new LongQueryScheduler(2, 10, queries, pool, nanos::get);
   private final List<String> entered = new CopyOnWriteArrayList<>();
   private final ExecutorService threads = Executors.newCachedThreadPool();

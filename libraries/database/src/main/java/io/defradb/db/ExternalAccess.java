@@ -1,6 +1,7 @@
 package io.defradb.db;
 
 import io.defradb.acp.DocumentAccess;
+import io.defradb.logging.TaskFailures;
 import java.util.function.LongSupplier;
 
 /**
@@ -15,8 +16,9 @@ public interface ExternalAccess extends AutoCloseable {
    * Starts the background work, before the first call of {@link #within}.
    *
    * @param lastSeq returns the highest sequence number of the log
+   * @param failures counts the failures of the background work
    */
-  void start(Database database, LongSupplier lastSeq);
+  void start(Database database, LongSupplier lastSeq, TaskFailures failures);
 
   /** Returns the permissions for a transaction that has just begun. It must not block. */
   Session within(Transaction transaction);

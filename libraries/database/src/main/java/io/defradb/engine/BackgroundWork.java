@@ -7,6 +7,7 @@ import io.defradb.db.order.OrderMaintainer;
 import io.defradb.db.reclaim.Reclaimer;
 import io.defradb.db.retention.Retention;
 import io.defradb.db.txn.StoreDatabase;
+import io.defradb.logging.TaskFailures;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.sealed.KeyRotation;
 import io.defradb.storage.sealed.SealedStore;
@@ -27,18 +28,21 @@ final class BackgroundWork implements Retention.Worker, AutoCloseable {
   final Erasures erasures;
   private final KeyValueStore store;
   private final OrderMaintainer orders;
-  private final BackgroundWorker sorting = new BackgroundWorker("index-order", "Sorting indexes");
-  private final BackgroundWorker retaining = new BackgroundWorker("retention", "Retention");
-  private final BackgroundWorker reclaiming =
-      new BackgroundWorker("reclaim", "Rewriting the store's files");
+  private final BackgroundWorker sorting;
+  private final BackgroundWorker retaining;
+  private final BackgroundWorker reclaiming;
 
   BackgroundWork(
       StoreDatabase database,
       KeyValueStore store,
       Feed feed,
       InstantSource clock,
-      Retention.Filters filters) {
+      Retention.Filters filters,
+      TaskFailures failures) {
     this.store = store;
+    this.sorting = new BackgroundWorker("index-order", "Sorting indexes", failures);
+    this.retaining = new BackgroundWorker("retention", "Retention", failures);
+    this.reclaiming = new BackgroundWorker("reclaim", "Rewriting the store's files", failures);
     this.rotation =
         store instanceof SealedStore sealed ? new KeyRotation(sealed, StoreLocation.COLUMNS) : null;
     this.orders = new OrderMaintainer(database, store, OrderLimits.DEFAULT, sorting::requireOpen);
@@ -49,12 +53,14 @@ final class BackgroundWork implements Retention.Worker, AutoCloseable {
 
   void schedule(StoreMaintenance timer) {
     timer.every(
+        "Starting background work",
         SECOND,
         () -> {
           sorting.request(this::sort);
           reclaiming.request(this::rewrite);
         });
-    timer.every(SECOND.dividedBy(Retention.ROUNDS_PER_SECOND), retention::round);
+    timer.every(
+        "Starting retention", SECOND.dividedBy(Retention.ROUNDS_PER_SECOND), retention::round);
   }
 
   /** Runs the work that compacts the store, which only one thread may do. */

@@ -1,6 +1,7 @@
 package io.defradb.engine;
 
 import io.defradb.logging.Loggers;
+import io.defradb.logging.TaskFailures;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CancellationException;
@@ -20,11 +21,14 @@ final class BackgroundWorker implements AutoCloseable {
 
   private final ExecutorService thread;
   private final String activity;
+  private final TaskFailures failures;
   private long resumeNanos = System.nanoTime();
 
-  /** {@code activity} begins the log messages. */
-  BackgroundWorker(String threadName, String activity) {
+  /** {@code activity} is the name of the task in the log and in {@code failures}. */
+  BackgroundWorker(String threadName, String activity, TaskFailures failures) {
     this.activity = activity;
+    this.failures = failures;
+    failures.register(activity);
     this.thread =
         new ThreadPoolExecutor(
             1,
@@ -49,9 +53,9 @@ final class BackgroundWorker implements AutoCloseable {
       work.run();
     } catch (CancellationException closed) {
       LOG.debug("{} continues at the next start", activity);
-    } catch (RuntimeException failure) {
+    } catch (Throwable failure) {
       resumeNanos = System.nanoTime() + BACKOFF.toNanos();
-      LOG.atWarn().addKeyValue("Error", failure.toString()).log(activity + " failed");
+      failures.record(activity, failure);
     }
   }
 

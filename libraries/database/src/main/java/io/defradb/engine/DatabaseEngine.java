@@ -13,6 +13,8 @@ import io.defradb.event.EventBus;
 import io.defradb.lens.LensEngine;
 import io.defradb.lens.LensLimits;
 import io.defradb.lens.Lenses;
+import io.defradb.logging.Loggers;
+import io.defradb.logging.TaskFailures;
 import io.defradb.storage.BootId;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.sealed.KeyRotation;
@@ -44,6 +46,7 @@ public final class DatabaseEngine implements AutoCloseable {
   private final StoreMaintenance maintenance;
   private final BackgroundWork background;
   private final MetadataCopy metadata;
+  private final TaskFailures failures = new TaskFailures(Loggers.get("db"));
   private final ExecutorService signing = WriteSetup.signing();
   private final ScheduledExecutorService lensTimer = lensTimer();
   private final ExecutorService loading = loading();
@@ -73,21 +76,22 @@ public final class DatabaseEngine implements AutoCloseable {
             events);
     AccessBinding.bind(database, external);
     if (external != null) {
-      external.start(database, database::lastSeq);
+      external.start(database, database::lastSeq, failures);
       database.useExternalAccess(external);
     }
     this.maintenance =
-        StoreMaintenance.begin(store, database, feedState, clock, settings.afterLoad());
+        StoreMaintenance.begin(store, database, feedState, clock, settings.afterLoad(), failures);
     this.background =
         new BackgroundWork(
             database,
             store,
             new Feed(database, feedState, events, clock),
             clock,
-            settings.filters());
+            settings.filters(),
+            failures);
     background.schedule(maintenance);
     this.metadata = new MetadataCopy(files, settings.location().directory());
-    maintenance.every(METADATA_CHECK, metadata::update);
+    maintenance.every("Copying the metadata", METADATA_CHECK, metadata::update);
   }
 
   /**
@@ -189,9 +193,18 @@ public final class DatabaseEngine implements AutoCloseable {
     return lenses;
   }
 
-  /** Runs a task periodically on the maintenance thread, until the engine is closed. */
-  public void every(Duration pause, Runnable task) {
-    maintenance.every(pause, task);
+  /**
+   * Runs a task periodically on the maintenance thread, until the engine is closed.
+   *
+   * @param name the name of the task in {@link #taskFailures}
+   */
+  public void every(String name, Duration pause, Runnable task) {
+    maintenance.every(name, pause, task);
+  }
+
+  /** Returns the failures of the database's background tasks. */
+  public TaskFailures taskFailures() {
+    return failures;
   }
 
   /** Closes everything; it must not be in use any more. It may be called repeatedly. */

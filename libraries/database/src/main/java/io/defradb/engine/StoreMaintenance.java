@@ -4,8 +4,8 @@ import io.defradb.db.feed.FeedState;
 import io.defradb.db.feed.ImageRetention;
 import io.defradb.db.merge.DeferredChanges;
 import io.defradb.db.txn.StoreDatabase;
-import io.defradb.error.DefraException;
 import io.defradb.logging.Loggers;
+import io.defradb.logging.TaskFailures;
 import io.defradb.storage.KeyValueStore;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -26,25 +26,17 @@ final class StoreMaintenance implements AutoCloseable {
   private static final Duration RECOVERY = Duration.ofSeconds(1);
   private static final long END_SECONDS = 10;
 
-  private final StoreDatabase database;
-  private final ImageRetention images;
-  private final DeferredChanges deferredChanges;
-  private final Runnable afterLoad;
+  private final TaskFailures failures;
   private final ScheduledExecutorService thread =
       new ScheduledThreadPoolExecutor(1, new DaemonThreads("upkeep"));
 
-  private StoreMaintenance(
-      StoreDatabase database,
-      ImageRetention images,
-      DeferredChanges deferredChanges,
-      Runnable afterLoad) {
-    this.afterLoad = afterLoad;
-    this.database = database;
-    this.images = images;
-    this.deferredChanges = deferredChanges;
+  private StoreMaintenance(TaskFailures failures) {
+    this.failures = failures;
   }
 
   /**
+   * Starts the thread with the tasks that every store needs.
+   *
    * @param afterLoad runs after a load of writes was flushed
    */
   static StoreMaintenance begin(
@@ -52,48 +44,31 @@ final class StoreMaintenance implements AutoCloseable {
       StoreDatabase database,
       FeedState feedState,
       InstantSource clock,
-      Runnable afterLoad) {
+      Runnable afterLoad,
+      TaskFailures failures) {
     var images = new ImageRetention(database, store, feedState, clock, ImageRetention.DEFAULT);
-    var storeMaintenance =
-        new StoreMaintenance(database, images, new DeferredChanges(database), afterLoad);
-    storeMaintenance.every(SWEEP, storeMaintenance::sweep);
-    storeMaintenance.every(NEW_FIELDS, storeMaintenance::applyLateChanges);
-    storeMaintenance.every(QUIET, new IdleTrigger(database::lastSeq, storeMaintenance::tidy));
-    storeMaintenance.every(RECOVERY, store::recover);
-    return storeMaintenance;
+    Runnable flush =
+        () -> {
+          try {
+            database.flush();
+          } finally {
+            afterLoad.run();
+          }
+        };
+    var maintenance = new StoreMaintenance(failures);
+    maintenance.every("Removing expired images", SWEEP, images::sweep);
+    maintenance.every(
+        "Applying deferred field changes", NEW_FIELDS, new DeferredChanges(database)::apply);
+    maintenance.every("Flushing the store", QUIET, new IdleTrigger(database::lastSeq, flush));
+    maintenance.every("Recovering the store", RECOVERY, store::recover);
+    return maintenance;
   }
 
+  /** Runs a task after each pause, whether or not its last run has failed. */
   @SuppressWarnings("FutureReturnValueIgnored") // it ends with its executor
-  void every(Duration pause, Runnable task) {
-    thread.scheduleWithFixedDelay(task, pause.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS);
-  }
-
-  private void sweep() {
-    try {
-      images.sweep();
-    } catch (DefraException failure) {
-      LOG.atWarn().addKeyValue("Error", failure.getMessage()).log("Removing expired images failed");
-    }
-  }
-
-  private void applyLateChanges() {
-    try {
-      deferredChanges.apply();
-    } catch (DefraException failure) {
-      LOG.atWarn()
-          .addKeyValue("Error", failure.getMessage())
-          .log("Applying deferred field changes failed");
-    }
-  }
-
-  /** Flushes the store after a load. */
-  private void tidy() {
-    try {
-      database.flush();
-    } catch (DefraException failure) {
-      LOG.atWarn().addKeyValue("Error", failure.getMessage()).log("Flushing the store failed");
-    }
-    afterLoad.run();
+  void every(String name, Duration pause, Runnable task) {
+    thread.scheduleWithFixedDelay(
+        failures.guard(name, task), pause.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Waits for the running task. */

@@ -131,6 +131,7 @@ class DatabaseEngineTest {
       transaction.commit();
       var sorted = new CountDownLatch(1);
       engine.every(
+          "Checking the order",
           Duration.ofMillis(20),
           () -> {
             if (hasOrder(engine)) {
@@ -141,6 +142,28 @@ class DatabaseEngineTest {
     }
     try (DatabaseEngine engine = open()) {
       assertThat(hasOrder(engine)).isTrue();
+    }
+  }
+
+  @Test
+  void givenAPeriodicTask_whenItThrows_thenItIsCountedAndRunsAgain() throws InterruptedException {
+    var runs = new CountDownLatch(3);
+    try (DatabaseEngine engine = open()) {
+      engine.every(
+          "Failing",
+          Duration.ofMillis(1),
+          () -> {
+            runs.countDown();
+            if (runs.getCount() == 2) {
+              throw new IllegalStateException("in a test");
+            }
+            if (runs.getCount() == 1) {
+              throw new StackOverflowError();
+            }
+          });
+
+      assertThat(runs.await(1, TimeUnit.MINUTES)).isTrue();
+      assertThat(engine.taskFailures().counts()).containsEntry("Failing", 2L);
     }
   }
 

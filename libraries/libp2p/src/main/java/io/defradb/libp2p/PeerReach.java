@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerReach implements AutoCloseable {
   /** Pause between checks whether this machine has got other addresses. */
+  private static final String REFRESH = "Refreshing the listen addresses";
+
   private static final Duration REFRESH_PAUSE = Duration.ofSeconds(15);
 
   private final NetworkHost host;
@@ -129,13 +131,13 @@ public final class PeerReach implements AutoCloseable {
    */
   public void start() {
     settings.relays().forEach(reservations::add);
-    host.loop().execute(this::refreshAddresses);
+    host.loop().scheduleRecurring(REFRESH, Duration.ZERO, this::refreshAddresses);
   }
 
   private void refreshAddresses() {
     if (!isClosed) {
       host.refreshAddresses();
-      host.loop().schedule(REFRESH_PAUSE, this::refreshAddresses);
+      host.loop().scheduleRecurring(REFRESH, REFRESH_PAUSE, this::refreshAddresses);
     }
   }
 

@@ -6,6 +6,7 @@ import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.logging.Loggers;
+import io.defradb.logging.TaskFailures;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,15 +25,18 @@ import org.slf4j.Logger;
  */
 final class RightsWatcher implements Runnable {
   private static final Logger LOG = Loggers.get("acp");
+  private static final String TASK = "Reading the rights from SourceHub";
   private static final int DOCUMENTS_PER_TRANSACTION = 200;
 
   private final Chain chain;
   private final Database database;
   private final BooleanSupplier isStopped;
+  private final TaskFailures failures;
   private final Map<ResourceId, Map<String, ObjectRights>> recorded = new HashMap<>();
   private boolean isFailing;
 
-  RightsWatcher(Chain chain, Database database, BooleanSupplier isStopped) {
+  RightsWatcher(Chain chain, Database database, BooleanSupplier isStopped, TaskFailures failures) {
+    this.failures = failures;
     this.isStopped = isStopped;
     this.chain = chain;
     this.database = database;
@@ -40,7 +44,11 @@ final class RightsWatcher implements Runnable {
 
   @Override
   public void run() {
-    RuntimeException failure = null;
+    failures.run(TASK, this::watchAll);
+  }
+
+  private void watchAll() {
+    DefraException failure = null;
     try {
       Map<ResourceId, List<CollectionVersion>> resources = protectedCollections();
       chain.views().retain(resources.keySet());
@@ -52,17 +60,20 @@ final class RightsWatcher implements Runnable {
           failure = ofOneResource;
         }
       }
-    } catch (RuntimeException unexpected) {
-      failure = unexpected;
+    } catch (DefraException ofDatabase) {
+      failure = ofDatabase;
     }
     report(failure);
   }
 
-  private void report(@Nullable RuntimeException failure) {
+  private void report(@Nullable DefraException failure) {
+    if (failure != null) {
+      failures.count(TASK);
+    }
     if (failure != null && !isFailing && !isStopped.getAsBoolean()) {
       LOG.atWarn()
           .addKeyValue("Error", failure.getMessage())
-          .log("Reading the rights from SourceHub failed, protected documents are closed");
+          .log(TASK + " failed, protected documents are closed");
     } else if (failure == null && isFailing) {
       LOG.info("SourceHub is available again");
     }

@@ -6,6 +6,7 @@ import io.defradb.db.ExternalAccess;
 import io.defradb.db.Transaction;
 import io.defradb.error.DefraException;
 import io.defradb.logging.Loggers;
+import io.defradb.logging.TaskFailures;
 import io.defradb.sourcehub.chain.AcpCommands;
 import io.defradb.sourcehub.chain.AcpQueries;
 import io.defradb.sourcehub.chain.ChainConnection;
@@ -71,11 +72,11 @@ public final class SourceHubAccess implements ExternalAccess {
   }
 
   @Override
-  public void start(Database database, LongSupplier lastSeq) {
+  public void start(Database database, LongSupplier lastSeq, TaskFailures failures) {
     var queries = new AcpQueries(connection, profile);
     var views = new ResourceViews(queries, settings.cacheTime(), sender::confirmedHeight, lastSeq);
     var chain = new Chain(queries, new AcpCommands(sender, profile), views);
-    var watcher = new RightsWatcher(chain, database, thread::isShutdown);
+    var watcher = new RightsWatcher(chain, database, thread::isShutdown, failures);
     running = new Running(chain, watcher);
     long pause = settings.cacheTime().toMillis() / 2;
     var unused = thread.scheduleWithFixedDelay(watcher, 0, pause, TimeUnit.MILLISECONDS);

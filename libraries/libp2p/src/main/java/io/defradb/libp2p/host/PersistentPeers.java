@@ -146,7 +146,8 @@ public final class PersistentPeers implements AutoCloseable {
       return;
     }
     peer.isDialling = true;
-    host.connect(peer.addresses)
+    CompletableFuture.completedFuture(peer.addresses) // so that any exception leads to a retry
+        .thenCompose(host::connect)
         .whenComplete((connection, failure) -> host.loop().execute(() -> dialled(peer, failure)));
   }
 

@@ -60,7 +60,10 @@ public final class PortMapping implements AutoCloseable {
   public static PortMapping start(NetworkHost host, RandomGenerator random, ThreadFactory threads) {
     var mapping = new PortMapping(host, random, threads);
     mapping.worker.scheduleWithFixedDelay(
-        mapping::update, 0, RENEWAL_PAUSE.toSeconds(), TimeUnit.SECONDS);
+        host.loop().taskFailures().guard("Mapping ports", mapping::update),
+        0,
+        RENEWAL_PAUSE.toSeconds(),
+        TimeUnit.SECONDS);
     return mapping;
   }
 

@@ -58,6 +58,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements Link {
    */
   QuicLink(
       QuicChannel channel,
+      TcpLoops loops,
       PeerId self,
       @Nullable PeerId expected,
       TlsCredentials credentials,
@@ -67,7 +68,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements Link {
     this.expected = expected;
     this.credentials = credentials;
     this.limits = limits;
-    this.loop = TcpLoops.adapt(channel.eventLoop());
+    this.loop = loops.of(channel.eventLoop());
     this.meter = new TransferMeter(loop);
     this.local = address((InetSocketAddress) channel.localSocketAddress());
     this.remote = address((InetSocketAddress) channel.remoteSocketAddress());

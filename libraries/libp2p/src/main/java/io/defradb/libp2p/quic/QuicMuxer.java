@@ -73,7 +73,7 @@ final class QuicMuxer implements Muxer {
       listener.closed(end);
     } else {
       channel.config().setAutoRead(true);
-      timer = link.loop().schedule(CHECK_INTERVAL, this::check);
+      scheduleCheck();
       measure();
     }
   }
@@ -88,8 +88,13 @@ final class QuicMuxer implements Muxer {
       link.meter().count(sent, received);
       sentBytes += sent;
       receivedBytes += received;
-      link.loop().schedule(METER_INTERVAL, this::measure);
+      link.loop().scheduleRecurring("Measuring a QUIC connection", METER_INTERVAL, this::measure);
     }
+  }
+
+  private void scheduleCheck() {
+    timer =
+        link.loop().scheduleRecurring("Checking a QUIC connection", CHECK_INTERVAL, this::check);
   }
 
   private void check() {
@@ -103,7 +108,7 @@ final class QuicMuxer implements Muxer {
         return;
       }
     }
-    timer = link.loop().schedule(CHECK_INTERVAL, this::check);
+    scheduleCheck();
   }
 
   /** Returns the {@link UnreadEstimate#rest} of the connection. */

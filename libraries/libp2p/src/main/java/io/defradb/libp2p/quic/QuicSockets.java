@@ -176,7 +176,7 @@ final class QuicSockets {
           @Override
           protected void initChannel(QuicChannel channel) {
             created.complete(channel);
-            var link = new QuicLink(channel, self, expected, credentials, limits);
+            var link = new QuicLink(channel, loops, self, expected, credentials, limits);
             channel.pipeline().addLast(link);
             opened.accept(channel);
             link.handshake()
@@ -266,7 +266,7 @@ final class QuicSockets {
     Function<QuicChannel, CompletionStage<?>> accept =
         channel -> {
           connections.add(channel);
-          var link = new QuicLink(channel, self, null, credentials, limits);
+          var link = new QuicLink(channel, loops, self, null, credentials, limits);
           channel.pipeline().addLast(link);
           acceptor.accept(link, link.handshake());
           return link.handshake();

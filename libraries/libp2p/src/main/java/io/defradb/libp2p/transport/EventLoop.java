@@ -1,5 +1,7 @@
 package io.defradb.libp2p.transport;
 
+import io.defradb.logging.Loggers;
+import io.defradb.logging.TaskFailures;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 
@@ -21,6 +23,25 @@ public interface EventLoop extends Executor {
 
   /** Runs {@code task} on the loop after {@code delay}. Thread-safe. */
   Timer schedule(Duration delay, Runnable task);
+
+  /**
+   * Schedules one run of a recurring task, whose last action is to schedule the next run. A run
+   * that throws is counted in {@link #taskFailures} and repeated after the delay, or after a second
+   * if the delay is shorter. The loop of a simulation throws instead, so that its test fails.
+   *
+   * @param name the constant name of the task for {@link TaskFailures}
+   */
+  default Timer scheduleRecurring(String name, Duration delay, Runnable task) {
+    return schedule(delay, task);
+  }
+
+  /**
+   * Returns the failures of the background tasks of this loop's host. By default, a loop logs
+   * failures but keeps no count.
+   */
+  default TaskFailures taskFailures() {
+    return new TaskFailures(Loggers.get("net"));
+  }
 
   /** Returns whether the caller runs on this loop. */
   boolean isInside();

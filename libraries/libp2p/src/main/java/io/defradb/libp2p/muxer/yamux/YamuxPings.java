@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * responses to {@link YamuxReceipts} arrive.
  */
 final class YamuxPings {
+  private static final String TASK = "Pinging a connection";
+
   private final YamuxSession session;
   private final EventLoop loop;
   private final TransferMeter meter;
@@ -61,7 +63,7 @@ final class YamuxPings {
     lastDataNanos = sentNanos;
     isResponsePending = true;
     session.control(new YamuxFrame(FrameType.PING, YamuxFrame.SYN, 0, lastPing));
-    timer = loop.schedule(timeout, this::checkTimeout);
+    timer = loop.scheduleRecurring(TASK, timeout, this::checkTimeout);
   }
 
   private Duration silence() {
@@ -72,7 +74,7 @@ final class YamuxPings {
   private void pingIfSilent() {
     Duration silence = silence();
     if (silence.compareTo(interval) < 0) {
-      timer = loop.schedule(interval.minus(silence), this::pingIfSilent);
+      timer = loop.scheduleRecurring(TASK, interval.minus(silence), this::pingIfSilent);
     } else {
       sendPing();
     }
@@ -81,7 +83,7 @@ final class YamuxPings {
   private void checkTimeout() {
     Duration silence = silence();
     if (silence.compareTo(timeout) < 0) {
-      timer = loop.schedule(timeout.minus(silence), this::checkTimeout);
+      timer = loop.scheduleRecurring(TASK, timeout.minus(silence), this::checkTimeout);
     } else {
       session.abort(
           new DefraException(ErrorCode.PEER_TIMEOUT, "the peer does not respond to pings"));
@@ -101,7 +103,7 @@ final class YamuxPings {
     long elapsedNanos = Math.max(1, loop.nanoTime() - sentNanos);
     roundTripNanos = roundTripNanos == 0 ? elapsedNanos : (roundTripNanos + elapsedNanos) / 2;
     stop();
-    timer = loop.schedule(interval, this::pingIfSilent);
+    timer = loop.scheduleRecurring(TASK, interval, this::pingIfSilent);
   }
 
   long roundTripNanos() {

@@ -198,7 +198,7 @@ public final class Reachability implements AutoCloseable {
       timer.cancel();
     }
     if (!isClosed) {
-      timer = host.loop().schedule(pause, this::ask);
+      timer = host.loop().scheduleRecurring("Checking reachability", pause, this::ask);
     }
   }
 
@@ -224,7 +224,6 @@ public final class Reachability implements AutoCloseable {
       conclude(addresses, true); // may find a new IP and ask sooner
       return;
     }
-    isAsking = true;
     PeerId peer = server.get().connection.remotePeer();
     asked.remove(peer);
     asked.add(peer);
@@ -236,6 +235,7 @@ public final class Reachability implements AutoCloseable {
             (results, failure) ->
                 host.loop()
                     .execute(() -> answered(server.get(), results == null ? Map.of() : results)));
+    isAsking = true;
   }
 
   private void planRetry(long now) {

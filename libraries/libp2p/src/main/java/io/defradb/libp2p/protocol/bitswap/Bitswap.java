@@ -125,15 +125,19 @@ public final class Bitswap implements BlockExchange, AutoCloseable {
   private void startTicking() {
     if (!isTicking) {
       isTicking = true;
-      loop.schedule(TICK, this::tick);
+      scheduleTick();
     }
+  }
+
+  private void scheduleTick() {
+    loop.scheduleRecurring("Repeating requests for blocks", TICK, this::tick);
   }
 
   private void tick() {
     updateWants(wantList::tick);
     isTicking = !wantList.isIdle();
     if (isTicking) {
-      loop.schedule(TICK, this::tick);
+      scheduleTick();
     }
   }
 

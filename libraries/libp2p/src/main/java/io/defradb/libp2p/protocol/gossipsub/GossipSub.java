@@ -72,7 +72,7 @@ public final class GossipSub implements PubSub, AutoCloseable {
         new GossipRouter(host.id(), settings, seen, output, loop::nanoTime, random, stats);
     host.listen(new Connections());
     host.handle(GossipProtocol.ids(), this::accept);
-    loop.execute(() -> heartbeat = loop.schedule(settings.firstHeartbeat(), this::beat));
+    loop.execute(() -> scheduleBeat(settings.firstHeartbeat()));
   }
 
   /** A topic to which this host subscribes. */
@@ -216,10 +216,14 @@ public final class GossipSub implements PubSub, AutoCloseable {
     output.flush();
   }
 
+  private void scheduleBeat(Duration delay) {
+    heartbeat = loop.scheduleRecurring("The gossip heartbeat", delay, this::beat);
+  }
+
   private void beat() {
     if (!isClosed) {
-      heartbeat = loop.schedule(settings.heartbeat(), this::beat);
       decide(router::heartbeat);
+      scheduleBeat(settings.heartbeat());
     }
   }
 

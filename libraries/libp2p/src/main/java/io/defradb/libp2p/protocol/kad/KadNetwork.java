@@ -96,7 +96,8 @@ final class KadNetwork implements AutoCloseable {
   private void planNextRefresh() {
     if (!isClosed) {
       refresh =
-          loop.schedule(
+          loop.scheduleRecurring(
+              "Refreshing the DHT",
               settings.refreshInterval(),
               () -> {
                 loneIntervals = table.size() == 1 ? loneIntervals + 1 : 0;

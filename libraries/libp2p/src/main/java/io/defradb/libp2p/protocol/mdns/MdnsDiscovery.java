@@ -108,7 +108,7 @@ public final class MdnsDiscovery implements AutoCloseable {
   private void query() {
     if (!isClosed) {
       group.send(DnsWriter.encode(DnsMessage.query(PeerAnnouncement.SERVICE)));
-      query = host.loop().schedule(pause, this::query);
+      query = host.loop().scheduleRecurring("Querying mDNS", pause, this::query);
       Duration doubled = pause.multipliedBy(2);
       pause = doubled.compareTo(LAST_PAUSE) < 0 ? doubled : LAST_PAUSE;
     }

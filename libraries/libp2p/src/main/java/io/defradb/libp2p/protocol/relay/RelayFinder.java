@@ -83,7 +83,7 @@ public final class RelayFinder implements AutoCloseable {
       }
     }
     fill();
-    timer = host.loop().schedule(CHECK_PAUSE, this::check);
+    timer = host.loop().scheduleRecurring("Finding relays", CHECK_PAUSE, this::check);
   }
 
   private void fill() {

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -149,7 +150,8 @@ public final class RelayReservations implements AutoCloseable {
       return;
     }
     slot.isRequesting = true;
-    host.connect(slot.relay)
+    CompletableFuture.completedFuture(slot.relay) // so that any exception leads to a retry
+        .thenCompose(host::connect)
         .thenCompose(RelayTransport::openHop)
         .whenComplete(
             (stream, failure) -> {

@@ -1,6 +1,8 @@
 package io.defradb.libp2p.transport.memory;
 
 import io.defradb.libp2p.transport.EventLoop;
+import io.defradb.logging.Loggers;
+import io.defradb.logging.TaskFailures;
 import java.time.Duration;
 import java.util.PriorityQueue;
 import java.util.function.BooleanSupplier;
@@ -16,6 +18,7 @@ public final class Schedule implements EventLoop {
   private static final int TASKS_MAX = 10_000_000;
 
   private final PriorityQueue<Task> tasks = new PriorityQueue<>();
+  private final TaskFailures failures = new TaskFailures(Loggers.get("net"));
   private long nowNanos;
   private long count;
   private boolean isRunning;
@@ -62,6 +65,11 @@ public final class Schedule implements EventLoop {
     var task = new Task(nanos, count++, work);
     tasks.add(task);
     return task;
+  }
+
+  @Override
+  public TaskFailures taskFailures() {
+    return failures;
   }
 
   /** Returns true whenever tasks are running. */

@@ -1,6 +1,8 @@
 package io.defradb.libp2p.transport.tcp;
 
 import io.defradb.libp2p.transport.EventLoop;
+import io.defradb.logging.Loggers;
+import io.defradb.logging.TaskFailures;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoopGroup;
@@ -20,6 +22,7 @@ public final class TcpLoops implements AutoCloseable {
   private static final long END_SECONDS = 5;
 
   private final EventLoopGroup group;
+  private final TaskFailures failures = new TaskFailures(Loggers.get("net"));
   private final ChannelGroup sockets =
       new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
 
@@ -38,14 +41,19 @@ public final class TcpLoops implements AutoCloseable {
     return (IoEventLoopGroup) group;
   }
 
-  /** Adapts one of Netty's event loops, for transports that share them. */
+  /** Adapts any of Netty's event loops. The result counts the failures of its tasks separately. */
   public static EventLoop adapt(EventExecutor loop) {
-    return new TcpLoop(loop);
+    return new TcpLoop(loop, new TaskFailures(Loggers.get("net")));
+  }
+
+  /** Adapts one of the {@link #executors}, for transports that share them. */
+  public EventLoop of(EventExecutor loop) {
+    return new TcpLoop(loop, failures);
   }
 
   /** Returns the next of the loops, in turn. */
   public EventLoop next() {
-    return new TcpLoop(group.next());
+    return of(group.next());
   }
 
   /**

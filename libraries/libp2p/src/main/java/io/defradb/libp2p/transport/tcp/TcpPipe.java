@@ -44,9 +44,9 @@ final class TcpPipe extends ChannelInboundHandlerAdapter implements Pipe {
   private boolean isClosed;
 
   /** Creates a pipe over a connected channel. */
-  TcpPipe(Channel channel, SocketLayer layer) {
+  TcpPipe(Channel channel, SocketLayer layer, TcpLoops loops) {
     this.channel = channel;
-    this.loop = new TcpLoop(channel.eventLoop());
+    this.loop = loops.of(channel.eventLoop());
     this.meter = new TransferMeter(loop);
     this.local = layer.address(address((InetSocketAddress) channel.localAddress()));
     this.remote = layer.address(address((InetSocketAddress) channel.remoteAddress()));

@@ -177,7 +177,7 @@ public final class TcpSockets {
                     String.valueOf(connected.cause().getMessage())));
             return;
           }
-          var pipe = new TcpPipe(connecting.channel(), layer);
+          var pipe = new TcpPipe(connecting.channel(), layer, loops);
           connecting.channel().pipeline().addLast(pipe);
           connecting.channel().config().setAutoRead(true);
           if (!dialled.complete(pipe)) {
@@ -225,7 +225,7 @@ public final class TcpSockets {
                   protected void initChannel(Channel channel) {
                     loops.own(channel);
                     layer.addTo(channel.pipeline());
-                    var pipe = new TcpPipe(channel, layer);
+                    var pipe = new TcpPipe(channel, layer, loops);
                     channel.pipeline().addLast(pipe);
                     accepted.accept(pipe);
                   }

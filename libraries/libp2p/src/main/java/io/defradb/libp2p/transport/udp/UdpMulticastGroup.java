@@ -7,6 +7,7 @@ import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.transport.MulticastGroup;
 import io.defradb.libp2p.transport.tcp.TcpLoops;
 import io.defradb.logging.Loggers;
+import io.defradb.logging.TaskFailures;
 import io.defradb.multiformats.Bytes;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBufUtil;
@@ -53,6 +54,7 @@ public final class UdpMulticastGroup implements MulticastGroup {
   private static final int CHECK_SECONDS = 3;
 
   private final EventLoop loop;
+  private final TaskFailures failures;
   private final InetSocketAddress group;
   private final Predicate<NetworkInterface> isUsed;
 
@@ -71,8 +73,9 @@ public final class UdpMulticastGroup implements MulticastGroup {
   private record Network(NetworkInterface device, int index) {}
 
   private UdpMulticastGroup(
-      EventLoop loop, InetSocketAddress group, Predicate<NetworkInterface> isUsed) {
-    this.loop = loop;
+      TcpLoops loops, InetSocketAddress group, Predicate<NetworkInterface> isUsed) {
+    this.loop = loops.executors().next();
+    this.failures = loops.of(loop).taskFailures();
     this.group = group;
     this.isUsed = isUsed;
   }
@@ -92,7 +95,7 @@ public final class UdpMulticastGroup implements MulticastGroup {
    */
   public static UdpMulticastGroup join(
       TcpLoops loops, InetSocketAddress group, Predicate<NetworkInterface> isUsed) {
-    var member = new UdpMulticastGroup(loops.executors().next(), group, isUsed);
+    var member = new UdpMulticastGroup(loops, group, isUsed);
     ChannelFuture binding = member.bind(member.channel).awaitUninterruptibly();
     if (!binding.isSuccess()) {
       throw new DefraException(
@@ -153,7 +156,10 @@ public final class UdpMulticastGroup implements MulticastGroup {
     if (!channel.isOpen()) {
       return;
     }
-    loop.schedule(this::check, CHECK_SECONDS, TimeUnit.SECONDS);
+    loop.schedule(
+        failures.guard("Checking the network interfaces", this::check),
+        CHECK_SECONDS,
+        TimeUnit.SECONDS);
     List<Network> networks = networks();
     if (networks.equals(joined)) {
       return;
