@@ -10,7 +10,6 @@ import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -53,15 +52,6 @@ public interface BlockMerger {
    */
   void keep(Cid cid, Bytes block);
 
-  /**
-   * Makes all further merges of this transaction pass each commit to {@code gate}. Close the
-   * transaction if it throws.
-   */
-  void guard(CommitGate gate);
-
-  /** Makes further merges of this transaction throw for a commit outside its author's filter. */
-  void restrict(WriteFilters filters);
-
   /** Deletes a pending block. Applied blocks are not deleted. */
   void drop(Cid cid);
 
@@ -83,48 +73,30 @@ public interface BlockMerger {
 
   /**
    * Applies a commit and all unapplied commits below it, or nothing if one of their blocks is
-   * missing.
+   * missing. {@link MergeOutcome.Refused} lists the commits that are not authorized.
    *
    * @param collection the collection's active version
    * @param tip a composite, or a commit of the collection's own chain
    * @param fetched blocks that are not stored; the caller has verified that their bytes match their
    *     CIDs
    * @param commitsMax after how many commits to stop; call again in another transaction
+   * @param admission decides on the commits, unless they are the returning history of an evicted
+   *     document
    * @throws io.defradb.error.DefraException SIGNATURE_INVALID, INVALID_CBOR, PEER_FAULT,
    *     NEGATIVE_COUNTER: the commits can never be applied; COLLECTION_NOT_FOUND: they may belong
-   *     to another collection, whose schema version is unknown on this node. Close the transaction
-   *     in all cases
-   */
-  default MergeOutcome merge(
-      CollectionVersion collection, Cid tip, Map<Cid, Bytes> fetched, int commitsMax) {
-    return merge(collection, tip, fetched, commitsMax, (owner, commit) -> {});
-  }
-
-  /**
-   * Merges a commit like the shorter method, but lets the caller reject commits.
-   *
-   * @param gate is called with each commit to be applied and its collection, before the first one
-   *     is applied; rejects a commit by throwing. Commits below one of a collection's own chain can
-   *     belong to other collections
+   *     to another collection, whose schema version is unknown on this node; or an error of the
+   *     admission. Close the transaction in all cases
    */
   MergeOutcome merge(
       CollectionVersion collection,
       Cid tip,
       Map<Cid, Bytes> fetched,
       int commitsMax,
-      BiConsumer<CollectionVersion, Block> gate);
+      CommitAdmission admission);
 
-  /**
-   * Merges a commit, but applies commits of protected documents only if {@code authorizer} admits
-   * them; {@link MergeOutcome.Refused} lists the others. All commits below {@code tip} are judged
-   * in the first call; the remaining ones are then merged without a judge.
-   */
+  /** Merges a history that this node has accepted before. */
   MergeOutcome merge(
-      CollectionVersion collection,
-      Cid tip,
-      Map<Cid, Bytes> fetched,
-      int commitsMax,
-      CommitAuthorizer authorizer);
+      CollectionVersion collection, Cid tip, Map<Cid, Bytes> fetched, int commitsMax);
 
   /**
    * Applies changes of a field that arrived before the collection had the field, and writes the

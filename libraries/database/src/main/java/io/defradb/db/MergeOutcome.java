@@ -61,10 +61,24 @@ public sealed interface MergeOutcome {
     }
   }
 
-  /** Nothing was applied because these encryption blocks are missing. */
-  record MissingKeys(Set<Cid> keys) implements MergeOutcome {
+  /**
+   * Nothing was applied because these encryption blocks are missing.
+   *
+   * @param bytes the size of the blocks that wait, without those of commits that waited before
+   */
+  record MissingKeys(Set<Cid> keys, long bytes) implements MergeOutcome {
     public MissingKeys {
       keys = Set.copyOf(keys);
     }
+  }
+
+  /**
+   * Nothing was applied or stored: these encryption blocks are missing, and too many commits wait
+   * for keys already. The commit must not be acknowledged.
+   */
+  record KeyWaitFull(Set<Cid> keys) implements MergeOutcome {
+    /** Begins the message of the error. Senders recognize the cause by it. */
+    public static final String MESSAGE =
+        "too many commits wait for encryption keys on the receiving node";
   }
 }

@@ -10,9 +10,9 @@ import java.util.Optional;
  * Decides which data a node exchanges with each peer. Policies apply in addition. The decisions can
  * change while the node runs. Thread-safe and non-blocking.
  */
-public interface Sharing extends Admission {
+public interface Sharing {
   /** The filter that all documents match. */
-  String UNFILTERED = "{}";
+  String UNFILTERED = Admission.UNFILTERED;
 
   /** Sends and receives every collection. */
   Sharing ALL =
@@ -23,8 +23,8 @@ public interface Sharing extends Admission {
         }
 
         @Override
-        public boolean receives(PeerId peer, CollectionVersion collection) {
-          return true;
+        public Admission admission() {
+          return Admission.OPEN;
         }
       };
 
@@ -46,11 +46,9 @@ public interface Sharing extends Admission {
   Optional<String> sentFilter(PeerId peer, CollectionVersion collection);
 
   /** Returns the decisions on the commits that peers deliver. */
-  default Admission admission() {
-    return this;
-  }
+  Admission admission();
 
-  @Override
+  /** See {@link Admission#receives}. */
   default boolean receives(PeerId peer, CollectionVersion collection) {
     return admission().receives(peer, collection);
   }
@@ -62,8 +60,8 @@ public interface Sharing extends Admission {
 
   /**
    * Returns whether the decisions are rights. Then no protocol gives a peer a head, block or key of
-   * a document outside {@link #sentFilter}, and every received commit must pass {@link #receives}
-   * and {@link #admitsSigner}. Otherwise the filters only select what is listed and pushed.
+   * a document outside {@link #sentFilter}. Otherwise the filters only select what is listed and
+   * pushed.
    */
   default boolean isEnforced() {
     return false;

@@ -269,7 +269,7 @@ public final class HistoryRestore {
       }
     }
     var rights =
-        new RestoreRights(
+        new ImportAdmission(
             transaction, principal, collection, docId, assigned.contains(docId) ? former : null);
     if (docId != null && fieldKeys.containsKey(docId)) {
       merger.keepFieldKeys(collection, fieldKeys.get(docId));
@@ -277,8 +277,7 @@ public final class HistoryRestore {
     boolean isWhole = true;
     for (int i = 0; isWhole && i < unit.heads().size(); i++) {
       MergeOutcome.Applied applied =
-          applied(
-              merger.merge(collection, unit.heads().get(i), fetched, COMMITS_MAX, rights::require));
+          applied(merger.merge(collection, unit.heads().get(i), fetched, COMMITS_MAX, rights));
       if (!applied.violations().isEmpty()) {
         warnings.add(Kind.NOT_UNIQUE, collection.name());
       }

@@ -3,12 +3,10 @@ package io.defradb.db.merge;
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.DagLink;
-import io.defradb.dag.SealedBlocks;
-import io.defradb.db.CommitAuthorizer;
+import io.defradb.db.CommitAdmission;
 import io.defradb.db.MergeOutcome.Refusal;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
-import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -18,38 +16,36 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Removes the commits that access control rejects, and all their descendants, from the received
- * commits that are about to be merged. Commits below one that this node signed are not checked
- * against current permissions: the node accepted them before, and receives them again after an
- * older copy of its store was restored. Use one instance for each merge plan.
+ * Removes the commits that an admission does not authorize, and all their descendants, from the
+ * received commits that are about to be merged. Commits below one that this node signed are not
+ * checked against current permissions: the node accepted them before, and receives them again after
+ * an older copy of its store was restored. Use one instance for each merge plan.
  */
 final class CommitFilter {
   private final MergeContext context;
   private final CommitCollections collections;
-  private final CommitAuthorizer authorizer;
+  private final CommitAdmission admission;
   private final List<Refusal> refusals = new ArrayList<>();
 
   /** Admitted commits that are not below another admitted one. */
   private final Set<Cid> tips = new HashSet<>();
 
-  CommitFilter(MergeContext context, CommitCollections collections, CommitAuthorizer authorizer) {
+  CommitFilter(MergeContext context, CommitCollections collections, CommitAdmission admission) {
     this.context = context;
     this.collections = collections;
-    this.authorizer = authorizer;
+    this.admission = admission;
   }
 
   /** Removes rejected commits from the plan. */
   void apply(MergePlan plan) {
     Map<Cid, Refusal> refused = new LinkedHashMap<>();
     for (MergePlan.Step step : plan.steps()) {
-      Block commit = context.source().requireBlock(step.cid());
-      CollectionVersion collection = collections.of(commit);
-      if (collection.policy() != null
-          && commit.delta() instanceof Delta.Composite composite
-          && !(authorizer.admits(collection, composite, () -> context.signer(step.cid(), commit))
-              && admitsFields(collection, composite.docId(), step.cid(), commit))) {
-        String signer = context.signer(step.cid(), commit);
-        refused.put(step.cid(), new Refusal(step.cid(), composite.docId(), signer));
+      PlannedCommit commit = planned(step.cid());
+      DocId docId = commit.docId();
+      if (commit.collection().policy() != null
+          && docId != null
+          && !admission.isAuthorized(commit)) {
+        refused.put(step.cid(), new Refusal(step.cid(), docId, commit.signer()));
       }
     }
     if (!refused.isEmpty()) {
@@ -61,27 +57,18 @@ final class CommitFilter {
     }
   }
 
-  private boolean admitsFields(CollectionVersion collection, DocId docId, Cid cid, Block commit) {
-    for (DagLink link : commit.links()) {
-      boolean isProtected =
-          collection.fieldPolicies().containsKey(link.name())
-              || (collection.indexOf(link.name()) < 0
-                  && SealedBlocks.isSealed(context.source().requireBlock(link.cid())));
-      if (isProtected
-          && !authorizer.admitsField(collection, docId, link.name(), context.signer(cid, commit))) {
-        return false;
-      }
-    }
-    return true;
+  private PlannedCommit planned(Cid cid) {
+    Block block = context.source().requireBlock(cid);
+    return new PlannedCommit(context, cid, block, collections.of(block));
   }
 
   private Set<Cid> accepted(MergePlan plan) {
     Set<Cid> accepted = new HashSet<>();
     for (int i = plan.steps().size() - 1; i >= 0; i--) {
       Cid cid = plan.steps().get(i).cid();
-      Block commit = context.source().requireBlock(cid);
-      if (accepted.contains(cid) || authorizer.isOwn(context.signer(cid, commit))) {
-        accepted.addAll(parents(commit));
+      PlannedCommit commit = planned(cid);
+      if (accepted.contains(cid) || admission.isOwn(commit)) {
+        accepted.addAll(parents(commit.block()));
       }
     }
     return accepted;

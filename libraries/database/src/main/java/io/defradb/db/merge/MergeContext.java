@@ -21,35 +21,53 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state shared by all documents while a peer's commits are merged in one transaction: write
- * buffer, block source and verified signatures.
- *
- * @param links the composite of each field block applied in this merge
- * @param signers DIDs of verified signers, by commit; removed when the commit is applied
- * @param successors a signed child of each unsigned first commit
+ * The state shared by all documents while commits are merged in one transaction: write buffer,
+ * block source and verified signatures. Not thread-safe.
  */
-record MergeContext(
-    Overlay overlay,
-    MergeSource source,
-    SignatureCheck signatures,
-    Map<Cid, Cid> links,
-    Map<Cid, String> signers,
-    Map<Cid, Cid> successors,
-    DeferredFields deferredFields) {
+final class MergeContext {
+  private final Overlay overlay;
+  private final MergeSource source;
+  private final SignatureCheck signatures;
+  private final DeferredFields deferredFields;
+
+  /** The composite of each field block that this merge has applied. */
+  private final Map<Cid, Cid> composites = new HashMap<>();
+
+  /** The DIDs of verified signers, by commit. An entry is removed when its commit is applied. */
+  private final Map<Cid, String> signers = new HashMap<>();
+
+  private List<MergePlan.Step> planned = List.of();
+
+  /** A signed child of each first commit of the plan; {@code null} until it is needed. */
+  private @Nullable Map<Cid, Cid> successors;
 
   MergeContext(
       Overlay overlay,
       MergeSource source,
       SignatureCheck signatures,
       DeferredFields deferredFields) {
-    this(
-        overlay,
-        source,
-        signatures,
-        new HashMap<>(),
-        new HashMap<>(),
-        new HashMap<>(),
-        deferredFields);
+    this.overlay = overlay;
+    this.source = source;
+    this.signatures = signatures;
+    this.deferredFields = deferredFields;
+  }
+
+  Overlay overlay() {
+    return overlay;
+  }
+
+  MergeSource source() {
+    return source;
+  }
+
+  DeferredFields deferredFields() {
+    return deferredFields;
+  }
+
+  /** Sets the plan in which {@link #author} looks for successors. */
+  void use(MergePlan plan) {
+    planned = plan.steps();
+    successors = null;
   }
 
   /**
@@ -65,24 +83,25 @@ record MergeContext(
             cid, any -> signatures.signer(commit, source.requireRaw(signature)));
   }
 
-  /** Notes the signed commits of a plan that follow a first commit, for {@link #author}. */
-  void noteSuccessors(MergePlan plan) {
-    successors.clear();
-    for (MergePlan.Step step : plan.steps()) {
-      Block commit = source.requireBlock(step.cid());
-      if (!step.isChain() && commit.delta().priority() == 2 && commit.signature() != null) {
-        commit.heads().forEach(first -> successors.putIfAbsent(first, step.cid()));
+  private Map<Cid, Cid> successors() {
+    if (successors == null) {
+      Map<Cid, Cid> found = new HashMap<>();
+      for (MergePlan.Step step : planned) {
+        Block commit = source.requireBlock(step.cid());
+        if (!step.isChain() && commit.delta().priority() == 2 && commit.signature() != null) {
+          commit.heads().forEach(first -> found.putIfAbsent(first, step.cid()));
+        }
       }
+      successors = found;
     }
+    return successors;
   }
 
-  /**
-   * Returns the verified signer of a commit. The first commit of an ingested record is unsigned,
-   * and belongs to the signer of its successor instead of the peer that passes it on.
-   */
+  /** See {@link io.defradb.db.OfferedCommit#author}. */
   @Nullable String author(Cid cid, Block commit) {
-    Cid successor = commit.signature() == null ? successors.get(cid) : null;
-    return successor == null || !commit.heads().isEmpty()
+    Cid successor =
+        commit.signature() == null && commit.heads().isEmpty() ? successors().get(cid) : null;
+    return successor == null
         ? signer(cid, commit)
         : signer(successor, source.requireBlock(successor));
   }
@@ -147,9 +166,14 @@ record MergeContext(
     source.noteApplied(cid, raw);
   }
 
+  /** Records the commit that contains an applied field block. */
+  void noteCommitOf(Cid fieldBlock, Cid composite) {
+    composites.put(fieldBlock, composite);
+  }
+
   /** Returns the commit that contained an applied field block, or {@code null} if it is unknown. */
   @Nullable Cid commitOf(Cid fieldBlock) {
-    Cid here = links.get(fieldBlock);
+    Cid here = composites.get(fieldBlock);
     return here != null ? here : source.entry(fieldBlock).map(LogEntry::cid).orElse(null);
   }
 

@@ -4,6 +4,7 @@ import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.DagLink;
 import io.defradb.dag.SealedBlocks;
+import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ final class MergePlan {
   record Step(Cid cid, boolean isChain) {}
 
   private final MergeSource source;
-  private final List<Step> steps = new ArrayList<>();
+  private List<Step> steps = new ArrayList<>();
   private final Set<Cid> missing = new HashSet<>();
   private final Set<Cid> missingKeys = new HashSet<>();
   private final Set<Cid> seen = new HashSet<>();
@@ -35,6 +36,8 @@ final class MergePlan {
 
   /** True if a commit below is known to wait for a key, so that nothing can be applied yet. */
   private boolean isWaiting;
+
+  private long bytes;
 
   /** A commit whose parents are being traversed. */
   private record Open(Step step, Deque<Cid> parents) {}
@@ -57,7 +60,7 @@ final class MergePlan {
 
   /** Removes steps. The caller must also remove all steps that depend on them. */
   void removeCommits(Set<Cid> commits) {
-    steps.removeIf(step -> commits.contains(step.cid()));
+    steps = steps.stream().filter(step -> !commits.contains(step.cid())).toList();
   }
 
   /**
@@ -87,6 +90,11 @@ final class MergePlan {
       stages.add(steps.get(steps.size() - 1).cid());
     }
     return stages;
+  }
+
+  /** Returns the size of the unapplied blocks that were traversed. */
+  long bytes() {
+    return bytes;
   }
 
   Set<Cid> missing() {
@@ -166,16 +174,21 @@ final class MergePlan {
    * itself is missing, and records that, too.
    */
   private @Nullable Block read(Cid cid) {
-    Block block = source.block(cid);
-    if (block == null) {
+    Bytes raw = source.raw(cid);
+    if (raw == null) {
       missing.add(cid);
       return null;
     }
+    Block block = source.decode(cid, raw);
+    bytes += raw.length();
     block.below().forEach(MergePlan::requireBlock);
     source.requireNew(cid, block);
     Cid signature = block.signature();
-    if (signature != null && source.raw(signature) == null) {
+    Bytes signed = signature == null ? Bytes.EMPTY : source.raw(signature);
+    if (signed == null) {
       missing.add(signature);
+    } else {
+      bytes += signed.length();
     }
     Cid encryption = block.encryption();
     if (encryption != null && !source.hasKey(encryption)) {

@@ -46,6 +46,10 @@ public record MergeRequest(
         pendingCommit.isTrusted() ? Principal.NODE : Principal.ANONYMOUS);
   }
 
+  MergeRequest ofDocument(@Nullable DocId actual) {
+    return new MergeRequest(collectionId, actual, cid, peerId, fetched, assumedAuthor);
+  }
+
   public MergeRequest broughtBy(Principal known) {
     return new MergeRequest(collectionId, docId, cid, peerId, fetched, known);
   }

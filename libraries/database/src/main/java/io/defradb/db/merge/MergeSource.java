@@ -131,11 +131,14 @@ final class MergeSource {
   }
 
   /**
-   * Ends a return once all heads are applied. {@code stages} are the ancestors that are merged
-   * next.
+   * Records the progress of a returning history, and ends the return once all heads are applied.
+   * {@code stages} are the ancestors that are merged next.
    */
   void advanceReturn(List<Cid> stages) {
-    ForgottenCommits selected = Objects.requireNonNull(forgotten);
+    ForgottenCommits selected = forgotten;
+    if (selected == null || !selected.isReturning()) {
+      return;
+    }
     Eviction eviction = Objects.requireNonNull(selected.eviction());
     if (eviction.heads().stream().allMatch(this::isApplied)) {
       selected.markers().delete(MarkerIndex.EVICTION);
@@ -201,8 +204,11 @@ final class MergeSource {
   }
 
   boolean isStored(Cid cid) {
-    return isApplied(cid)
-        || overlay.getUntracked(ColumnFamilies.PENDING, BlockLocation.key(cid)) != null;
+    return isApplied(cid) || isPending(cid);
+  }
+
+  boolean isPending(Cid cid) {
+    return overlay.getUntracked(ColumnFamilies.PENDING, BlockLocation.key(cid)) != null;
   }
 
   FieldKeys fieldKeys(int shortId) {
@@ -262,6 +268,10 @@ final class MergeSource {
   @Nullable Block block(Cid cid) {
     Bytes raw = raw(cid);
     return raw == null ? null : decoder.decode(cid, raw);
+  }
+
+  Block decode(Cid cid, Bytes raw) {
+    return decoder.decode(cid, raw);
   }
 
   Bytes requireRaw(Cid cid) {

@@ -181,7 +181,7 @@ final class MergedDocument {
     context.requireHeight(
         collection, block, number < 0 ? HeadSet.EMPTY : applier.state().heads(number));
     context.store(cid, block, blocks);
-    context.links().put(cid, composite);
+    context.noteCommitOf(cid, composite);
     Bytes plain = context.value(block);
     if (!fits(name, plain)) {
       context.deferredFields().noteMisfit(shortId, name, docId, cid, block);

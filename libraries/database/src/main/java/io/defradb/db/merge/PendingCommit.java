@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param missing some of the missing blocks, at most {@value #NAMED_MAX}
  * @param since when it was first received
  * @param isTrusted whether permission checks are skipped, see {@link MergeRequest#assumedAuthor}
+ * @param bytes the size of the blocks of a commit that waits for keys; 0 if it is unknown
  */
 public record PendingCommit(
     Cid cid,
@@ -26,7 +27,8 @@ public record PendingCommit(
     Reason reason,
     Set<Cid> missing,
     Instant since,
-    boolean isTrusted) {
+    boolean isTrusted,
+    long bytes) {
   static final int NAMED_MAX = 32;
 
   public enum Reason {

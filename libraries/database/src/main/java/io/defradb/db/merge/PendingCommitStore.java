@@ -17,15 +17,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Persists the list of commits received from peers that cannot be merged until missing blocks or
- * encryption keys arrive. Those that wait for keys are sorted by document; there can be any number
- * of them.
+ * encryption keys arrive. Those that wait for keys are sorted by document. A record can end before
+ * each of its last two parts.
  *
  * <pre>
  * 'b' | CID              -> a commit that waits for blocks
  * 'k' | DocID text | CID -> a commit that waits for keys
  *
  * 01 | length-prefixed CID | seconds varint | collection ID text | DocID text, empty for none
- *    | peer ID text | count varint, missing CIDs | 01: skip permission checks, else nothing
+ *    | peer ID text | count varint, missing CIDs | 01: skip permission checks, else 00
+ *    | bytes varint
  * </pre>
  */
 public final class PendingCommitStore {
@@ -42,9 +43,7 @@ public final class PendingCommitStore {
         pendingCommit.missing().stream().sorted().limit(PendingCommit.NAMED_MAX).toList();
     out.varint(named.size());
     named.forEach(out::cid);
-    if (pendingCommit.isTrusted()) {
-      out.octet(1);
-    }
+    out.octet(pendingCommit.isTrusted() ? 1 : 0).varint(pendingCommit.bytes());
     byte[] key = key(pendingCommit.reason(), pendingCommit.docId(), pendingCommit.cid());
     byte[] value = out.toBytes();
     byte[] before = local.get(Space.MERGE_WANT, key);
@@ -139,6 +138,7 @@ public final class PendingCommitStore {
         reason,
         missing,
         since,
-        !in.isAtEnd() && in.octet() == 1);
+        !in.isAtEnd() && in.octet() == 1,
+        in.isAtEnd() ? 0 : in.varint());
   }
 }

@@ -1,51 +1,30 @@
 package io.defradb.db.merge;
 
-import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
-import io.defradb.dag.DagLink;
 import io.defradb.dag.EncryptionBlock;
 import io.defradb.dag.SignatureCheck;
 import io.defradb.db.BlockMerger;
-import io.defradb.db.CommitAuthorizer;
-import io.defradb.db.CommitGate;
+import io.defradb.db.CommitAdmission;
 import io.defradb.db.CommitReader;
 import io.defradb.db.LocalState;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.UnshownField;
-import io.defradb.db.WriteFilters;
 import io.defradb.db.apply.ApplyContext;
-import io.defradb.db.apply.CollectionApplier;
-import io.defradb.db.apply.Commit;
-import io.defradb.db.identity.Generations;
 import io.defradb.db.keys.BlockLocation;
 import io.defradb.db.keys.ColumnFamilies;
-import io.defradb.db.keys.DocumentKey;
-import io.defradb.db.keys.DocumentRecord;
-import io.defradb.db.log.LogEntry;
 import io.defradb.db.marker.ForgottenCommits;
 import io.defradb.db.secret.FieldKeys;
 import io.defradb.document.DocId;
-import io.defradb.document.FieldKind;
-import io.defradb.document.Value;
-import io.defradb.document.ValueCbor;
 import io.defradb.error.DefraException;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
-import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
-import io.defradb.schema.SchemaFieldKind;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +32,6 @@ import org.jspecify.annotations.Nullable;
  * one transaction. Not thread-safe.
  */
 public final class StoreMerger implements BlockMerger {
-  private static final long BYTES_MAX = 32L << 20;
 
   private final ApplyContext target;
   private final CommitReader reader;
@@ -61,11 +39,6 @@ public final class StoreMerger implements BlockMerger {
   private final MergeSource source;
   private final MergeContext context;
   private final CommitDecoder decoder;
-  private @Nullable CommitGate gate;
-  private @Nullable WriteFilters filters;
-
-  /** A commit to apply, with its collection. */
-  private record Step(Cid cid, Block block, CollectionVersion collection) {}
 
   /**
    * Creates the merger of a transaction.
@@ -121,16 +94,6 @@ public final class StoreMerger implements BlockMerger {
   }
 
   @Override
-  public void guard(CommitGate gate) {
-    this.gate = gate;
-  }
-
-  @Override
-  public void restrict(WriteFilters filters) {
-    this.filters = filters;
-  }
-
-  @Override
   public void drop(Cid cid) {
     target.overlay().delete(ColumnFamilies.PENDING, BlockLocation.key(cid));
   }
@@ -182,163 +145,16 @@ public final class StoreMerger implements BlockMerger {
       Cid tip,
       Map<Cid, Bytes> fetched,
       int commitsMax,
-      BiConsumer<CollectionVersion, Block> check) {
+      CommitAdmission admission) {
     source.begin(collection, tip, fetched);
-    MergePlan plan = MergePlan.of(source, tip);
-    MergeOutcome missing = missing(plan, collection, tip);
-    if (missing != null) {
-      return missing;
-    }
-    List<Step> steps = first(plan, collections(plan, collection), commitsMax);
-    steps.forEach(step -> check.accept(step.collection(), step.block()));
-    return apply(plan, steps, commitsMax);
+    return new PlannedMerge(context, target, reader, local, collection, tip)
+        .run(source.isReturning() ? AcceptedHistory.RETURNING : admission, commitsMax);
   }
 
   @Override
   public MergeOutcome merge(
-      CollectionVersion collection,
-      Cid tip,
-      Map<Cid, Bytes> fetched,
-      int commitsMax,
-      CommitAuthorizer authorizer) {
-    source.begin(collection, tip, fetched);
-    MergePlan plan = MergePlan.of(source, tip);
-    MergeOutcome missing = missing(plan, collection, tip);
-    if (missing != null) {
-      return missing;
-    }
-    List<Step> steps = first(plan, collections(plan, collection), commitsMax);
-    if (source.isReturning()
-        || steps.stream().allMatch(step -> step.collection().policy() == null)) {
-      return apply(plan, steps, commitsMax);
-    }
-    CommitCollections collections = collections(plan, collection);
-    var commitFilter = new CommitFilter(context, collections, authorizer);
-    commitFilter.apply(plan);
-    if (commitFilter.refusals().isEmpty()) {
-      return apply(plan, steps, commitsMax);
-    }
-    List<Step> admitted = first(plan, collections, commitsMax);
-    List<DefraException> violations = apply(admitted);
-    Set<Cid> applied = admitted.stream().map(Step::cid).collect(Collectors.toSet());
-    return new MergeOutcome.Refused(
-        new MergeOutcome.Applied(admitted.size(), commitFilter.left(applied), violations),
-        commitFilter.refusals());
-  }
-
-  private @Nullable MergeOutcome missing(MergePlan plan, CollectionVersion collection, Cid tip) {
-    if (!plan.missing().isEmpty()) {
-      return new MergeOutcome.MissingBlocks(plan.missing());
-    }
-    if (gate != null) {
-      context.noteSuccessors(plan);
-    }
-    if (plan.missingKeys().isEmpty()) {
-      return null;
-    }
-    // Commits that wait for a key are acknowledged, so the gate must see them now.
-    passGate(collection, tip);
-    plan.steps().forEach(step -> passGate(collection, step.cid()));
-    return new MergeOutcome.MissingKeys(plan.missingKeys());
-  }
-
-  private void passGate(CollectionVersion collection, Cid commit) {
-    if (gate != null && !source.isReturning()) {
-      gate.check(collection, context.author(commit, source.requireBlock(commit)));
-    }
-  }
-
-  private void passFilters(WriteFilters limits, List<Step> steps) {
-    boolean isFiltered = false;
-    for (Step step : steps) {
-      isFiltered |=
-          limits.of(step.collection(), null, context.author(step.cid(), step.block())).isPresent();
-    }
-    if (!isFiltered) {
-      return;
-    }
-    Map<DocId, List<Step>> documents = new LinkedHashMap<>();
-    for (Step step : steps) {
-      if (step.block().delta() instanceof Delta.Composite delta) {
-        documents.computeIfAbsent(delta.docId(), docId -> new ArrayList<>()).add(step);
-      }
-    }
-    documents.forEach(
-        (docId, own) -> {
-          CollectionVersion collection = own.get(0).collection();
-          byte[] key = DocumentKey.of(target.catalog().shortId(collection.collectionId()), docId);
-          byte[] record = key == null ? null : target.overlay().get(ColumnFamilies.STATE, key);
-          List<Cid> commits = own.stream().map(Step::cid).toList();
-          new WriteFilterCheck(context, limits, collection, docId, record, commits).run();
-        });
-  }
-
-  private MergeOutcome apply(MergePlan plan, List<Step> steps, int commitsMax) {
-    List<DefraException> violations = apply(steps);
-    List<Cid> stages = plan.stages(steps.size(), commitsMax);
-    if (source.isReturning()) {
-      source.advanceReturn(stages);
-    }
-    return new MergeOutcome.Applied(steps.size(), stages, violations);
-  }
-
-  private CommitCollections collections(MergePlan plan, CollectionVersion collection) {
-    return new CommitCollections(target.catalog(), reader, context, collection, plan.isChain());
-  }
-
-  /** Returns the first steps of the plan that fit into one transaction, at least one. */
-  private List<Step> first(MergePlan plan, CommitCollections collections, int commitsMax) {
-    List<Step> steps = new ArrayList<>();
-    long bytes = 0;
-    for (MergePlan.Step next : plan.steps().subList(0, Math.min(plan.steps().size(), commitsMax))) {
-      Block block = source.requireBlock(next.cid());
-      for (DagLink link : block.links()) {
-        Bytes raw = source.raw(link.cid());
-        bytes += raw == null ? 0 : raw.length();
-      }
-      if (bytes > BYTES_MAX && !steps.isEmpty()) {
-        break;
-      }
-      steps.add(new Step(next.cid(), block, collections.of(block)));
-    }
-    return steps;
-  }
-
-  /** Applies the steps. Returns violations of unique indexes. */
-  private List<DefraException> apply(List<Step> steps) {
-    Map<DocId, Cid> last = new HashMap<>();
-    for (Step step : steps) {
-      passGate(step.collection(), step.cid());
-      if (step.block().delta() instanceof Delta.Composite delta) {
-        source.requireSelected(step.collection(), delta.docId());
-        if (!source.isReturning()) {
-          target.sizeLimits().requireRoom(step.collection());
-        }
-        last.put(delta.docId(), step.cid());
-      }
-    }
-    if (filters != null && !source.isReturning()) {
-      passFilters(filters, steps);
-    }
-    Map<DocId, MergedDocument> documents = new LinkedHashMap<>();
-    for (Step step : steps) {
-      if (step.block().delta() instanceof Delta.Composite delta) {
-        MergedDocument document =
-            documents.computeIfAbsent(
-                delta.docId(),
-                docId -> new MergedDocument(context, target, step.collection(), docId));
-        boolean isLast = step.cid().equals(last.get(delta.docId()));
-        LogEntry.Op op = document.apply(step.cid(), step.block(), isLast);
-        if (op == LogEntry.Op.CREATE) {
-          noteGeneration(step.collection(), document);
-        }
-      } else {
-        applyCollection(step);
-      }
-    }
-    List<DefraException> violations = new ArrayList<>();
-    documents.values().forEach(document -> document.store(violations::add));
-    return violations;
+      CollectionVersion collection, Cid tip, Map<Cid, Bytes> fetched, int commitsMax) {
+    return merge(collection, tip, fetched, commitsMax, AcceptedHistory.RECOVERED);
   }
 
   @Override
@@ -392,49 +208,5 @@ public final class StoreMerger implements BlockMerger {
   @Override
   public Bytes value(Cid fieldBlock) {
     return context.value(source.requireBlock(fieldBlock));
-  }
-
-  private void applyCollection(Step step) {
-    for (DagLink link : step.block().links()) {
-      if (!source.canBeOf(step.collection(), source.requireBlock(link.cid()).delta())) {
-        throw MergeSource.fault("a collection's commit links to a document of another collection");
-      }
-    }
-    var applier = new CollectionApplier(target, step.collection());
-    context.requireHeight(step.collection(), step.block(), applier.heads());
-    List<Commit.Encoded> blocks = new ArrayList<>();
-    String signer = context.store(step.cid(), step.block(), blocks);
-    applier.apply(step.cid(), step.block(), blocks, signer);
-  }
-
-  /**
-   * Records the generation of a business key, which is derived from the first content of its
-   * document.
-   */
-  private void noteGeneration(CollectionVersion collection, MergedDocument document) {
-    if (collection.field("generation").isEmpty()) {
-      return;
-    }
-    Map<String, Value> content = new HashMap<>();
-    for (Map.Entry<Integer, DocumentRecord.Field> entry :
-        document.state().record().fields().entrySet()) {
-      int place = collection.indexOfNumber(entry.getKey());
-      if (place >= 0) {
-        CollectionField field = collection.fields().get(place);
-        content.put(field.name(), ValueCbor.decode(kind(field), entry.getValue().value()));
-      }
-    }
-    content.values().removeIf(Value::isNull);
-    Generations.note(
-        local, content, name -> fieldKind(collection, name), collection.collectionId());
-  }
-
-  private static @Nullable FieldKind fieldKind(CollectionVersion collection, String name) {
-    Optional<CollectionField> field = collection.field(name);
-    return field.isEmpty() ? null : kind(field.get());
-  }
-
-  private static FieldKind kind(CollectionField field) {
-    return field.kind() instanceof SchemaFieldKind.Scalar scalar ? scalar.kind() : FieldKind.ID;
   }
 }

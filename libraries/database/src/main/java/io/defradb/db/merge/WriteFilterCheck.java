@@ -4,7 +4,6 @@ import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.db.CommitAccess;
 import io.defradb.db.WriteFilter;
-import io.defradb.db.WriteFilters;
 import io.defradb.db.keys.DocumentRecord;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
@@ -34,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriteFilterCheck {
   private final MergeContext context;
-  private final WriteFilters filters;
+  private final WriteFilter.Lookup filters;
   private final CollectionVersion collection;
   private final DocId docId;
   private final List<Cid> commits;
@@ -56,7 +55,7 @@ final class WriteFilterCheck {
    */
   WriteFilterCheck(
       MergeContext context,
-      WriteFilters filters,
+      WriteFilter.Lookup filters,
       CollectionVersion collection,
       DocId docId,
       byte @Nullable [] record,
@@ -77,8 +76,8 @@ final class WriteFilterCheck {
             base);
   }
 
-  /** Throws unless all commits pass. */
-  void run() {
+  /** Returns whether all commits pass. {@code deliveredTip} is the newest delivered commit. */
+  boolean passes(Cid deliveredTip) {
     for (int i = 0; i < commits.size(); i++) {
       Cid cid = commits.get(i);
       Block commit = block(cid);
@@ -86,18 +85,16 @@ final class WriteFilterCheck {
       WriteFilter filter = filters.of(collection, null, signer).orElse(null);
       if (filter != null && !awaited.containsKey(filter.json()) && !matchesBefore(filter, commit)) {
         if (stored != null && (commit.heads().isEmpty() || !mayReturn(filter, signer, i))) {
-          throw filters.reject(collection, docId);
+          return false;
         }
         awaited.put(filter.json(), filter);
       }
       advance(commit, i < commits.size() - 1);
     }
     if (!awaited.isEmpty()) {
-      advanceThroughRest();
+      advanceThroughRest(deliveredTip);
     }
-    if (!awaited.isEmpty()) {
-      throw filters.reject(collection, docId);
-    }
+    return awaited.isEmpty();
   }
 
   private boolean matchesBefore(WriteFilter filter, Block commit) {
@@ -152,8 +149,8 @@ final class WriteFilterCheck {
   }
 
   /** Continues with the commits of the delivery that later transactions will apply. */
-  private void advanceThroughRest() {
-    MergePlan plan = MergePlan.of(context.source(), filters.tip());
+  private void advanceThroughRest(Cid deliveredTip) {
+    MergePlan plan = MergePlan.of(context.source(), deliveredTip);
     if (!plan.missing().isEmpty() || !plan.missingKeys().isEmpty()) {
       return;
     }

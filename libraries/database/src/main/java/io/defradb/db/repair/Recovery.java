@@ -7,6 +7,7 @@ import io.defradb.db.CommitAccess;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
 import io.defradb.db.marker.DocumentMarkers;
+import io.defradb.db.merge.AcceptedHistory;
 import io.defradb.db.txn.StoreDatabase;
 import io.defradb.db.verify.LostDocument;
 import io.defradb.document.DocId;
@@ -200,7 +201,8 @@ public final class Recovery {
     while (!tips.isEmpty()) {
       try (Transaction transaction = database.begin(false)) {
         BlockMerger merger = transaction.merger();
-        MergeOutcome outcome = merger.merge(collection, tips.getFirst(), Map.of(), PAGE);
+        MergeOutcome outcome =
+            merger.merge(collection, tips.getFirst(), Map.of(), PAGE, AcceptedHistory.RECOVERED);
         if (outcome instanceof MergeOutcome.Applied applied) {
           tips.removeFirst();
           for (int i = applied.left().size() - 1; i >= 0; i--) {

@@ -11,6 +11,7 @@ import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
 import io.defradb.db.identity.Generations;
 import io.defradb.db.keys.StoredFields;
+import io.defradb.db.merge.AcceptedHistory;
 import io.defradb.db.removal.Removal;
 import io.defradb.db.secret.FieldKeys;
 import io.defradb.document.DocId;
@@ -142,7 +143,7 @@ final class EarlierDocument {
     for (Cid head : heads) {
       MergeOutcome outcome;
       do {
-        outcome = merger.merge(collection, head, blocks, COMMITS_MAX);
+        outcome = merger.merge(collection, head, blocks, COMMITS_MAX, AcceptedHistory.RECOVERED);
       } while (outcome instanceof MergeOutcome.Applied applied && !applied.isComplete());
       if (!(outcome instanceof MergeOutcome.Applied)) {
         throw missing(head);

@@ -274,7 +274,7 @@ class MergeRulesTest {
     List<Cid> tips = List.copyOf(a.tips().keySet());
     try (Transaction slow = b.database().begin(new Origin.Remote("peer"))) {
       CollectionVersion users = Replica.version(slow, "User");
-      slow.merger().merge(users, tips.get(0), a.below(tips.get(0)), 10);
+      slow.merger().merge(users, tips.get(0), a.below(tips.get(0)), 10, AcceptedHistory.RECOVERED);
       b.merge("User", tips.get(1), a.below(tips.get(1)));
       slow.commit();
     }
@@ -296,7 +296,7 @@ class MergeRulesTest {
     Cid tip = commits.get(7);
     try (Transaction transaction = b.database().begin(new Origin.Remote("peer"))) {
       CollectionVersion users = Replica.version(transaction, "User");
-      assertThat(transaction.merger().merge(users, tip, a.below(tip), 3))
+      assertThat(transaction.merger().merge(users, tip, a.below(tip), 3, AcceptedHistory.RECOVERED))
           .isEqualTo(new MergeOutcome.Applied(3, List.of(commits.get(5), tip), List.of()));
     }
   }
@@ -312,7 +312,7 @@ class MergeRulesTest {
       writer.update("Event", docId, "{\"n\":" + i + "}");
     }
     Cid tip = last(writer).cid();
-    var queue = new MergeQueue(reader.database(), Runnable::run, InstantSource.system(), 10);
+    var queue = PolicyMerges.queue(reader.database(), Runnable::run, InstantSource.system(), 10);
     var request =
         new MergeRequest(reader.collectionId("Event"), null, tip, "peer", writer.below(tip));
     assertThat(queue.submit(request).get(30, TimeUnit.SECONDS))
@@ -378,7 +378,7 @@ class MergeRulesTest {
       throws Exception {
     List<Cid> reported = new ArrayList<>();
     Instant[] now = {Instant.EPOCH};
-    var queue = new MergeQueue(b.database(), Runnable::run, () -> now[0], 10);
+    var queue = PolicyMerges.queue(b.database(), Runnable::run, () -> now[0], 10);
     for (int i = 0; i < 5; i++) {
       DocId docId = a.create("User", "{\"name\":\"a" + i + "\"}", EncryptionChoice.NONE);
       Cid tip =
@@ -392,9 +392,9 @@ class MergeRulesTest {
       assertThat(queue.submit(request).get(5, TimeUnit.SECONDS))
           .isInstanceOf(MergeOutcome.MissingBlocks.class);
     }
-    assertThat(queue.expirePendingCommits(5)).isZero();
-    assertThat(queue.expirePendingCommits(2)).isEqualTo(3);
-    assertThat(queue.pendingCommits())
+    assertThat(queue.pending().expire(5)).isZero();
+    assertThat(queue.pending().expire(2)).isEqualTo(3);
+    assertThat(queue.pending().all())
         .extracting(PendingCommit::cid)
         .containsExactlyInAnyOrder(reported.get(3), reported.get(4));
     assertThat(reported.subList(0, 3)).allMatch(cid -> b.raw(cid) == null);
@@ -403,7 +403,7 @@ class MergeRulesTest {
 
   @Test
   void givenPendingCommitsOfBothKinds_whenReadSomeAtATime_thenEachIsReadOnce() {
-    var queue = new MergeQueue(b.database(), Runnable::run, InstantSource.system(), 10);
+    var queue = PolicyMerges.queue(b.database(), Runnable::run, InstantSource.system(), 10);
     Map<PendingCommit.Reason, Set<Cid>> reported =
         Map.of(BLOCKS, new HashSet<>(), KEYS, new HashSet<>());
     for (int i = 0; i < 10; i++) {
@@ -415,14 +415,14 @@ class MergeRulesTest {
       queue.submit(new MergeRequest(collectionId(), docId, tip, "peer", blocks)).join();
       reported.get(reason).add(tip);
     }
-    assertThat(queue.countPendingCommits()).isEqualTo(10);
+    assertThat(queue.pending().count()).isEqualTo(10);
     reported.forEach(
         (reason, cids) -> {
           List<PendingCommit> read = new ArrayList<>();
-          List<PendingCommit> next = queue.pendingCommits(reason, null, 2);
+          List<PendingCommit> next = queue.pending().list(reason, null, 2);
           while (!next.isEmpty()) {
             read.addAll(next);
-            next = queue.pendingCommits(reason, next.get(next.size() - 1), 2);
+            next = queue.pending().list(reason, next.get(next.size() - 1), 2);
           }
           assertThat(read).extracting(PendingCommit::cid).containsExactlyInAnyOrderElementsOf(cids);
         });
@@ -431,7 +431,7 @@ class MergeRulesTest {
   /** A commit that waits for a key was acknowledged, so no peer would send it again. */
   @Test
   void givenACommitAboveOneThatWaitsForItsKey_whenForgotten_thenThatOneIsKept() throws Exception {
-    var queue = new MergeQueue(b.database(), Runnable::run, InstantSource.system(), 10);
+    var queue = PolicyMerges.queue(b.database(), Runnable::run, InstantSource.system(), 10);
     DocId docId = a.create("User", "{\"name\":\"secret\"}", new EncryptionChoice(true, Set.of()));
     Cid older = a.tips().keySet().iterator().next();
     Map<Cid, Bytes> whole = a.below(older);
@@ -440,8 +440,8 @@ class MergeRulesTest {
     Cid newer = a.tips().keySet().iterator().next();
     Map<Cid, Bytes> part = Map.of(newer, a.raw(newer));
     queue.submit(new MergeRequest(collectionId(), docId, newer, "peer", part)).join();
-    assertThat(queue.expirePendingCommits(0)).isEqualTo(1);
-    assertThat(queue.pendingCommits()).extracting(PendingCommit::cid).containsExactly(older);
+    assertThat(queue.pending().expire(0)).isEqualTo(1);
+    assertThat(queue.pending().all()).extracting(PendingCommit::cid).containsExactly(older);
     assertThat(b.raw(newer)).isNull();
     assertThat(whole.keySet()).allMatch(cid -> b.raw(cid) != null);
   }
@@ -460,7 +460,7 @@ class MergeRulesTest {
     while (!missing.isEmpty()) {
       assertThat(rounds++).isLessThan(20);
       b.restart();
-      var queue = new MergeQueue(b.database(), Runnable::run, InstantSource.system(), 10);
+      var queue = PolicyMerges.queue(b.database(), Runnable::run, InstantSource.system(), 10);
       MergeOutcome outcome =
           queue
               .submit(new MergeRequest(collectionId, docId, tip, "peer", fetched))
@@ -468,14 +468,14 @@ class MergeRulesTest {
       fetched = new HashMap<>();
       missing = Set.of();
       if (outcome instanceof MergeOutcome.MissingBlocks waiting) {
-        assertThat(queue.pendingCommits()).hasSize(1);
-        assertThat(queue.pendingCommits().get(0).missing()).containsAll(waiting.blocks());
+        assertThat(queue.pending().all()).hasSize(1);
+        assertThat(queue.pending().all().get(0).missing()).containsAll(waiting.blocks());
         missing = waiting.blocks();
         for (Cid cid : missing) {
           fetched.put(cid, a.raw(cid));
         }
       } else {
-        assertThat(queue.pendingCommits()).isEmpty();
+        assertThat(queue.pending().all()).isEmpty();
       }
     }
     assertThat(rounds).isGreaterThan(2);
@@ -525,7 +525,7 @@ class MergeRulesTest {
     }
     ExecutorService workers = Executors.newFixedThreadPool(4);
     try {
-      var queue = new MergeQueue(b.database(), workers, InstantSource.system(), 1000);
+      var queue = PolicyMerges.queue(b.database(), workers, InstantSource.system(), 1000);
       List<CompletableFuture<MergeOutcome>> answers = requests.stream().map(queue::submit).toList();
       CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
           .get(Duration.ofSeconds(30).toMillis(), TimeUnit.MILLISECONDS);

@@ -85,7 +85,7 @@ class MergeSimulationTest {
       replicas.get(index).restart();
       queues.set(
           index,
-          new MergeQueue(
+          PolicyMerges.queue(
               replicas.get(index).database(), Runnable::run, InstantSource.system(), 100));
     }
 
@@ -209,7 +209,7 @@ class MergeSimulationTest {
 
     /** Sends the blocks and keys that a node waits for, as far as the other node has them. */
     private void fetchMissing(int index, int from) {
-      for (PendingCommit pendingCommit : queues.get(index).pendingCommits()) {
+      for (PendingCommit pendingCommit : queues.get(index).pending().all()) {
         Map<Cid, Bytes> blocks = new HashMap<>();
         for (Cid cid : pendingCommit.missing()) {
           Bytes raw = replicas.get(from).raw(cid);
@@ -255,11 +255,12 @@ class MergeSimulationTest {
       queues.forEach(
           queue ->
               queue
-                  .pendingCommits()
+                  .pending()
+                  .all()
                   .forEach(
                       pendingCommit ->
                           submit(new Message(queues.indexOf(queue), again(pendingCommit)))));
-      queues.forEach(queue -> assertThat(queue.pendingCommits()).isEmpty());
+      queues.forEach(queue -> assertThat(queue.pending().all()).isEmpty());
     }
 
     private static MergeRequest again(PendingCommit pendingCommit) {

@@ -28,7 +28,7 @@ class PendingBlockCleanerTest {
   private final AtomicReference<Runnable> meanwhile = new AtomicReference<>(() -> {});
   private final Database database = new Interrupted(b.database(), meanwhile);
   private final MergeQueue queue =
-      new MergeQueue(database, Runnable::run, InstantSource.system(), 10);
+      PolicyMerges.queue(database, Runnable::run, InstantSource.system(), 10);
 
   /** Runs an action once before this node writes, which is before blocks are deleted. */
   private record Interrupted(Database database, AtomicReference<Runnable> meanwhile)
@@ -75,7 +75,7 @@ class PendingBlockCleanerTest {
           new Thread(() -> outcome.complete(queue.submit(last).join())).start();
           outcome.copy().completeOnTimeout(null, 300, TimeUnit.MILLISECONDS).join();
         });
-    assertThat(queue.expirePendingCommits(0)).isEqualTo(1);
+    assertThat(queue.pending().expire(0)).isEqualTo(1);
 
     boolean isAcknowledged = outcome.get(1, TimeUnit.MINUTES) instanceof MergeOutcome.MissingKeys;
     assertThat(b.raw(last.cid()) != null).isEqualTo(isAcknowledged);
@@ -85,7 +85,7 @@ class PendingBlockCleanerTest {
   @Test
   void givenACommitThatIsBeingForgotten_whenMoreIsKeptForIt_thenItIsWantedAgain() throws Exception {
     MergeRequest more = begin(EncryptionChoice.NONE);
-    var keeper = new Thread(() -> queue.keep(more));
+    var keeper = new Thread(() -> queue.pending().keep(more));
     meanwhile.set(
         () -> {
           keeper.start();
@@ -93,10 +93,10 @@ class PendingBlockCleanerTest {
             Thread.onSpinWait();
           }
         });
-    assertThat(queue.expirePendingCommits(0)).isEqualTo(1);
+    assertThat(queue.pending().expire(0)).isEqualTo(1);
     keeper.join();
 
     assertThat(more.fetched().keySet()).isNotEmpty().allMatch(cid -> b.raw(cid) != null);
-    assertThat(queue.pendingCommits()).extracting(PendingCommit::cid).containsExactly(more.cid());
+    assertThat(queue.pending().all()).extracting(PendingCommit::cid).containsExactly(more.cid());
   }
 }

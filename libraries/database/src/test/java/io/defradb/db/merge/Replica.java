@@ -238,7 +238,14 @@ public final class Replica {
   public MergeOutcome merge(String collection, Cid cid, Map<Cid, Bytes> fetched) {
     try (Transaction transaction = database.begin(new Origin.Remote("peer"))) {
       MergeOutcome outcome =
-          transaction.merger().merge(version(transaction, collection), cid, fetched, 100_000);
+          transaction
+              .merger()
+              .merge(
+                  version(transaction, collection),
+                  cid,
+                  fetched,
+                  100_000,
+                  AcceptedHistory.RECOVERED);
       transaction.commit();
       return outcome;
     }

@@ -91,18 +91,18 @@ class StrayCommitsTest {
   @Test
   void givenANewDocumentThatProvesNoCollection_whenItsVersionComes_thenItIsStillHere() {
     DocId docId = writer.create("Own", "{\"tags\":[\"a\"],\"parts\":[1]}", EncryptionChoice.NONE);
-    var queue = new MergeQueue(reader.database(), Runnable::run, InstantSource.system(), 10);
+    var queue = PolicyMerges.queue(reader.database(), Runnable::run, InstantSource.system(), 10);
     String own = reader.collectionId("Own");
     Map<Cid, Bytes> blocks = writer.below(newest());
     assertThat(queue.submit(new MergeRequest(own, docId, newest(), "peer", blocks)))
         .isCompletedExceptionally();
-    assertThat(queue.pendingCommits()).extracting(PendingCommit::cid).containsExactly(newest());
+    assertThat(queue.pending().all()).extracting(PendingCommit::cid).containsExactly(newest());
 
     patch(reader);
     queue.submit(new MergeRequest(own, docId, newest(), "peer", Map.of())).join();
 
     assertThat(reader.state()).isEqualTo(writer.state());
-    assertThat(queue.countPendingCommits()).isZero();
+    assertThat(queue.pending().count()).isZero();
   }
 
   private Cid put(Delta delta, List<Cid> heads, List<DagLink> links) {

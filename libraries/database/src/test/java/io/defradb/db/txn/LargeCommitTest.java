@@ -8,8 +8,8 @@ import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
 import io.defradb.dag.DagLink;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
-import io.defradb.db.merge.MergeQueue;
 import io.defradb.db.merge.MergeRequest;
+import io.defradb.db.merge.PolicyMerges;
 import io.defradb.db.merge.Replica;
 import io.defradb.db.write.WriteRandom;
 import io.defradb.document.DocId;
@@ -59,7 +59,7 @@ class LargeCommitTest {
     DocId docId = replica.create("User", "{\"name\":\"old\"}", EncryptionChoice.NONE);
     Cid head = replica.tips().keySet().iterator().next();
     String collectionId = replica.collectionId("User");
-    var merges = new MergeQueue(replica.database(), Runnable::run, InstantSource.system(), 9);
+    var merges = PolicyMerges.queue(replica.database(), Runnable::run, InstantSource.system(), 9);
     Cid commit = tooLarge(docId, head, collectionId);
 
     var merge = merges.submit(new MergeRequest(collectionId, docId, commit, "peer", blocks));

@@ -22,6 +22,16 @@ record FleetAdmission(FleetSharing sharing, FleetRecords records, MemberDirector
             .isPresent();
   }
 
+  @Override
+  public boolean admitsSender(PeerId peer, CollectionVersion collection) {
+    return receives(peer, collection);
+  }
+
+  @Override
+  public boolean checksSigners(PeerId peer) {
+    return sharing.isEnforced();
+  }
+
   private static boolean receives(Pair pair, CollectionVersion collection) {
     boolean mayWrite = pair.isHub(pair.peer()) || pair.access(pair.peer(), collection).mayWrite();
     if (!mayWrite || pair.isHub(pair.self())) {
@@ -39,8 +49,7 @@ record FleetAdmission(FleetSharing sharing, FleetRecords records, MemberDirector
    */
   @Override
   public boolean admitsSigner(PeerId peer, CollectionVersion collection, String signer) {
-    return !sharing.isEnforced()
-        || sharing.pair(peer).filter(pair -> admitsSigner(pair, collection, signer)).isPresent();
+    return sharing.pair(peer).filter(pair -> admitsSigner(pair, collection, signer)).isPresent();
   }
 
   private boolean admitsSigner(Pair pair, CollectionVersion collection, String signer) {

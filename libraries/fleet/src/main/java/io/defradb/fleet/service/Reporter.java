@@ -1,6 +1,6 @@
 package io.defradb.fleet.service;
 
-import io.defradb.db.merge.DeliveryCheck;
+import io.defradb.db.merge.Rejections;
 import io.defradb.db.retention.Retention;
 import io.defradb.db.retention.RetentionSummary;
 import io.defradb.embedded.sync.SyncProblem;
@@ -73,7 +73,7 @@ final class Reporter {
     }
     DescriptionFollower.Progress progress = follower.progress();
     List<String> notes = new ArrayList<>(progress.notes());
-    for (DeliveryCheck.Rejection rejection : links.rejectedWrites()) {
+    for (Rejections.Rejection rejection : links.rejectedWrites()) {
       notes.add(
           "Rejected a commit from "
               + name(state, PeerId.parse(rejection.peerId()))

@@ -6,7 +6,7 @@ import io.defradb.dag.SealedBlocks;
 import io.defradb.db.BlockMerger;
 import io.defradb.db.Transaction;
 import io.defradb.db.merge.MergeRequest;
-import io.defradb.db.merge.RightsGuard;
+import io.defradb.db.merge.SenderRights;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -15,7 +15,6 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.fieldkey.KeyMessages.SentKey;
 import io.defradb.replication.rights.FieldRights;
-import io.defradb.schema.CollectionVersion;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -121,41 +120,13 @@ record DeliveredKeys(KeyContext context, PeerId sender, Map<DocId, List<SentKey>
     }
   }
 
-  /**
-   * Returns a check that stores a document's keys as soon as {@code check} has stored its rights.
-   */
-  RightsGuard.Check storingAfter(RightsGuard.Check check) {
-    return new RightsGuard.Check() {
-      @Override
-      public boolean isTrusted(Transaction transaction, CollectionVersion collection, DocId docId) {
-        boolean isTrusted = check.isTrusted(transaction, collection, docId);
-        KeyClient.keep(
-            context.rights(transaction, collection), sender, keys.getOrDefault(docId, List.of()));
-        return isTrusted;
-      }
-
-      @Override
-      public boolean admitsSigner(
-          Transaction transaction,
-          CollectionVersion collection,
-          DocId docId,
-          @Nullable String signer) {
-        return check.admitsSigner(transaction, collection, docId, signer);
-      }
-
-      @Override
-      public boolean admitsFields(
-          Transaction transaction,
-          CollectionVersion collection,
-          DocId docId,
-          @Nullable String signer) {
-        return check.admitsFields(transaction, collection, docId, signer);
-      }
-
-      @Override
-      public void beforeCommit() {
-        check.beforeCommit();
-      }
-    };
+  /** Returns rights that store a document's keys as soon as they have stored its owner. */
+  SenderRights storingAfter(SenderRights rights) {
+    return rights.andThen(
+        (transaction, collection, docId) ->
+            KeyClient.keep(
+                context.rights(transaction, collection),
+                sender,
+                keys.getOrDefault(docId, List.of())));
   }
 }

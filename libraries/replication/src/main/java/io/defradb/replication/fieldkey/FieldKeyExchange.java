@@ -3,24 +3,24 @@ package io.defradb.replication.fieldkey;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
 import io.defradb.db.merge.MergeRequest;
-import io.defradb.db.merge.RightsGuard;
+import io.defradb.db.merge.RightsSource;
+import io.defradb.db.merge.SenderRights;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exchanges the keys of secret fields. As the guard of the merge queue, it obtains the keys of
- * commits before they are applied. Its background tasks start with the first collection that has
- * field policies. Thread-safe and non-blocking.
+ * Exchanges the keys of secret fields. For the merge queue, it obtains the keys of commits before
+ * they are applied. Its background tasks start with the first collection that has field policies.
+ * Thread-safe and non-blocking.
  */
-public final class FieldKeyExchange implements RightsGuard, AutoCloseable {
+public final class FieldKeyExchange implements RightsSource, AutoCloseable {
   /** The call that requests keys. */
   public static final String REQUEST = "GetFieldKeys";
 
@@ -28,13 +28,13 @@ public final class FieldKeyExchange implements RightsGuard, AutoCloseable {
   public static final String NOTICE = "OfferFieldKeys";
 
   private final KeyContext context;
-  private final RightsGuard rights;
+  private final RightsSource rights;
   private @Nullable KeySearch search;
   private @Nullable KeyWatch watch;
   private boolean isClosed;
 
-  /** Creates the exchange around the guard that obtains the rights of documents. */
-  public FieldKeyExchange(KeyContext context, RightsGuard rights) {
+  /** Creates the exchange around the source of the rights of documents. */
+  public FieldKeyExchange(KeyContext context, RightsSource rights) {
     this.context = context;
     this.rights = rights;
   }
@@ -77,29 +77,17 @@ public final class FieldKeyExchange implements RightsGuard, AutoCloseable {
 
   @Override
   public CompletableFuture<MergeOutcome> merge(
-      MergeRequest request, Function<RightsGuard.Check, CompletableFuture<MergeOutcome>> attempt) {
+      MergeRequest request, Function<SenderRights, CompletableFuture<MergeOutcome>> attempt) {
     if (!needsKeys(List.of(request))) {
       return rights.merge(request, attempt);
     }
-    var result = new CompletableFuture<MergeOutcome>();
-    var unused =
-        DeliveredKeys.request(context, List.of(request))
-            .thenCompose(
-                keys -> rights.merge(request, check -> attempt.apply(keys.storingAfter(check))))
-            .whenComplete(
-                (outcome, failure) -> {
-                  if (failure == null) {
-                    result.complete(outcome);
-                  } else {
-                    result.completeExceptionally(
-                        failure instanceof CompletionException ? failure.getCause() : failure);
-                  }
-                });
-    return result;
+    return DeliveredKeys.request(context, List.of(request))
+        .thenCompose(
+            keys -> rights.merge(request, sender -> attempt.apply(keys.storingAfter(sender))));
   }
 
   @Override
-  public CompletableFuture<Function<MergeRequest, RightsGuard.Check>> prepare(
+  public CompletableFuture<Function<MergeRequest, SenderRights>> prepare(
       List<MergeRequest> requests) {
     if (!needsKeys(requests)) {
       return rights.prepare(requests);
@@ -111,10 +99,9 @@ public final class FieldKeyExchange implements RightsGuard, AutoCloseable {
             (checks, keys) -> checks.andThen(keys::storingAfter))
         .exceptionally(
             failure ->
-                request ->
-                    (transaction, collection, docId) -> {
-                      throw DeliveredKeys.busy(failure);
-                    });
+                request -> {
+                  throw DeliveredKeys.busy(failure);
+                });
   }
 
   private boolean needsKeys(List<MergeRequest> requests) {

@@ -5,12 +5,34 @@ import io.defradb.schema.CollectionVersion;
 import java.util.Optional;
 
 /**
- * Decides which commits a node accepts from each peer. The policies of documents apply in addition.
- * The decisions can change while the node runs. Thread-safe and non-blocking.
+ * Decides which commits a node accepts from each peer. An open node, an embedded database and a
+ * member of a fleet each have their own implementation. The policies of documents apply in
+ * addition. The decisions can change while the node runs. Thread-safe and non-blocking.
  */
 public interface Admission {
+  /** The filter that all documents match. */
+  String UNFILTERED = "{}";
+
+  /** Accepts every collection from every peer. */
+  Admission OPEN = (peer, collection) -> true;
+
   /** Returns whether this node wants the commits of a collection from a peer. */
   boolean receives(PeerId peer, CollectionVersion collection);
+
+  /** Returns whether the commits that a peer pushes or lists are fetched. */
+  default boolean admitsOffer(PeerId peer, CollectionVersion collection) {
+    return true;
+  }
+
+  /** Returns whether the commits of a peer are merged, also those that this node has requested. */
+  default boolean admitsSender(PeerId peer, CollectionVersion collection) {
+    return true;
+  }
+
+  /** Returns whether the commits that a peer delivers are subject to {@link #admitsSigner}. */
+  default boolean checksSigners(PeerId peer) {
+    return false;
+  }
 
   /**
    * Returns whether a commit that a peer delivers is applied, given its signer.
@@ -33,6 +55,6 @@ public interface Admission {
    * @param signer the DID of the verified signature; empty if the commit is not signed
    */
   default Optional<String> writtenFilter(PeerId peer, CollectionVersion collection, String signer) {
-    return Optional.of("{}");
+    return Optional.of(UNFILTERED);
   }
 }

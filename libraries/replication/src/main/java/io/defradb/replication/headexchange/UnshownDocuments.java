@@ -112,7 +112,7 @@ public final class UnshownDocuments {
         return listed;
       }
       var problems = new CommitProblems(transaction, collection);
-      merges.pendingCommits(PendingCommit.Reason.KEYS, null, EXAMINED_MAX).stream()
+      merges.pending().list(PendingCommit.Reason.KEYS, null, EXAMINED_MAX).stream()
           .filter(pending -> pending.collectionId().equals(collectionId) && pending.docId() != null)
           .filter(pending -> pending.peerId().equals(caller.toString()))
           .limit(LISTED_MAX)

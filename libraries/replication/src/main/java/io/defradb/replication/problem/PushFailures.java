@@ -1,6 +1,7 @@
 package io.defradb.replication.problem;
 
-import io.defradb.db.merge.DeliveryCheck;
+import io.defradb.db.MergeOutcome;
+import io.defradb.db.merge.Rejections;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.transport.LinkException;
@@ -36,8 +37,12 @@ public final class PushFailures {
       return new Problem(Cause.MERGE_TYPE, "", "", field, "", CommitProblems.OTHER_MERGE_TYPE);
     }
     if ((failure instanceof DefraException known && known.code() == ErrorCode.FORBIDDEN)
-        || text.contains(DeliveryCheck.MESSAGE)) {
+        || text.contains(Rejections.MESSAGE)) {
       return Problem.ofConnection(Cause.NOT_AUTHORIZED, text);
+    }
+    if (text.contains(MergeOutcome.KeyWaitFull.MESSAGE)) {
+      return Problem.ofConnection(
+          Cause.KEY_WAIT_FULL, text + ". Start both nodes with --kms pubsub");
     }
     if (text.contains("collection not found")) {
       return Problem.ofConnection(Cause.MISSING_COLLECTION, text + ". " + SAME_TYPE);

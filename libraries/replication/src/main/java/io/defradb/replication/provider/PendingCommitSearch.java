@@ -66,7 +66,7 @@ public final class PendingCommitSearch {
   /** Searches for the next pending commits. Call it periodically. Reads the store. */
   public void search() {
     List<PendingCommit> next =
-        merges.pendingCommits(PendingCommit.Reason.BLOCKS, last, COMMITS_MAX);
+        merges.pending().list(PendingCommit.Reason.BLOCKS, last, COMMITS_MAX);
     last = next.size() < COMMITS_MAX ? null : next.get(next.size() - 1);
     for (PendingCommit commit : next) {
       if (!commit.since().plus(PATIENCE).isAfter(clock.instant())) {

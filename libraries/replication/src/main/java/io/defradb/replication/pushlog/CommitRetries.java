@@ -107,7 +107,7 @@ final class CommitRetries {
 
   /** Returns the next commits that wait for blocks. */
   private List<PendingCommit> nextPendingCommits() {
-    int dropped = merges.expirePendingCommits(PENDING_MAX);
+    int dropped = merges.pending().expire(PENDING_MAX);
     if (dropped > 0) {
       LOG.atWarn()
           .addKeyValue("Count", dropped)

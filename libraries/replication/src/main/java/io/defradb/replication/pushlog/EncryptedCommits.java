@@ -77,7 +77,7 @@ final class EncryptedCommits {
   /** Merges a commit. Requests its keys first, unless one of them has arrived. */
   private CompletableFuture<Boolean> mergeAgain(PendingCommit pendingCommit) {
     MergeRequest request = MergeRequest.again(pendingCommit);
-    return merges.hasKeyOf(pendingCommit)
+    return merges.pending().hasKeyOf(pendingCommit)
         ? merge(request).exceptionally(failure -> false)
         : mergeWithKeys(request, pendingCommit.missing()).toCompletableFuture();
   }
@@ -90,12 +90,15 @@ final class EncryptedCommits {
             outcome ->
                 outcome instanceof MergeOutcome.MissingKeys missing
                     ? mergeWithKeys(request, missing.keys())
-                    : CompletableFuture.completedFuture(outcome instanceof MergeOutcome.Applied))
+                    : outcome instanceof MergeOutcome.KeyWaitFull full
+                        ? mergeWithKeys(request, full.keys())
+                        : CompletableFuture.completedFuture(
+                            outcome instanceof MergeOutcome.Applied))
         .toCompletableFuture();
   }
 
   /**
-   * Requests keys for a stored commit and merges it if all of them arrive. Returns whether it is
+   * Requests keys for a complete commit and merges it if all of them arrive. Returns whether it is
    * applied now. Never fails.
    */
   CompletionStage<Boolean> mergeWithKeys(MergeRequest request, Set<Cid> missing) {

@@ -135,7 +135,9 @@ final class IncomingCommit {
       CollectionVersion version =
           MergeQueue.collection(transaction.catalog(), commit.collectionId());
       collection = version;
-      services.merges.deliveries().requireReceived(commit.owner().toString(), version);
+      if (!services.merges.admitsSender(commit.owner().toString(), version)) {
+        throw services.merges.rejections().ofSender(version);
+      }
       BlockMerger merger = transaction.merger();
       forgotten = docId == null ? null : merger.select(version.collectionId(), docId);
       boolean mayBePending = bundled.isEmpty(); // only a merge removes a pending commit
@@ -173,7 +175,7 @@ final class IncomingCommit {
             from,
             doubts,
             () -> known(heads),
-            blocks -> services.merges.keep(commit.merge(blocks)));
+            blocks -> services.merges.pending().keep(commit.merge(blocks)));
     transfer = new Transfer(session, fetch);
     await(State.FETCHING, fetch.start(commit.cid(), bundled), fetched -> resolve(doubts, fetched));
   }
@@ -197,7 +199,28 @@ final class IncomingCommit {
     await(
         State.MERGING,
         services.peerMerges.submit(commit.merge(fetched)),
-        outcome -> onMerged(outcome, fetched.keySet()));
+        outcome -> {
+          if (outcome instanceof MergeOutcome.KeyWaitFull full) {
+            mergeWithoutWaiting(fetched, full.keys());
+          } else {
+            onMerged(outcome, fetched.keySet());
+          }
+        });
+  }
+
+  /**
+   * Requests the keys of a commit that finds no room to wait, and rejects it unless they arrive.
+   */
+  private void mergeWithoutWaiting(Map<Cid, Bytes> fetched, Set<Cid> keys) {
+    await(
+        State.MERGING,
+        services.encrypted.mergeWithKeys(commit.merge(fetched), keys),
+        isApplied -> {
+          if (!isApplied) {
+            throw new DefraException(ErrorCode.UNAVAILABLE, MergeOutcome.KeyWaitFull.MESSAGE);
+          }
+          onMerged(new MergeOutcome.Applied(0, List.of(), List.of()), fetched.keySet());
+        });
   }
 
   private void onMerged(MergeOutcome outcome, Set<Cid> stored) {
@@ -263,7 +286,7 @@ final class IncomingCommit {
     }
     try {
       if (isPermanent(failure)) {
-        services.merges.refuse(commit.cid(), commit.collectionId());
+        services.merges.pending().refuse(commit.cid(), commit.collectionId());
       }
     } finally {
       failAndLog(failure);
@@ -338,7 +361,7 @@ final class IncomingCommit {
   /** Returns the heads, and the complete commits that wait for keys. */
   private List<Cid> known(List<Cid> heads) {
     List<Cid> known = new ArrayList<>(heads);
-    known.addAll(services.merges.waitingForKeys(commit.docId(), KNOWN_MAX));
+    known.addAll(services.merges.pending().waitingForKeys(commit.docId(), KNOWN_MAX));
     return known;
   }
 

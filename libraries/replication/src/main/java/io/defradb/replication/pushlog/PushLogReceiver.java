@@ -120,7 +120,7 @@ public final class PushLogReceiver {
     try (Transaction transaction = fetching.database().begin(true)) {
       CollectionVersion collection =
           MergeQueue.collection(transaction.catalog(), log.collectionId());
-      if (!merges.deliveries().isReceived(from.toString(), collection)
+      if (!merges.admitsSender(from.toString(), collection)
           || !transaction.merger().isApplied(log.cid())) {
         throw new DefraException(ErrorCode.FORBIDDEN, "the commit is not applied");
       }
@@ -222,12 +222,12 @@ public final class PushLogReceiver {
 
   /** Returns the number of commits rejected because their signers or senders lack rights. */
   public long countUnauthorizedCommits() {
-    return unauthorized.count() + merges.deliveries().countRejections();
+    return unauthorized.count() + merges.rejections().count();
   }
 
   /** Returns the number of received commits that cannot be applied yet. Reads the store. */
   public int countPendingCommits() {
-    return merges.countPendingCommits();
+    return merges.pending().count();
   }
 
   /** Returns the number of received commits that had a problem with this cause. */

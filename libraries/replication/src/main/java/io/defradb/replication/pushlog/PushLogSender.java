@@ -1,6 +1,6 @@
 package io.defradb.replication.pushlog;
 
-import io.defradb.db.merge.DeliveryCheck;
+import io.defradb.db.merge.Rejections;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.ipld.CborReader;
@@ -107,7 +107,7 @@ public final class PushLogSender {
     }
     if (cause instanceof DefraException known
         && (known.code() == ErrorCode.FORBIDDEN
-            || (!isMember && DeliveryCheck.isOutsideFilter(known)))) {
+            || (!isMember && Rejections.isOutsideFilter(known)))) {
       var reply = new CborWriter(256).mapHeader(1).text(REFUSED).text(known.getMessage());
       return Bytes.wrap(reply.toBytes());
     }

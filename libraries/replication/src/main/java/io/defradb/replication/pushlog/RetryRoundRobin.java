@@ -25,9 +25,9 @@ final class RetryRoundRobin {
 
   /** Returns the next commits of one kind, at most {@code max}. */
   synchronized List<PendingCommit> next(PendingCommit.Reason reason, int max) {
-    List<PendingCommit> next = merges.pendingCommits(reason, last.get(reason), max);
+    List<PendingCommit> next = merges.pending().list(reason, last.get(reason), max);
     if (next.isEmpty() && last.remove(reason) != null) {
-      next = merges.pendingCommits(reason, null, max);
+      next = merges.pending().list(reason, null, max);
     }
     if (!next.isEmpty()) {
       last.put(reason, next.get(next.size() - 1));

@@ -4,7 +4,8 @@ import io.defradb.db.Database;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
 import io.defradb.db.merge.MergeRequest;
-import io.defradb.db.merge.RightsGuard;
+import io.defradb.db.merge.RightsSource;
+import io.defradb.db.merge.SenderRights;
 import io.defradb.event.EventBus;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
@@ -31,12 +32,11 @@ import java.util.random.RandomGenerator;
 
 /**
  * Exchanges the owners and relationships of protected documents over existing connections. Each
- * node reads the changed rights of its peers, which send a notice when there are new ones. As the
- * guard of the merge queue, it stores the rights of a document before its commits. Thread-safe and
- * non-blocking.
+ * node reads the changed rights of its peers, which send a notice when there are new ones. For the
+ * merge queue, it stores the rights of a document before its commits. Thread-safe and non-blocking.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed poll is repeated
-public final class RightsExchange implements RightsGuard, AutoCloseable {
+public final class RightsExchange implements RightsSource, AutoCloseable {
   /** The ID of the protocol. */
   public static final String PROTOCOL = RightsRequest.PROTOCOL;
 
@@ -48,7 +48,7 @@ public final class RightsExchange implements RightsGuard, AutoCloseable {
   private final Subscribers subscribers;
   private final DeferredRetries retries;
   private final PeerSupport support;
-  private final GuardedMerge.Services merging;
+  private final DeliveredRights.Services merging;
   private final EventBus.Subscription subscription;
   private final Map<PeerId, Follower> followers = new ConcurrentSkipListMap<>();
   private volatile boolean isClosed;
@@ -79,7 +79,7 @@ public final class RightsExchange implements RightsGuard, AutoCloseable {
     retries = new DeferredRetries(context, receiver);
     support = new PeerSupport(host.loop());
     merging =
-        new GuardedMerge.Services(
+        new DeliveredRights.Services(
             context, new Lookups(context, receiver), support, new AtomicBoolean());
     subscription = events.subscribe(advanced -> subscribers.schedule());
     host.handle(List.of(PROTOCOL), new RightsServer(context, subscribers, this::follow));
@@ -105,33 +105,24 @@ public final class RightsExchange implements RightsGuard, AutoCloseable {
 
   @Override
   public CompletableFuture<MergeOutcome> merge(
-      MergeRequest request, Function<Check, CompletableFuture<MergeOutcome>> attempt) {
-    var result = new CompletableFuture<MergeOutcome>();
-    new GuardedMerge(merging, request)
-        .run(attempt)
-        .whenComplete(
-            (outcome, failure) -> {
-              if (failure == null) {
-                result.complete(outcome);
-              } else {
-                result.completeExceptionally(RightsContext.cause(failure));
-              }
-            });
-    return result;
+      MergeRequest request, Function<SenderRights, CompletableFuture<MergeOutcome>> attempt) {
+    return new DeliveredRights(merging, request).run(attempt);
   }
 
   @Override
-  public CompletableFuture<Function<MergeRequest, Check>> prepare(List<MergeRequest> requests) {
-    Map<MergeRequest, Check> checks = new IdentityHashMap<>();
+  public CompletableFuture<Function<MergeRequest, SenderRights>> prepare(
+      List<MergeRequest> requests) {
+    Map<MergeRequest, SenderRights> checks = new IdentityHashMap<>();
     List<CompletableFuture<Void>> lookups = new ArrayList<>();
     try (Transaction transaction = context.database().begin(true)) {
       for (MergeRequest request : requests) {
-        var merge = new GuardedMerge(merging, request);
+        var merge = new DeliveredRights(merging, request);
         checks.put(request, merge);
         lookups.add(merge.prepare(transaction));
       }
     }
-    Function<MergeRequest, Check> find = request -> Objects.requireNonNull(checks.get(request));
+    Function<MergeRequest, SenderRights> find =
+        request -> Objects.requireNonNull(checks.get(request));
     var all = CompletableFuture.allOf(lookups.toArray(CompletableFuture<?>[]::new));
     return all.isDone()
         ? CompletableFuture.completedFuture(find)

@@ -3,7 +3,7 @@ package io.defradb.replication.service;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.erasure.Erasures;
-import io.defradb.db.merge.DeliveryCheck;
+import io.defradb.db.merge.Rejections;
 import io.defradb.db.retention.Retention;
 import io.defradb.db.retention.RetentionPeers;
 import io.defradb.event.EventBus;
@@ -143,9 +143,9 @@ public final class LinkServices {
   }
 
   /** Returns recent commits that were outside a filter, and are still missing. Reads the store. */
-  public List<DeliveryCheck.Rejection> rejectedWrites() {
+  public List<Rejections.Rejection> rejectedWrites() {
     try (Transaction transaction = database().begin(true)) {
-      return receiving.merges.deliveries().recentOutsideFilters().stream()
+      return receiving.merges.rejections().recentOutsideFilters().stream()
           .filter(rejection -> !transaction.merger().isApplied(rejection.commit()))
           .toList();
     }

@@ -2,6 +2,7 @@ package io.defradb.replication.service;
 
 import io.defradb.acp.Principal;
 import io.defradb.db.Database;
+import io.defradb.db.merge.MergeLimits;
 import io.defradb.db.merge.MergeQueue;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
@@ -17,6 +18,7 @@ import io.defradb.replication.digest.HeadSets;
 import io.defradb.replication.docsync.DocumentSync;
 import io.defradb.replication.fieldkey.FieldKeyExchange;
 import io.defradb.replication.fieldkey.KeyContext;
+import io.defradb.replication.gate.NodeAdmissions;
 import io.defradb.replication.headexchange.HeadExchange;
 import io.defradb.replication.headexchange.HeadReports;
 import io.defradb.replication.headexchange.UnshownDocuments;
@@ -43,7 +45,6 @@ import java.util.concurrent.Executor;
  * the head exchange.
  */
 final class ReceivingServices implements ConnectionListener, AutoCloseable {
-  private static final int MERGES_MAX = 10_000;
 
   final MergeQueue merges;
   final PushLogReceiver receiver;
@@ -97,9 +98,8 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             database,
             workers,
             context.clock(),
-            MERGES_MAX,
-            did,
-            new SharedDeliveries(sharing, blocks.scopes, host.id()),
+            MergeLimits.DEFAULT,
+            new NodeAdmissions(sharing.admission(), blocks.scopes::test, host.id(), did),
             fieldKeys);
     returns = new DocumentReturns(host, database, this::fetchAll, workers);
     filter = new FetchFilter(host, database, context.clock(), workers);
@@ -121,9 +121,10 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
     var handlers =
         new HashMap<>(
             PushLogSender.handlers(receiver, blocks.identities.handler(), sharing::sharesRights));
+    var received = new ReceivedCollections(context);
     if (isSelective) {
       handlers.computeIfPresent(
-          PushLogSender.PUSH_LOG, (method, handler) -> new ReceivedCollections(context, handler));
+          PushLogSender.PUSH_LOG, (method, handler) -> received.guardPushes(handler));
     }
     handlers.put(UnshownDocuments.METHOD, unshown::respond);
     handlers.put(SentCommits.METHOD, sentCommits::respond);
@@ -131,9 +132,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
     handlers.put(FieldKeyExchange.NOTICE, fieldKeys::receiveNotice);
     RpcServer.register(host, handlers);
     BatchServer.Intake intake = receiver.bundles()::receive;
-    batches =
-        new BatchServer(
-            host, isSelective ? ReceivedCollections.guard(context, intake) : intake, workers);
+    batches = new BatchServer(host, isSelective ? received.guardBatches(intake) : intake, workers);
     rpcMethods = Set.copyOf(handlers.keySet());
 
     subscriptions =
@@ -190,7 +189,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
 
   CompletionStage<List<FetchedDocument>> fetch(
       PeerId peer, CollectionVersion collection, List<DocumentHeads> documents) {
-    return sharing.isEnforced() || sharing.receives(peer, collection)
+    return sharing.admission().admitsOffer(peer, collection)
         ? filter.fetch(this::fetchAll, peer, collection, documents)
         : CompletableFuture.failedFuture(ReceivedCollections.rejection());
   }

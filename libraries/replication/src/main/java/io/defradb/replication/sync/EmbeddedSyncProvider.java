@@ -12,6 +12,7 @@ import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.Sharing;
+import io.defradb.replication.gate.Admission;
 import io.defradb.replication.pull.PullRequest;
 import io.defradb.replication.service.DeviceServices;
 import io.defradb.replication.service.PeerPolicy;
@@ -90,7 +91,7 @@ public final class EmbeddedSyncProvider implements SyncProvider {
   }
 
   /** Shares the collections that the application has named, in their directions. */
-  private record NamedCollections(SyncSettings settings) implements Sharing {
+  private record NamedCollections(SyncSettings settings) implements Sharing, Admission {
     @Override
     public boolean sendsDepartures() {
       return true; // otherwise the hub would get an object only if the device was online
@@ -104,6 +105,16 @@ public final class EmbeddedSyncProvider implements SyncProvider {
     @Override
     public boolean receives(PeerId peer, CollectionVersion collection) {
       return settings.pulled().containsKey(collection.name());
+    }
+
+    @Override
+    public boolean admitsOffer(PeerId peer, CollectionVersion collection) {
+      return receives(peer, collection);
+    }
+
+    @Override
+    public Admission admission() {
+      return this;
     }
   }
 }

@@ -9,6 +9,7 @@ import io.defradb.db.Transaction;
 import io.defradb.db.log.Origin;
 import io.defradb.db.merge.MergeQueue;
 import io.defradb.db.merge.MergeRequest;
+import io.defradb.db.merge.PolicyMerges;
 import io.defradb.db.merge.Replica;
 import io.defradb.db.write.WriteRandom;
 import io.defradb.document.DocId;
@@ -37,7 +38,8 @@ class PendingCommitSearchTest {
   private final Replica here = new Replica(SDL, WriteRandom.of(new Random(1)), null);
   private final RecordedProviders providers = new RecordedProviders();
   private Instant now = Instant.EPOCH;
-  private final MergeQueue merges = new MergeQueue(here.database(), Runnable::run, () -> now, 10);
+  private final MergeQueue merges =
+      PolicyMerges.queue(here.database(), Runnable::run, () -> now, 10);
   private final PendingCommitSearch search =
       new PendingCommitSearch(here.database(), merges, providers, reader, () -> now);
   private Cid parent;

@@ -7,6 +7,7 @@ import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.Origin;
+import io.defradb.db.merge.AcceptedHistory;
 import io.defradb.ipld.CborWriter;
 import io.defradb.libp2p.host.NetworkHost;
 import io.defradb.libp2p.peer.PeerAddresses;
@@ -287,7 +288,8 @@ class PeerMatrixTest {
               transaction.catalog().requireByName("Note"),
               tip,
               pair.peer.replica().below(tip),
-              100);
+              100,
+              AcceptedHistory.RECOVERED);
       transaction.commit();
     }
     assertThat(PeerPair.tip(pair.home)).isEqualTo(tip);

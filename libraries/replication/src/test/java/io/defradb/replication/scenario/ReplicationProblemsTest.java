@@ -7,6 +7,7 @@ import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.Transaction;
 import io.defradb.db.merge.DeferredChanges;
+import io.defradb.db.merge.PolicyMerges;
 import io.defradb.document.DocId;
 import io.defradb.ipld.CborWriter;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
@@ -125,6 +126,30 @@ class ReplicationProblemsTest {
     run(60);
     assertProblem(Cause.MISSING_KEY, docId, "n");
     assertThat(hub.countProblems(Cause.MISSING_KEY)).isPositive();
+
+    edge.kill();
+    edge.setKeyExchange(true);
+    edge.start();
+    run(60);
+    assertClean();
+  }
+
+  @Test
+  void givenNoRoomToWaitForAKey_whenACommitIsPushed_thenItIsRepeatedUntilItsKeyIsServed() {
+    edge.kill();
+    edge.setKeyExchange(false);
+    edge.start();
+    PolicyMerges.fillKeyWait(
+        hub.replica().database(), hub.replica().collectionId("Reading"), edge.id().toString());
+    DocId docId =
+        edge.replica().create("Reading", "{\"n\":1}", new EncryptionChoice(true, Set.of()));
+    create(edge, "{\"n\":2}");
+    replicate();
+    run(60);
+    assertProblem(Cause.KEY_WAIT_FULL, docId, "");
+    assertThat(hub.countProblems(Cause.KEY_WAIT_FULL)).isPositive();
+    assertThat(hub.pendingCommits()).hasSize(1);
+    assertThat(hub.replica().state().get("Reading")).as("plain commits pass").hasSize(1);
 
     edge.kill();
     edge.setKeyExchange(true);

@@ -4,6 +4,7 @@ import io.defradb.crdt.Delta;
 import io.defradb.dag.BlockCodec;
 import io.defradb.db.merge.MergeQueue;
 import io.defradb.db.merge.PendingCommit;
+import io.defradb.db.merge.PolicyMerges;
 import io.defradb.db.merge.Replica;
 import io.defradb.db.write.WriteRandom;
 import io.defradb.document.DocId;
@@ -82,7 +83,7 @@ public final class MemoryNode {
     host = hosts.host(name);
     var workers = host.loop();
     scheduler = new Scheduler(host.loop(), workers, new Random(name.hashCode()));
-    merges = new MergeQueue(replica.database(), workers, InstantSource.system(), 10_000);
+    merges = PolicyMerges.queue(replica.database(), workers, InstantSource.system(), 10_000);
     var client = new RpcClient(host);
     var identities = new PeerIdentities(client, host.id(), null, InstantSource.system());
     var blocks = new AccessCheckedBlocks(replica.database(), Scopes.ALL, identities, workers);
@@ -177,7 +178,7 @@ public final class MemoryNode {
 
   /** Returns the received commits that could not be applied yet. */
   public List<PendingCommit> pendingCommits() {
-    return merges.pendingCommits();
+    return merges.pending().all();
   }
 
   public Replicators replicators() {

@@ -22,6 +22,8 @@ import io.defradb.libp2p.transport.memory.MemoryNetwork;
 import io.defradb.replication.PeerInfo;
 import io.defradb.replication.ReplicatorTarget;
 import io.defradb.replication.Sharing;
+import io.defradb.replication.Sharing.Pacing;
+import io.defradb.replication.gate.Admission;
 import io.defradb.replication.service.PeerNetwork;
 import io.defradb.replication.service.PeerPolicy;
 import io.defradb.replication.service.PeerServices;
@@ -176,8 +178,8 @@ public final class MeteredNode implements Sharing {
   }
 
   @Override
-  public boolean receives(PeerId peer, CollectionVersion collection) {
-    return true;
+  public Admission admission() {
+    return Admission.OPEN;
   }
 
   @Override

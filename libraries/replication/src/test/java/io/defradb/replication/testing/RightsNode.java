@@ -26,6 +26,7 @@ import io.defradb.libp2p.transport.memory.MemoryNetwork;
 import io.defradb.replication.PeerInfo;
 import io.defradb.replication.ReplicatorTarget;
 import io.defradb.replication.Sharing;
+import io.defradb.replication.gate.Admission;
 import io.defradb.replication.service.PeerNetwork;
 import io.defradb.replication.service.PeerPolicy;
 import io.defradb.replication.service.PeerServices;
@@ -43,7 +44,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated node with protected notes, whose decisions on sharing a test sets directly. */
-public final class RightsNode implements Sharing {
+public final class RightsNode implements Sharing, Admission {
   public static final String NOTE = "Note";
 
   private static final String SDL =
@@ -65,10 +66,10 @@ public final class RightsNode implements Sharing {
   public boolean mayWrite = true;
 
   /** The filter of the documents that this node may read; {@code null} = it reads none. */
-  public @Nullable String readable = UNFILTERED;
+  public @Nullable String readable = Sharing.UNFILTERED;
 
   /** The filter of the notes that this member may write. */
-  public String writable = UNFILTERED;
+  public String writable = Sharing.UNFILTERED;
 
   public final String name;
   public final Identity identity;
@@ -246,7 +247,22 @@ public final class RightsNode implements Sharing {
   public Optional<String> sentFilter(PeerId peer, CollectionVersion collection) {
     return isMember && collection.name().equals(NOTE)
         ? Optional.ofNullable(node(peer).readable)
-        : Optional.of(UNFILTERED);
+        : Optional.of(Sharing.UNFILTERED);
+  }
+
+  @Override
+  public Admission admission() {
+    return this;
+  }
+
+  @Override
+  public boolean admitsSender(PeerId peer, CollectionVersion collection) {
+    return receives(peer, collection);
+  }
+
+  @Override
+  public boolean checksSigners(PeerId peer) {
+    return isMember;
   }
 
   @Override
@@ -256,7 +272,7 @@ public final class RightsNode implements Sharing {
 
   @Override
   public boolean filtersWrites(PeerId peer) {
-    return isMember && !node(peer).writable.equals(UNFILTERED);
+    return isMember && !node(peer).writable.equals(Sharing.UNFILTERED);
   }
 
   @Override

@@ -8,8 +8,8 @@ import io.defradb.crypto.PrivateKey;
 import io.defradb.dag.BlockCodec;
 import io.defradb.db.erasure.Erasures;
 import io.defradb.db.feed.Feed;
-import io.defradb.db.merge.MergeQueue;
 import io.defradb.db.merge.PendingCommit;
+import io.defradb.db.merge.PolicyMerges;
 import io.defradb.db.merge.Replica;
 import io.defradb.db.retention.Retention;
 import io.defradb.db.verify.Finding;
@@ -384,7 +384,7 @@ public class SimulatedNode {
 
   /** Returns the received commits that are not complete yet. */
   public List<PendingCommit> pendingCommits() {
-    return new MergeQueue(replica().database(), Runnable::run, clock, 1).pendingCommits();
+    return PolicyMerges.queue(replica().database(), Runnable::run, clock, 1).pending().all();
   }
 
   /** Verifies the content of the node's store. */

@@ -2,6 +2,7 @@ package io.defradb.replication.testing;
 
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.Sharing;
+import io.defradb.replication.gate.Admission;
 import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -10,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Enforced rights that a test sets for each peer. Other peers send and receive everything. */
-public final class TestSharing implements Sharing {
+public final class TestSharing implements Sharing, Admission {
   private final Map<PeerId, Optional<String>> filters = new HashMap<>();
   private final Set<PeerId> readers = new HashSet<>();
   private final Set<String> rejectedSigners = new HashSet<>();
@@ -59,7 +60,24 @@ public final class TestSharing implements Sharing {
 
   @Override
   public Optional<String> sentFilter(PeerId peer, CollectionVersion collection) {
-    return isEnforced && filters.containsKey(peer) ? filters.get(peer) : Optional.of(UNFILTERED);
+    return isEnforced && filters.containsKey(peer)
+        ? filters.get(peer)
+        : Optional.of(Sharing.UNFILTERED);
+  }
+
+  @Override
+  public Admission admission() {
+    return this;
+  }
+
+  @Override
+  public boolean admitsSender(PeerId peer, CollectionVersion collection) {
+    return receives(peer, collection);
+  }
+
+  @Override
+  public boolean checksSigners(PeerId peer) {
+    return isEnforced;
   }
 
   @Override

@@ -9,10 +9,12 @@ import io.defradb.crypto.KeyType;
 import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
 import io.defradb.db.CommitAccess;
-import io.defradb.db.CommitAuthorizer;
+import io.defradb.db.CommitAdmission;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.MergeOutcome.Refusal;
+import io.defradb.db.OfferedCommit;
+import io.defradb.db.OfferedCommits;
 import io.defradb.db.Transaction;
 import io.defradb.db.write.WriteRandom;
 import io.defradb.document.DocId;
@@ -25,12 +27,11 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Commits of other nodes to documents that are registered on this node. */
-class DocumentCommitAuthorizerTest {
+class PolicyAdmissionTest {
   private static final String SDL =
       "type Note @policy(id: \"POLICY\", resource: \"note\") { text: String }"
           + " type Log @branchable @policy(id: \"POLICY\", resource: \"note\") { text: String }"
@@ -51,7 +52,7 @@ class DocumentCommitAuthorizerTest {
   private final Replica editor = replica(bob);
   private final DocId docId = node.create(ANN, "Note", text("0"), EncryptionChoice.NONE);
   private final MergeQueue queue =
-      new MergeQueue(node.database(), Runnable::run, InstantSource.system(), 10, home.did());
+      PolicyMerges.queue(node.database(), Runnable::run, InstantSource.system(), 10, home.did());
 
   private static Identity identity(long seed) {
     return Identity.generate(KeyType.ED25519, new Random(seed));
@@ -175,7 +176,7 @@ class DocumentCommitAuthorizerTest {
     Replica older = replica(home);
     assertThat(older.create(ANN, "Note", text("0"), EncryptionChoice.NONE)).isEqualTo(docId);
     var merges =
-        new MergeQueue(older.database(), Runnable::run, InstantSource.system(), 10, home.did());
+        PolicyMerges.queue(older.database(), Runnable::run, InstantSource.system(), 10, home.did());
     other.update("Note", docId, text("no editor any more"));
     Cid tip = tip(other);
     MergeOutcome outcome =
@@ -245,19 +246,22 @@ class DocumentCommitAuthorizerTest {
                     tip,
                     editor.below(tip),
                     10,
-                    new CommitAuthorizer() {
+                    new CommitAdmission() {
                       @Override
-                      public boolean admits(
-                          CollectionVersion owner,
-                          Delta.Composite commit,
-                          Supplier<@Nullable String> signer) {
-                        throw new AssertionError("asked for " + commit);
+                      public boolean isAuthorized(OfferedCommit commit) {
+                        throw new AssertionError("asked for " + commit.block());
                       }
 
                       @Override
-                      public boolean isOwn(@Nullable String signer) {
-                        throw new AssertionError("asked for " + signer);
+                      public boolean isOwn(OfferedCommit commit) {
+                        throw new AssertionError("asked for " + commit.signer());
                       }
+
+                      @Override
+                      public void requireStorable(OfferedCommits commits) {}
+
+                      @Override
+                      public void requireApplicable(OfferedCommits commits) {}
                     });
         assertThat(outcome).isInstanceOf(MergeOutcome.Applied.class);
       }

@@ -5,6 +5,9 @@ import io.defradb.acp.Principal;
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.DagLink;
+import io.defradb.db.CommitAdmission;
+import io.defradb.db.OfferedCommit;
+import io.defradb.db.OfferedCommits;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
@@ -17,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * collection's own history, from a commit history backup. A forged file can contain commits of any
  * document under the name of another one, so each commit is checked.
  */
-final class RestoreRights {
+final class ImportAdmission implements CommitAdmission {
   private final Transaction transaction;
   private final Principal principal;
   private final CollectionVersion collection;
@@ -33,7 +36,7 @@ final class RestoreRights {
    *     name it is then checked; {@code null} = it belongs to the caller
    * @throws DefraException FORBIDDEN
    */
-  RestoreRights(
+  ImportAdmission(
       Transaction transaction,
       Principal principal,
       CollectionVersion collection,
@@ -61,6 +64,27 @@ final class RestoreRights {
             : transaction.access().isAllowed(principal, Permission.UPDATE, collection, docId));
   }
 
+  /** Returns true, because the rights of the caller count, and not those of the signers. */
+  @Override
+  public boolean isAuthorized(OfferedCommit commit) {
+    return true;
+  }
+
+  @Override
+  public boolean isOwn(OfferedCommit commit) {
+    return false;
+  }
+
+  /** Does nothing, because an import fails instead of waiting for keys. */
+  @Override
+  public void requireStorable(OfferedCommits commits) {}
+
+  @Override
+  public void requireApplicable(OfferedCommits commits) {
+    commits.list().forEach(commit -> require(commit.collection(), commit.block()));
+    commits.requireRoom();
+  }
+
   /**
    * Throws INVALID_ARGUMENT for a commit of another document. Throws FORBIDDEN for a deletion
    * without permission, and for a commit in a collection's chain that belongs to a protected
@@ -68,7 +92,7 @@ final class RestoreRights {
    *
    * @param owner the commit's collection
    */
-  void require(CollectionVersion owner, Block commit) {
+  private void require(CollectionVersion owner, Block commit) {
     if (docId == null) {
       if (owner.policy() != null && !principal.isTrusted()) {
         throw forbidden();

@@ -3,11 +3,12 @@ package io.defradb.replication.rights;
 import io.defradb.acp.DocumentRights;
 import io.defradb.acp.RightsStore;
 import io.defradb.db.MergeOutcome;
+import io.defradb.db.OfferedCommit;
 import io.defradb.db.Transaction;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.log.Origin;
 import io.defradb.db.merge.MergeRequest;
-import io.defradb.db.merge.RightsGuard;
+import io.defradb.db.merge.SenderRights;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -27,11 +28,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Merges one request from a peer. Before a new protected document is stored, it requests the
- * document's rights from that peer, and closes the document if they do not arrive. Its steps run
- * one after another.
+ * Obtains the rights for one delivery of a peer. Before a new document of a protected collection is
+ * stored, it requests the document's rights from that peer and repeats the merge. It closes a
+ * protected document whose rights do not arrive. Its steps run one after another.
  */
-final class GuardedMerge implements RightsGuard.Check {
+final class DeliveredRights implements SenderRights {
   private static final Logger LOG = Loggers.get("net");
 
   /** The services that all merges share. */
@@ -51,14 +52,14 @@ final class GuardedMerge implements RightsGuard.Check {
   /** The rights by which the commits of the request's document were judged. */
   private @Nullable Deferred judged;
 
-  GuardedMerge(Services services, MergeRequest request) {
+  DeliveredRights(Services services, MergeRequest request) {
     this.services = services;
     this.context = services.context;
     this.request = request;
   }
 
   CompletableFuture<MergeOutcome> run(
-      Function<RightsGuard.Check, CompletableFuture<MergeOutcome>> attempt) {
+      Function<SenderRights, CompletableFuture<MergeOutcome>> attempt) {
     return attempt
         .apply(this)
         .thenApply(this::deferIfRefused)
@@ -83,8 +84,7 @@ final class GuardedMerge implements RightsGuard.Check {
     if (docId != null
         && collection != null
         && collection.policy() != null
-        && !transaction.access().isExternal()
-        && isWellFormed(docId)
+        && hasStoredRights(transaction, docId)
         && needsLookup(
             collection,
             transaction.rights().ownership(collection, docId),
@@ -104,7 +104,7 @@ final class GuardedMerge implements RightsGuard.Check {
   }
 
   private CompletableFuture<MergeOutcome> repeat(
-      Function<RightsGuard.Check, CompletableFuture<MergeOutcome>> attempt) {
+      Function<SenderRights, CompletableFuture<MergeOutcome>> attempt) {
     return lookUp()
         .handleAsync(
             (done, failure) ->
@@ -116,20 +116,22 @@ final class GuardedMerge implements RightsGuard.Check {
   }
 
   @Override
-  public boolean isTrusted(Transaction transaction, CollectionVersion collection, DocId docId) {
-    if (!isWellFormed(docId)) {
-      return false; // the merge rejects a malformed DocID
+  public void storeForWaiting(Transaction transaction, OfferedCommit first, DocId docId) {
+    // A fleet closes every unknown document when it is applied, and serves no waiting blocks.
+  }
+
+  @Override
+  public void store(Transaction transaction, OfferedCommit first, DocId docId) {
+    if (!hasStoredRights(transaction, docId)) {
+      return;
     }
-    if (transaction.access().isExternal()) {
-      return false;
-    }
-    PeerId peer = peer();
+    CollectionVersion collection = first.collection();
     RightsPeers peers = context.peers();
     RightsStore.Ownership ownership = transaction.rights().ownership(collection, docId);
     boolean isNew = transaction.commits().tip(collection, docId).isEmpty();
     boolean isUnknown = ownership == null && isNew;
     if (isUnknown && !peers.isFleet() && acceptProposed(transaction, collection, docId)) {
-      return true;
+      return;
     }
     var document = new Document(collection.collectionId(), docId);
     CompletableFuture<Boolean> isProtected = requested.get(document);
@@ -138,16 +140,38 @@ final class GuardedMerge implements RightsGuard.Check {
         : isProtected.isCompletedExceptionally()) {
       missing.add(document);
       if (request.docId() != null) { // a collection's commit can have further documents below it
-        beforeCommit();
+        requireComplete();
       }
-      return true;
-    }
-    if (isUnknown && (peers.isFleet() || (isProtected != null && isProtected.join()))) {
+    } else if (isUnknown && (peers.isFleet() || (isProtected != null && isProtected.join()))) {
       close(transaction, collection, docId);
-      return true;
     }
-    if (ownership == null || isTrusted(transaction, collection, docId, ownership, isNew)) {
-      return ownership != null;
+  }
+
+  /**
+   * Trusts a peer that checks the rights of its users itself, and the source of a closed document.
+   */
+  @Override
+  public boolean isTrusted(Transaction transaction, CollectionVersion collection, DocId docId) {
+    if (!missing.isEmpty()) {
+      return true; // the transaction is discarded
+    }
+    RightsStore.Ownership ownership =
+        hasStoredRights(transaction, docId)
+            ? transaction.rights().ownership(collection, docId)
+            : null;
+    if (ownership == null) {
+      return false;
+    }
+    PeerId peer = peer();
+    RightsPeers peers = context.peers();
+    if ((ownership.isClosed() && ownership.creator().equals(request.peerId()))
+        || peers.mayChange(transaction, peer, collection, docId)
+        // A filter cannot be tested before the document is stored.
+        || (peers.isFleet()
+            && transaction.commits().tip(collection, docId).isEmpty()
+            && peers.accepts(peer, collection)
+            && peers.scopes().sharing().sentFilter(peer, collection).isPresent())) {
+      return true;
     }
     noteJudged(transaction, collection, docId);
     return false;
@@ -163,10 +187,10 @@ final class GuardedMerge implements RightsGuard.Check {
   }
 
   @Override
-  public boolean admitsFields(
-      Transaction transaction, CollectionVersion collection, DocId docId, @Nullable String signer) {
-    if (context.peers().fields(transaction, collection).isVouchedFor(peer(), docId, signer)
-        || admitsSigner(transaction, collection, docId, signer)) {
+  public boolean vouchesForFields(Transaction transaction, OfferedCommit commit, DocId docId) {
+    CollectionVersion collection = commit.collection();
+    if (context.peers().fields(transaction, collection).isVouchedFor(peer(), docId, commit.signer())
+        || vouchesFor(transaction, commit, docId)) {
       return true;
     }
     noteJudged(transaction, collection, docId);
@@ -183,32 +207,13 @@ final class GuardedMerge implements RightsGuard.Check {
   }
 
   /**
-   * Trusts a peer that checks the rights of its users itself, and the source of a closed document.
-   */
-  private boolean isTrusted(
-      Transaction transaction,
-      CollectionVersion collection,
-      DocId docId,
-      RightsStore.Ownership ownership,
-      boolean isNew) {
-    PeerId peer = peer();
-    RightsPeers peers = context.peers();
-    return (ownership.isClosed() && ownership.creator().equals(request.peerId()))
-        || peers.mayChange(transaction, peer, collection, docId)
-        // A filter cannot be tested before the document is stored.
-        || (isNew
-            && peers.isFleet()
-            && peers.accepts(peer, collection)
-            && peers.scopes().sharing().sentFilter(peer, collection).isPresent());
-  }
-
-  /**
    * Outside a fleet, admits the first signer of a document that another node has created, because
    * its changes can arrive through several peers.
    */
   @Override
-  public boolean admitsSigner(
-      Transaction transaction, CollectionVersion collection, DocId docId, @Nullable String signer) {
+  public boolean vouchesFor(Transaction transaction, OfferedCommit commit, DocId docId) {
+    CollectionVersion collection = commit.collection();
+    String signer = commit.signer();
     return !context.peers().isFleet()
         && signer != null
         && (transaction.access().isExternal() || hasReceivedRights(transaction, collection, docId))
@@ -238,8 +243,11 @@ final class GuardedMerge implements RightsGuard.Check {
         && (peers.isFleet() ? peers.shares(peer) : services.support.mayHaveRights(peer));
   }
 
-  private static boolean isWellFormed(DocId docId) {
-    return DocumentKey.of(0, docId) != null;
+  /**
+   * Returns false with external access control, and for a malformed DocID, which the merge rejects.
+   */
+  private static boolean hasStoredRights(Transaction transaction, DocId docId) {
+    return !transaction.access().isExternal() && DocumentKey.of(0, docId) != null;
   }
 
   private void close(Transaction transaction, CollectionVersion collection, DocId docId) {
@@ -259,7 +267,7 @@ final class GuardedMerge implements RightsGuard.Check {
   }
 
   @Override
-  public void beforeCommit() {
+  public void requireComplete() {
     if (!missing.isEmpty()) {
       throw busy();
     }

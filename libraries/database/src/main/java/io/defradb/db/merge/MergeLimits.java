@@ -1,0 +1,12 @@
+package io.defradb.db.merge;
+
+/**
+ * Limits the commits from peers that are not applied yet.
+ *
+ * @param queued waiting and running merges; further ones fail with BUSY
+ * @param waitingCommits stored commits that wait for encryption keys
+ * @param waitingBytes the size of the blocks of these commits
+ */
+public record MergeLimits(int queued, long waitingCommits, long waitingBytes) {
+  public static final MergeLimits DEFAULT = new MergeLimits(10_000, 200_000, 2L << 30);
+}

@@ -1,0 +1,154 @@
+package io.defradb.db.merge;
+
+import io.defradb.db.BlockMerger;
+import io.defradb.db.CommitAdmission;
+import io.defradb.db.ConflictRetry;
+import io.defradb.db.Database;
+import io.defradb.db.MergeOutcome;
+import io.defradb.db.Transaction;
+import io.defradb.db.log.Origin;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.multiformats.Cid;
+import io.defradb.schema.CollectionVersion;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Runs the transactions that merge the requests of peers. Thread-safe; its methods block. */
+final class MergeTransactions {
+  private static final int COMMITS_PER_TRANSACTION = 500;
+
+  private final Database database;
+  private final PeerAdmissions admissions;
+  private final PendingCommits pending;
+  private final Rejections rejections;
+
+  MergeTransactions(
+      Database database, PeerAdmissions admissions, PendingCommits pending, Rejections rejections) {
+    this.database = database;
+    this.admissions = admissions;
+    this.pending = pending;
+    this.rejections = rejections;
+  }
+
+  /**
+   * Merges requests of one peer in one transaction. After an error it halves them to isolate the
+   * cause, whose outcome is empty.
+   */
+  List<Optional<MergeOutcome>> mergeTogether(
+      List<MergeRequest> requests, Function<MergeRequest, SenderRights> rights) {
+    try {
+      return mergeTogetherOnce(requests, rights);
+    } catch (DefraException failure) {
+      if (requests.size() == 1) {
+        return List.of(Optional.empty());
+      }
+      int half = requests.size() / 2;
+      List<Optional<MergeOutcome>> outcomes =
+          new ArrayList<>(mergeTogether(requests.subList(0, half), rights));
+      outcomes.addAll(mergeTogether(requests.subList(half, requests.size()), rights));
+      return outcomes;
+    }
+  }
+
+  private List<Optional<MergeOutcome>> mergeTogetherOnce(
+      List<MergeRequest> requests, Function<MergeRequest, SenderRights> rights) {
+    String peerId = requests.get(0).peerId();
+    List<Optional<MergeOutcome>> outcomes = new ArrayList<>();
+    try (PendingCommits.Update update = pending.update(peerId);
+        Transaction transaction = database.begin(new Origin.Remote(peerId))) {
+      // A rejected commit is submitted again, and counted then.
+      PeerAdmissions.Session session = admissions.begin(transaction, peerId, new Rejections());
+      for (MergeRequest request : requests) {
+        MergeOutcome outcome =
+            merge(transaction, session, request, request.cid(), rights.apply(request));
+        boolean isStored =
+            outcome instanceof MergeOutcome.Applied || outcome instanceof MergeOutcome.MissingKeys;
+        outcomes.add(
+            Optional.of(isStored ? update.record(transaction, request, outcome) : outcome));
+      }
+      transaction.commit();
+      return outcomes;
+    }
+  }
+
+  /** Merges a request with its whole history, in as many transactions as that takes. */
+  MergeOutcome mergeAlone(MergeRequest request, SenderRights rights) {
+    Deque<Cid> left = new ArrayDeque<>(List.of(request.cid()));
+    List<MergeOutcome.Refusal> refusals = new ArrayList<>();
+    var authorization = new HistoryAuthorization();
+    int commits = 0;
+    while (true) {
+      Cid tip = left.removeFirst();
+      MergeOutcome outcome =
+          ConflictRetry.OWN.run(() -> mergeStage(request, tip, rights, authorization));
+      if (outcome instanceof MergeOutcome.Refused refused) {
+        refusals.addAll(refused.refusals());
+        outcome = refused.others();
+      }
+      if (!(outcome instanceof MergeOutcome.Applied applied)) {
+        return outcome;
+      }
+      if (tip.equals(request.cid())) {
+        authorization.complete();
+      }
+      commits += applied.commits();
+      for (int i = applied.left().size() - 1; i >= 0; i--) {
+        left.addFirst(applied.left().get(i));
+      }
+      if (left.isEmpty()) {
+        var all = new MergeOutcome.Applied(commits, List.of(), applied.violations());
+        return refusals.isEmpty() ? all : new MergeOutcome.Refused(all, refusals);
+      }
+    }
+  }
+
+  /** Merges {@code tip}, which is the request's commit or one below it, in its own transaction. */
+  private MergeOutcome mergeStage(
+      MergeRequest request, Cid tip, SenderRights rights, HistoryAuthorization authorization) {
+    String peerId = request.peerId();
+    try (PendingCommits.Update update = pending.update(peerId);
+        Transaction transaction = database.begin(new Origin.Remote(peerId))) {
+      PeerAdmissions.Session session =
+          authorization.of(admissions.begin(transaction, peerId, rejections));
+      MergeOutcome outcome = merge(transaction, session, request, tip, rights);
+      if (tip.equals(request.cid()) || !(outcome instanceof MergeOutcome.Applied)) {
+        outcome = update.record(transaction, request, outcome);
+      }
+      if (!(outcome instanceof MergeOutcome.KeyWaitFull)) {
+        transaction.commit();
+      }
+      return outcome;
+    } catch (DefraException e) {
+      if (e.code() == ErrorCode.COLLECTION_NOT_FOUND) {
+        pending.keep(request); // gossip announces it once, and the schema version may come later
+      } else if (e.code() == ErrorCode.NOT_ADMITTED) {
+        pending.refuse(request.cid(), request.collectionId()); // the peer still has its blocks
+      }
+      throw e;
+    }
+  }
+
+  private static MergeOutcome merge(
+      Transaction transaction,
+      PeerAdmissions.Session session,
+      MergeRequest request,
+      Cid tip,
+      SenderRights rights) {
+    BlockMerger merger = transaction.merger();
+    CollectionVersion collection =
+        MergeQueue.collection(transaction.catalog(), request.collectionId());
+    CommitAdmission admission = session.admit(request, collection, rights);
+    if (request.docId() != null && !request.fetched().containsKey(tip)) {
+      merger.select(collection.collectionId(), request.docId());
+    }
+    MergeOutcome outcome =
+        merger.merge(collection, tip, request.fetched(), COMMITS_PER_TRANSACTION, admission);
+    rights.requireComplete();
+    return outcome;
+  }
+}

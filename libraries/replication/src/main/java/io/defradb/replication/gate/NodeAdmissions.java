@@ -1,0 +1,138 @@
+package io.defradb.replication.gate;
+
+import io.defradb.db.Catalog;
+import io.defradb.db.CommitAdmission;
+import io.defradb.db.OfferedCommit;
+import io.defradb.db.OfferedCommits;
+import io.defradb.db.Transaction;
+import io.defradb.db.WriteFilter;
+import io.defradb.db.feed.DocumentFilter;
+import io.defradb.db.log.Origin;
+import io.defradb.db.merge.MergeRequest;
+import io.defradb.db.merge.PeerAdmissions;
+import io.defradb.db.merge.PolicyAdmission;
+import io.defradb.db.merge.Rejections;
+import io.defradb.db.merge.SenderRights;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.schema.CollectionVersion;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Admits a peer's commits if they pass this node's {@link Admission} and the policies of their
+ * documents.
+ *
+ * @param did this node's identity; empty if it has none
+ */
+public record NodeAdmissions(Admission admission, Filters filters, PeerId self, String did)
+    implements PeerAdmissions {
+
+  /** Compiles a filter; empty if it does not fit the collection. */
+  @FunctionalInterface
+  public interface Filters {
+    Optional<DocumentFilter.Test> test(CollectionVersion collection, String json, Catalog catalog);
+  }
+
+  @Override
+  public boolean admitsSender(String peerId, CollectionVersion collection) {
+    return admission.admitsSender(PeerId.parse(peerId), collection);
+  }
+
+  @Override
+  public Session begin(Transaction transaction, String peerId, Rejections rejections) {
+    return new PeerSession(transaction, PeerId.parse(peerId), rejections);
+  }
+
+  /** Caches the decisions, because the commits of a transaction usually have the same author. */
+  private final class PeerSession implements Session {
+    private final Transaction transaction;
+    private final PeerId peer;
+    private final Rejections rejections;
+    private final boolean checksSigners;
+    private final boolean filtersWrites;
+    private final Set<List<String>> admitted = new HashSet<>();
+    private final Map<List<Object>, Optional<WriteFilter>> written = new HashMap<>();
+
+    PeerSession(Transaction transaction, PeerId peer, Rejections rejections) {
+      this.transaction = transaction;
+      this.peer = peer;
+      this.rejections = rejections;
+      this.checksSigners = admission.checksSigners(peer);
+      this.filtersWrites = admission.filtersWrites(peer);
+    }
+
+    @Override
+    public CommitAdmission admit(
+        MergeRequest request, CollectionVersion collection, SenderRights rights) {
+      requireSender(collection);
+      return new PolicyAdmission(transaction, did, request, rights) {
+        @Override
+        public void requireStorable(OfferedCommits commits) {
+          commits.list().forEach(PeerSession.this::requireAuthor);
+          super.requireStorable(commits);
+        }
+
+        @Override
+        public void requireApplicable(OfferedCommits commits) {
+          commits.list().forEach(PeerSession.this::requireAuthor);
+          super.requireApplicable(commits);
+          Optional<OfferedCommit> outside =
+              filtersWrites
+                  ? commits.findOutsideFilter(request.cid(), PeerSession.this::filter)
+                  : Optional.empty();
+          if (outside.isPresent()) {
+            throw rejections.ofFilter(request, outside.get());
+          }
+        }
+      };
+    }
+
+    private void requireSender(CollectionVersion collection) {
+      if (admitted.add(List.of(collection.versionId()))
+          && !admission.admitsSender(peer, collection)) {
+        throw rejections.ofSender(collection);
+      }
+    }
+
+    private void requireAuthor(OfferedCommit commit) {
+      CollectionVersion collection = commit.collection();
+      requireSender(collection);
+      if (checksSigners) {
+        String author = Objects.requireNonNullElse(commit.author(), "");
+        if (admitted.add(List.of(collection.versionId(), author))
+            && !admission.admitsSigner(peer, collection, author)) {
+          throw rejections.ofAuthor(commit);
+        }
+      }
+    }
+
+    private Optional<WriteFilter> filter(
+        CollectionVersion collection, @Nullable Origin origin, @Nullable String signer) {
+      PeerId from =
+          origin instanceof Origin.Remote remote
+              ? PeerId.parse(remote.peerId())
+              : origin == null ? peer : self;
+      String author = Objects.requireNonNullElse(signer, "");
+      return written.computeIfAbsent(
+          List.of(from, collection.versionId(), author),
+          any -> compile(collection, admission.writtenFilter(from, collection, author)));
+    }
+
+    /** Returns a filter that no document matches while the author's does not fit the collection. */
+    private Optional<WriteFilter> compile(CollectionVersion collection, Optional<String> json) {
+      if (json.filter(Admission.UNFILTERED::equals).isPresent()) {
+        return Optional.empty();
+      }
+      var test = json.flatMap(filter -> filters.test(collection, filter, transaction.catalog()));
+      return Optional.of(
+          new WriteFilter(
+              json.orElse(""), test.map(DocumentFilter.Test::predicate).orElse(values -> false)));
+    }
+  }
+}
