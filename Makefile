@@ -9,7 +9,7 @@ build: program
 	@bin/defradb --prepare || $(slower)
 
 program:
-	mvn -q -B -DskipTests -Dquick -pl defradb-node -am package
+	mvn -q -B -DskipTests -pl defradb-node -am package
 
 test:
 	mvn -B verify
@@ -33,7 +33,7 @@ packages: newer-jdk
 
 # The connectors, and the libraries with their sources and Javadoc. With Node.js, the adapter for RxDB, too.
 libraries:
-	mvn -q -B -ntp -DskipTests -Dquick -Dmaven.javadoc.skip=false -Dcyclonedx.skip=false \
+	mvn -q -B -ntp -DskipTests -Dmaven.javadoc.skip=false -Dcyclonedx.skip=false \
 	  -pl connect-source,connect-sink,connect-iceberg,libraries/junit,libraries/spring-boot-starter -am package
 	@tools/distribution/src/release/libraries tools/distribution/target/packages
 	@tools/distribution/src/release/rxdb tools/distribution/target/packages
@@ -42,7 +42,7 @@ libraries:
 # beside the packages. NODE_BASE and CONNECT_BASE replace the base images, see tools/distribution/src/images/build.
 images:
 	@[ -d tools/distribution/target/defradb ] || { echo "first make packages: make dist" >&2; exit 1; }
-	mvn -q -B -DskipTests -Dquick -pl connect-source,connect-sink,tools/quickstart-app -am package
+	mvn -q -B -DskipTests -pl connect-source,connect-sink,tools/quickstart-app -am package
 	tools/distribution/src/images/build
 	@ls -lh tools/distribution/target/packages/*.image.tar.gz
 

@@ -54,14 +54,13 @@
     <!-- The tier of tests that runs, and its JUnit tag expression. The profiles slow and long select the others. -->
     <tests.tier>fast</tests.tier>
     <tests.tags>!(slow | long)</tests.tags>
-    <!-- The JVMs of the fast tests are short-lived and share two cores: optimized code would not pay off. -->
+    <!-- Test JVMs are short-lived and share two cores: optimized code would not pay off. -->
     <tests.jvm.brief>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</tests.jvm.brief>
-    <!-- Simulations need optimized code. With less inlining, compiling it takes less time. -->
-    <tests.jvm.optimizing>-XX:+UseSerialGC -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=9</tests.jvm.optimizing>
     <argLine>${tests.jvm.brief}</argLine>
     <!-- The name of a library on the module path. Gradle puts a jar without a name on the class path. -->
     <module.name></module.name>
-    <!-- The long tier and releases make the Javadoc. -->
+    <!-- Only the long tier and releases make Javadoc jars and SBOMs. -->
+    <cyclonedx.skip>true</cyclonedx.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
 
     <!-- Run time -->
@@ -129,6 +128,8 @@
     <!-- Build -->
     <!-- Matters of taste: what they warn of is meant. -->
     <errorprone.style>-Xep:ArrayRecordComponent:OFF -Xep:BadImport:OFF -Xep:CanonicalDuration:OFF -Xep:EnumOrdinal:OFF -Xep:IdentityHashMapUsage:OFF -Xep:JavaUtilDate:OFF -Xep:NonApiType:OFF -Xep:OperatorPrecedence:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:StringConcatToTextBlock:OFF -Xep:StringSplitter:OFF</errorprone.style>
+    <!-- Checks that only warn by default, but whose findings are nearly always bugs. -->
+    <errorprone.errors>-Xep:AssertionFailureIgnored:WARN -Xep:CatchAndPrintStackTrace:WARN -Xep:DefaultCharset:WARN -Xep:DoubleCheckedLocking:WARN -Xep:EqualsIncompatibleType:WARN -Xep:FallThrough:WARN -Xep:IntLongMath:WARN -Xep:JavaTimeDefaultTimeZone:WARN -Xep:LockNotBeforeTry:WARN -Xep:MissingCasesInEnumSwitch:WARN -Xep:MissingFail:WARN -Xep:ModifiedButNotUsed:WARN -Xep:ModifyCollectionInEnhancedForLoop:WARN -Xep:NarrowCalculation:WARN -Xep:NarrowingCompoundAssignment:WARN -Xep:NonAtomicVolatileUpdate:WARN -Xep:ObjectToString:WARN -Xep:StreamResourceLeak:WARN -Xep:StringCaseLocaleUsage:WARN -Xep:SynchronizeOnNonFinalField:WARN -Xep:WaitNotInLoop:WARN</errorprone.errors>
     <!-- Checks that only warn are costly and fail no build, so only the profile long runs them. -->
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
     <errorprone.version>2.42.0</errorprone.version>
@@ -902,9 +903,6 @@
             <vectors>${vectors}</vectors>
             <!-- Seconds: a client forgets a quiet connection before a server closes it as it sends. -->
             <jdk.httpclient.keepalive.timeout>20</jdk.httpclient.keepalive.timeout>
-            <!-- For .ci/check-reports: Surefire's own reports omit classes and test factories that an assumption ends. -->
-            <junit.platform.reporting.open.xml.enabled>true</junit.platform.reporting.open.xml.enabled>
-            <junit.platform.reporting.output.dir>${project.build.directory}/surefire-reports/${tests.tier}/junit-{uniqueNumber}</junit.platform.reporting.output.dir>
           </systemPropertyVariables>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
@@ -920,30 +918,29 @@
             <removeUnusedImports/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <id>check</id>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
     <profile>
-      <!-- Off with -Dquick, for a fast inner loop; on in every other build. -->
-      <id>checked</id>
-      <activation>
-        <property>
-          <name>!quick</name>
-        </property>
-      </activation>
+      <!-- Checks the format, and compiles with Error Prone, NullAway and doclint. Add the phase clean: classes that are up to date are not compiled, and so not checked. -->
+      <id>lint</id>
       <build>
         <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>check</id>
+                <phase>process-sources</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
@@ -951,9 +948,11 @@
               <compilerArgs>
                 <arg>-Xlint:all,-processing,-serial,-classfile,-options,-try</arg>
                 <arg>-XDstringConcat=inline</arg>
+                <arg>-Xdoclint:all/protected,-missing</arg>
+                <arg>-Xdoclint/package:-io.defradb.sourcehub.wire</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne ${errorprone.warnings} ${errorprone.style} -XepExcludedPaths:.*/generated-sources/protobuf/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                <arg>-Xplugin:ErrorProne ${errorprone.warnings} ${errorprone.errors} ${errorprone.style} -XepExcludedPaths:.*/generated-sources/protobuf/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -977,7 +976,7 @@
                     <arg>-Xlint:all,-processing,-serial,-classfile,-options,-try</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
-                    <arg>-Xplugin:ErrorProne ${errorprone.warnings} ${errorprone.style} -Xep:NullAway:OFF</arg>
+                    <arg>-Xplugin:ErrorProne ${errorprone.warnings} ${errorprone.errors} ${errorprone.style} -Xep:NullAway:OFF</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
@@ -990,7 +989,6 @@
       <!-- The second tier, for every change: kills, brokers, simulations, other libp2p stacks. -->
       <id>slow</id>
       <properties>
-        <argLine>${tests.jvm.optimizing}</argLine>
         <tests.tier>slow</tests.tier>
         <tests.tags>slow &amp; !long</tests.tags>
       </properties>
@@ -999,7 +997,7 @@
       <!-- The third tier, for every night and release: packages, released nodes, long replays. It repeats the seeded tests. -->
       <id>long</id>
       <properties>
-        <argLine>${tests.jvm.optimizing}</argLine>
+        <cyclonedx.skip>false</cyclonedx.skip>
         <errorprone.warnings>-XepDisableWarningsInGeneratedCode</errorprone.warnings>
         <maven.javadoc.skip>false</maven.javadoc.skip>
         <tests.tier>long</tests.tier>
@@ -1021,6 +1019,29 @@
       </properties>
     </profile>
     <profile>
+      <!-- The scripts in .ci read JUnit's own reports, because Surefire's omit tests that an assumption ends before they start. -->
+      <id>junit-reports</id>
+      <activation>
+        <property>
+          <name>env.JUNIT_REPORTS</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <junit.platform.reporting.open.xml.enabled>true</junit.platform.reporting.open.xml.enabled>
+                <junit.platform.reporting.output.dir>${env.JUNIT_REPORTS}/${tests.tier}/{uniqueNumber}</junit.platform.reporting.output.dir>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- mvn -Pfuzz -pl defradb-node -am test -Dfuzz.seconds=3600: inputs by Jazzer, see LongFuzz. -->
       <id>fuzz</id>
       <properties>
@@ -1038,19 +1059,6 @@
       </activation>
       <properties>
         <google-java-format.version>1.33.0</google-java-format.version>
-      </properties>
-    </profile>
-    <profile>
-      <id>quick</id>
-      <activation>
-        <property>
-          <name>quick</name>
-        </property>
-      </activation>
-      <properties>
-        <cyclonedx.skip>true</cyclonedx.skip>
-        <maven.javadoc.skip>true</maven.javadoc.skip>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>
   </profiles>

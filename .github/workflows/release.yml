@@ -14,7 +14,13 @@ permissions:
 
 jobs:
   test:
-    uses: ./.github/workflows/test.yml
+    strategy:
+      fail-fast: false
+      matrix:
+        script: [.ci/run, .ci/long]
+    uses: ./.github/workflows/script.yml
+    with:
+      script: ${{ matrix.script }}
 
   packages:
     needs: test
@@ -52,7 +58,7 @@ jobs:
       - name: Make the package for Windows and run it
         if: runner.os == 'Windows'
         run: |
-          mvn -q -B -ntp -DskipTests -Dquick -Ddist -pl tools/distribution -am verify
+          mvn -q -B -ntp -DskipTests -Ddist -pl tools/distribution -am verify
           export PATH="$PWD/tools/distribution/target/defradb/bin:$PATH" DEFRA_KEYRING_SECRET=secret
           defradb.cmd start --no-p2p &
           curl -sf --retry 60 --retry-delay 1 --retry-connrefused http://127.0.0.1:9181/health-check
@@ -63,7 +69,7 @@ jobs:
         run: |
           command -v buildah || { sudo apt-get update && sudo apt-get install -y buildah; }
           make images
-          mvn -q -B -ntp -Dquick -pl testing/system-tests -am verify \
+          mvn -q -B -ntp -pl testing/system-tests -am verify \
             -Dtest=ContainerImageTest -Dsurefire.failIfNoSpecifiedTests=false
       - uses: actions/upload-artifact@v6
         with:

@@ -319,29 +319,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <!-- This module is built last, so it ends the build with the slowest test classes of all modules. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>slowest-tests</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <skip>${skipTests}</skip>
-              <target>
-                <java classname="io.defradb.interop.SlowestTests" classpath="${project.build.testOutputDirectory}" fork="true" failonerror="true">
-                  <arg file="${maven.multiModuleProjectDirectory}"/>
-                  <arg value="${maven.build.timestamp}"/>
-                </java>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 </project>

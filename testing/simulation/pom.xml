@@ -12,6 +12,11 @@
   <name>DefraDB simulations</name>
   <description>Seeded runs of whole systems on a simulated network and clock.</description>
 
+  <properties>
+    <!-- Simulations need optimized code. With less inlining, compiling it takes less time. -->
+    <argLine>-XX:+UseSerialGC -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=9</argLine>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.defradb</groupId>

@@ -212,7 +212,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Nodes start in half the time with archives of loaded classes; fifty requests load most of them. -->
+        <!-- Nodes start in half the time with archives of loaded classes; fifty requests load most of them. The fast tests start no node processes. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
@@ -224,8 +224,11 @@
             </goals>
             <configuration>
               <skip>${skipTests}</skip>
-              <target>
-                <exec executable="${maven.multiModuleProjectDirectory}/bin/defradb" failonerror="true">
+              <target xmlns:unless="ant:unless">
+                <condition property="no-processes">
+                  <equals arg1="${tests.tier}" arg2="fast"/>
+                </condition>
+                <exec executable="${maven.multiModuleProjectDirectory}/bin/defradb" failonerror="true" unless:set="no-processes">
                   <arg line="--prepare 50"/>
                 </exec>
               </target>

@@ -124,11 +124,12 @@ class GraphqlSocketTest {
 
   @Test
   void givenASilentClient_thenItsConnectionAndStreamsEnd() throws Exception {
-    try (TestServer strict = server(Duration.ofMillis(300), FAR);
+    Duration limit = Duration.ofSeconds(2); // also applies to the handshake on a busy machine
+    try (TestServer strict = server(limit, FAR);
         SocketClient client = connect(strict)) {
       assertThat(client.next()).startsWith("closed 4408");
     }
-    try (TestServer strict = server(FAR, Duration.ofMillis(400));
+    try (TestServer strict = server(FAR, limit);
         SocketClient client = connect(strict)) {
       client.send("{'type':'connection_init'}"); // it reads no ping, and so sends no pong
       await()

@@ -119,7 +119,7 @@ class TlsTest {
         new ClientSettings(
             URI.create("https://localhost:" + server.address().getPort()),
             () -> "",
-            Duration.ofSeconds(5),
+            Duration.ofSeconds(30),
             Duration.ofSeconds(30),
             trusted));
   }

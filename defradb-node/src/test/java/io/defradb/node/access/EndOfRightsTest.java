@@ -254,8 +254,9 @@ class EndOfRightsTest {
   void givenOpenStreams_whenTheirTokenExpires_thenEndlessOnesAreCutAndAPollIsComplete()
       throws Exception {
     String host = "127.0.0.1:" + node.httpAddress().getPort();
-    String token = BearerTokens.mint(ann.identity(), host, Instant.now(), Duration.ofSeconds(4));
     HttpClient client = HttpClient.newHttpClient();
+    // A busy machine must open all three streams before the token expires.
+    String token = BearerTokens.mint(ann.identity(), host, Instant.now(), Duration.ofSeconds(8));
     List<HttpResponse<InputStream>> streams = new ArrayList<>();
     for (String path :
         List.of(

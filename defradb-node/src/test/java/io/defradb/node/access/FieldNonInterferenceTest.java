@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.node.testing.EventReader;
 import io.defradb.node.testing.Person;
 import io.defradb.node.testing.StaffNode;
+import io.defradb.testing.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -19,12 +20,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Two nodes that differ only in hidden values give a caller equal responses on every route. {@code
@@ -51,12 +50,8 @@ class FieldNonInterferenceTest {
   @TempDir Path root;
   private final List<String> docIds = new ArrayList<>();
 
-  static LongStream seeds() {
-    return LongStream.rangeClosed(1, Long.getLong("fields.seeds", 2));
-  }
-
   @ParameterizedTest
-  @MethodSource("seeds")
+  @Seeds(name = "fields", count = 2)
   void givenOtherHiddenValues_whenTheSameRequestsAreSent_thenTheResponsesAreEqual(long seed)
       throws Exception {
     String key = seed % 2 == 0 ? "@key" : "";

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills backups and restores. {@code -Dbackup.kills=N} runs more rounds. */
-@Tag("slow")
+@Tag("long")
 class BackupKillTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 

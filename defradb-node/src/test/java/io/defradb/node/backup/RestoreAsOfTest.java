@@ -11,6 +11,7 @@ import io.defradb.node.testing.BackedUpNode;
 import io.defradb.node.testing.Person;
 import io.defradb.node.testing.StaffNode;
 import io.defradb.node.testing.TestNodes;
+import io.defradb.testing.Seeds;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -18,12 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Restores a backup as of an earlier point. {@code -Drollback.seeds=N} runs more histories. */
 @Tag("slow")
@@ -33,10 +32,6 @@ class RestoreAsOfTest {
           + " sum: Int @crdt(type: pncounter) } type Note { n: Int text: String }";
 
   @TempDir Path folder;
-
-  static LongStream seeds() {
-    return LongStream.rangeClosed(1, Long.getLong("rollback.seeds", 1));
-  }
 
   private static String state(DefraNode node) throws Exception {
     var state = new StringBuilder();
@@ -72,7 +67,7 @@ class RestoreAsOfTest {
   }
 
   @ParameterizedTest
-  @MethodSource("seeds")
+  @Seeds(name = "rollback", count = 1)
   void givenARandomHistory_whenRestoredAsOfAPoint_thenTheStateIsTheOneOfThatPoint(long seed)
       throws Exception {
     try (var source = new BackedUpNode(folder, SDL)) {

@@ -10,15 +10,15 @@ import com.github.davidmoten.aws.lw.client.Client;
 import com.github.davidmoten.aws.lw.client.HttpMethod;
 import io.defradb.cli.InProcessCli;
 import io.defradb.node.testing.BackedUpNode;
+import io.defradb.testing.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,7 +41,7 @@ class S3BackupTest {
   @Test
   void givenABucket_thenBackupsAreAddedDeletedAndRestored() throws Exception {
     assumeTrue(Files.isExecutable(WEED), "SeaweedFS is not installed: run .ci/install");
-    List<Integer> ports = freePorts(8);
+    List<Integer> ports = Stream.generate(FreePorts::next).limit(8).toList();
     String endpoint = "http://127.0.0.1:" + ports.get(0);
     Process server = start(ports);
     try (var source = new BackedUpNode(folder, "type Item { n: Int }")) {
@@ -130,16 +130,5 @@ class S3BackupTest {
                   .response()
                   .isOk();
             });
-  }
-
-  private static List<Integer> freePorts(int count) throws IOException {
-    List<ServerSocket> sockets = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-    }
-    for (ServerSocket socket : sockets) {
-      socket.close();
-    }
-    return sockets.stream().map(ServerSocket::getLocalPort).toList();
   }
 }

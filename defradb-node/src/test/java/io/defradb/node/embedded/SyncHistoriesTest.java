@@ -9,6 +9,7 @@ import io.defradb.embedded.DocumentCollection;
 import io.defradb.embedded.EmbeddedDatabase;
 import io.defradb.embedded.sync.Sync;
 import io.defradb.node.testing.SyncHub;
+import io.defradb.testing.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,7 +22,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Makes random changes on three embedded databases while their syncs and the hub stop and start.
@@ -34,10 +34,6 @@ class SyncHistoriesTest {
   @TempDir Path root;
   private final EmbeddedDatabase[] devices = new EmbeddedDatabase[DEVICES];
   private final Sync[] syncs = new Sync[DEVICES];
-
-  static IntStream seeds() {
-    return IntStream.range(0, Integer.getInteger("sync.seeds", 1));
-  }
 
   @AfterEach
   void close() {
@@ -57,7 +53,7 @@ class SyncHistoriesTest {
   }
 
   @ParameterizedTest
-  @MethodSource("seeds")
+  @Seeds(name = "sync", first = 0, count = 1)
   void givenRandomChangesAndRestarts_whenSynced_thenEveryIncrementCountsOnceEverywhere(int seed)
       throws Exception {
     var random = new Random(seed);

@@ -20,6 +20,7 @@ import io.defradb.objects.Id;
 import io.defradb.objects.Indexed;
 import io.defradb.objects.Property;
 import io.defradb.objects.Query;
+import io.defradb.testing.SeedRange;
 import java.math.BigDecimal;
 import java.time.DayOfWeek;
 import java.time.Instant;
@@ -32,15 +33,17 @@ import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares random queries with streams over the same objects. */
+@Tag("seeded")
 class ObjectQueriesTest extends ObjectStoreTests {
   private static final List<String> WORDS = List.of("", "a", "a%", "%", "[%%]", "a[", "ab", "b\"}");
   private static final List<BigDecimal> COSTS =
       List.of(new BigDecimal("8.75"), new BigDecimal("62.5"), new BigDecimal("62.50"));
 
-  private final Random random = new Random(Integer.getInteger("objects.seed", 1));
+  private final Random random = new Random(SeedRange.of("objects", 1, 1).first());
 
   record Entry(
       @Id int id,

@@ -13,6 +13,7 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import io.defradb.objects.Id;
 import io.defradb.objects.Property;
 import io.defradb.objects.TypedCollection;
+import io.defradb.testing.SeedRange;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.sql.Timestamp;
@@ -37,6 +38,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ObjectValuesTest extends ObjectStoreTests {
@@ -141,9 +143,10 @@ class ObjectValuesTest extends ObjectStoreTests {
   }
 
   @Test
+  @Tag("seeded")
   void givenRandomObjects_whenSaved_thenGetAndQueriesReturnEqualObjects() {
     TypedCollection<Sample> samples = store.collection(Sample.class);
-    for (int seed = 0; seed < Integer.getInteger("objects.seeds", 20); seed++) {
+    for (int seed : SeedRange.of("objects", 0, 20).stream().toArray()) {
       Sample sample = samples.save(sample(new Random(seed)));
       assertThat(
               List.of(

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Nodes behind routers that translate addresses, in network namespaces of this machine. */
-@Tag("slow")
+@Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 class HomeNetworkReplicationTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends many requests at once to a node with little memory, in its own process. */
-@Tag("slow")
+@Tag("long")
 class SmallHeapTest {
   private static final int CLIENTS = 12;
   private static final int PAGES = 30;

@@ -3,13 +3,12 @@ package io.defradb.node.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.node.testing.Findings;
+import io.defradb.testing.Seeds;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs random histories of schema changes with data, and compares the node with a model after each
@@ -20,15 +19,8 @@ class SchemaHistoriesTest {
 
   private static final int STEPS = 40;
 
-  static LongStream seeds() {
-    Long only = Long.getLong("schema.seed");
-    return only == null
-        ? LongStream.rangeClosed(1, Long.getLong("schema.seeds", 2))
-        : LongStream.of(only);
-  }
-
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("seeds")
+  @Seeds(name = "schema", count = 2)
   void givenARandomHistory_whenEachStepIsTaken_thenAllDataReadCorrectly(
       long seed, @TempDir Path root) throws Exception {
     try (var node = new SchemaClient(root)) {

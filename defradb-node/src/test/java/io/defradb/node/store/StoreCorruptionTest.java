@@ -11,6 +11,7 @@ import io.defradb.node.StoreRepair;
 import io.defradb.node.testing.Findings;
 import io.defradb.node.testing.Library;
 import io.defradb.node.testing.TestNodes;
+import io.defradb.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,13 +19,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Damages one random file of a store. {@code -Dcorruption.seeds=200} runs more seeds, from {@code
@@ -46,13 +45,8 @@ class StoreCorruptionTest {
     library.close();
   }
 
-  static LongStream seeds() {
-    long from = Long.getLong("corruption.from", 1);
-    return LongStream.range(from, from + Integer.getInteger("corruption.seeds", 4));
-  }
-
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("seeds")
+  @Seeds(name = "corruption", count = 4)
   void givenADamagedFile_thenItIsDetectedOrHarmless_andARepairRestoresThePeersDigests(
       long seed, @TempDir Path root) throws Exception {
     NodeConfig config = library.copyTo(root);

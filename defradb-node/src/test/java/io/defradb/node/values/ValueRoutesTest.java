@@ -22,6 +22,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.node.DefraNode;
 import io.defradb.node.testing.TestNodes;
+import io.defradb.testing.Seeds;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -37,14 +38,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Writes values of every field kind by every route, and reads them by every route. A value is
@@ -77,15 +76,8 @@ class ValueRoutesTest {
     void write(String name, ValueSample sample) throws Exception;
   }
 
-  static LongStream seeds() {
-    Long only = Long.getLong("values.seed");
-    return only == null
-        ? LongStream.rangeClosed(1, Long.getLong("values.seeds", 1))
-        : LongStream.of(only);
-  }
-
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("seeds")
+  @Seeds(name = "values", count = 1)
   void givenRandomValues_whenWrittenAndReadByAllRoutes_thenTheyAreEqualOrRejected(long seed)
       throws Exception {
     var random = new Random(seed);

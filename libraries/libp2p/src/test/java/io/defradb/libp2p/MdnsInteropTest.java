@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * of its own, so that no other machine receives their datagrams. Skipped where a namespace cannot
  * be made.
  */
-@Tag("slow")
+@Tag("long")
 class MdnsInteropTest {
   private static final String LAN =
       "ip link set lo up && ip link add lan type veth peer name far && ip link set far up"

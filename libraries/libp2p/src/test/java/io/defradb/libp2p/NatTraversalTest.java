@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Peers behind routers that translate addresses, in network namespaces of this machine. */
-@Tag("slow")
+@Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 class NatTraversalTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** AutoNAT v1 with go-libp2p and js-libp2p, in network namespaces of this machine. */
-@Tag("slow")
+@Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 class ReachabilityInteropTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Circuit relay v2 with go-libp2p and js-libp2p, each as the relay and as its user. */
-@Tag("slow")
+@Tag("long")
 class RelayInteropTest {
   private static final String ECHO = "/echo/1.0.0";
   private static final String LISTEN = "/ip4/127.0.0.1/tcp/0";

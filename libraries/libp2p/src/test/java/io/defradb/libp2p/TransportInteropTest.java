@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Connections with go-libp2p over QUIC and WebSocket, and with js-libp2p over QUIC, dialled by
  * either side.
  */
-@Tag("slow")
+@Tag("long")
 class TransportInteropTest {
   private static final String ECHO = "/echo/1.0.0";
   private static final String QUIC = "/ip4/127.0.0.1/udp/0/quic-v1";

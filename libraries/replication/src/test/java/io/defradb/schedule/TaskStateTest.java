@@ -4,15 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.testing.Seeds;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 class TaskStateTest {
   private static final long SECOND = 1_000_000_000;
@@ -31,10 +30,6 @@ class TaskStateTest {
           new Outcome.Pause(Duration.ofSeconds(3)),
           new Outcome.Repeat(Duration.ofSeconds(7)));
 
-  static LongStream seeds() {
-    return LongStream.rangeClosed(1, 20);
-  }
-
   private static TaskState requested(Backoff backoff, long seed) {
     var state = new TaskState(backoff, new Random(seed));
     state.request(0);
@@ -50,7 +45,7 @@ class TaskStateTest {
   }
 
   @ParameterizedTest
-  @MethodSource("seeds")
+  @Seeds(count = 20)
   void givenRandomEvents_whenTimePasses_thenRunsNeverOverlapAndNoRequestOrFailureIsLost(long seed) {
     var random = new Random(seed);
     var state = new TaskState(BACKOFF, random);
@@ -93,7 +88,7 @@ class TaskStateTest {
   }
 
   @ParameterizedTest
-  @MethodSource("seeds")
+  @Seeds(count = 20)
   void givenFailuresInARow_whenRequestedMeanwhile_thenEachDelayIsInTheUpperHalfOfItsStep(
       long seed) {
     TaskState state = requested(BACKOFF, seed);
@@ -108,7 +103,7 @@ class TaskStateTest {
   }
 
   @ParameterizedTest
-  @MethodSource("seeds")
+  @Seeds(count = 20)
   void givenAnUnreachablePeer_whenItConnects_thenTheTaskRunsAtOnce(long seed) {
     TaskState state = requested(BACKOFF, seed);
     long now = 0;
@@ -120,7 +115,7 @@ class TaskStateTest {
   }
 
   @ParameterizedTest
-  @MethodSource("seeds")
+  @Seeds(count = 20)
   void givenRunsThatBreakTheConnection_whenThePeerAlwaysReconnects_thenTheyBecomeRare(long seed) {
     TaskState state = requested(Backoff.of(Duration.ofHours(1)), seed);
     int runs = 0;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("slow")
+@Tag("long")
 class FleetTotalsBrokerTest {
   private static final int VEHICLES = 40;
   private static final int ROUNDS = 60;

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * worker, together with Debezium's PostgreSQL connector. {@link PostgresRoundTripTest} has logical
  * types, and {@link IcebergConnectorTest} the lake.
  */
-@Tag("slow")
+@Tag("long")
 class AvroFeaturesTest {
   /** The SHA-256 of {@code abc}, from FIPS 180. */
   private static final String HASH =

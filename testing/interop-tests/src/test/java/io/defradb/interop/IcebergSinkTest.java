@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * collection. The Iceberg example runs as a process, and its table must equal the collection
  * directly.
  */
-@Tag("slow")
+@Tag("long")
 class IcebergSinkTest {
   private static final Duration PATIENCE = Duration.ofMinutes(4);
   private static final TableIdentifier CHANGES = TableIdentifier.of("lake", "user_changes");

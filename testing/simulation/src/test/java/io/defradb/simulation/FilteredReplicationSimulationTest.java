@@ -11,6 +11,7 @@ import io.defradb.replication.PeerInfo;
 import io.defradb.replication.ReplicatorTarget;
 import io.defradb.replication.testing.ProtectedNotes;
 import io.defradb.replication.testing.SimulatedNode;
+import io.defradb.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -20,10 +21,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A replicator with a filter between two nodes that are killed and parted. {@code
@@ -42,13 +41,6 @@ class FilteredReplicationSimulationTest {
   private final List<DocId> users = new ArrayList<>();
   private final Set<String> everMatching = new HashSet<>();
   private int created;
-
-  static LongStream seeds() {
-    Long one = Long.getLong("filter.seed");
-    return one != null
-        ? LongStream.of(one)
-        : LongStream.rangeClosed(1, Integer.getInteger("filter.seeds", 30));
-  }
 
   private static SimulatedNode node(MemoryNetwork network, String name, long seed) {
     var node =
@@ -109,7 +101,7 @@ class FilteredReplicationSimulationTest {
   }
 
   @ParameterizedTest
-  @MethodSource("seeds")
+  @Seeds(name = "filter", count = 30)
   void givenKillsAndPartitions_whenTheyEnd_thenTheTargetHasAllThatMatchesAndNoStaleMatch(
       long seed) {
     var random = new Random(seed);

@@ -2,11 +2,10 @@ package io.defradb.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.LongStream;
+import io.defradb.testing.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -17,11 +16,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FleetSimulationTest {
   private static final int STEPS = 40;
 
-  static LongStream seeds() {
-    long from = Long.getLong("fleet.from", 1);
-    return LongStream.range(from, from + Integer.getInteger("fleet.seeds", 30));
-  }
-
   private static FleetSimulation run(long seed) {
     var simulation = new FleetSimulation(seed);
     for (int i = 0; i < STEPS; i++) {
@@ -31,7 +25,7 @@ class FleetSimulationTest {
   }
 
   @ParameterizedTest
-  @MethodSource("seeds")
+  @Seeds(name = "fleet", count = 30)
   void givenAnyTrouble_whenAllIsQuiet_thenNothingIsLostAndNoCounterIsDoubled(long seed) {
     run(seed).settleAndCheck();
   }

@@ -3,12 +3,12 @@ package io.defradb.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.db.policy.RetentionRecords.Figure;
+import io.defradb.testing.Seeds;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs the {@link ForgettingSimulation}. {@code -Dforgetting.seeds=10000} runs more seeds, from
@@ -17,11 +17,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class ForgettingSimulationTest {
   private static final int STEPS = 80;
-
-  static LongStream seeds() {
-    long from = Long.getLong("forgetting.from", 1);
-    return LongStream.range(from, from + Integer.getInteger("forgetting.seeds", 100));
-  }
 
   private static ForgettingSimulation run(long seed) {
     var simulation = new ForgettingSimulation(seed);
@@ -33,7 +28,7 @@ class ForgettingSimulationTest {
   }
 
   @ParameterizedTest
-  @MethodSource("seeds")
+  @Seeds(name = "forgetting", count = 100)
   void givenDevicesThatForget_whenAllIsQuiet_thenTheirDocumentsEqualThoseOfTheHub(long seed) {
     run(seed);
   }

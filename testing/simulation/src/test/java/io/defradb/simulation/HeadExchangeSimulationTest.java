@@ -15,17 +15,16 @@ import io.defradb.replication.PeerInfo;
 import io.defradb.replication.testing.ProtectedNotes;
 import io.defradb.replication.testing.SimulatedNode;
 import io.defradb.replication.testing.SimulatedTypes;
+import io.defradb.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Nodes that only subscribe to collections, so that the exchange of heads alone brings what they
@@ -42,14 +41,6 @@ class HeadExchangeSimulationTest {
   private MemoryNetwork network = new MemoryNetwork(new Random(0));
   private final List<SimulatedNode> nodes = new ArrayList<>();
   private final List<DocId> users = new ArrayList<>();
-
-  static LongStream seeds() {
-    Long one = Long.getLong("exchange.seed");
-    long from = Long.getLong("exchange.from", 1);
-    return one != null
-        ? LongStream.of(one)
-        : LongStream.range(from, from + Integer.getInteger("exchange.seeds", 40));
-  }
 
   private void start(int count, long seed) {
     network = new MemoryNetwork(new Random(seed));
@@ -121,7 +112,7 @@ class HeadExchangeSimulationTest {
   }
 
   @ParameterizedTest
-  @MethodSource("seeds")
+  @Seeds(name = "exchange", count = 40)
   void givenAnyPartition_whenItEnds_thenOneExchangeMakesDigestsEqual(long seed) {
     var random = new Random(seed);
     start(2 + (int) (seed % 4), seed);

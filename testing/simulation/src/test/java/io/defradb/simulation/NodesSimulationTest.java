@@ -2,11 +2,10 @@ package io.defradb.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.LongStream;
+import io.defradb.testing.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs complete nodes with all simulated failures. {@code -Dnodes.seeds=10000} runs more seeds,
@@ -15,14 +14,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class NodesSimulationTest {
   private static final int STEPS = 60;
-
-  static LongStream seeds() {
-    Long one = Long.getLong("nodes.seed");
-    long from = Long.getLong("nodes.from", 1);
-    return one != null
-        ? LongStream.of(one)
-        : LongStream.range(from, from + Integer.getInteger("nodes.seeds", 100));
-  }
 
   private static NodesSimulation settled(long seed) {
     int size = seed % 50 == 0 ? 24 : 3 + (int) (seed % 5);
@@ -35,7 +26,7 @@ class NodesSimulationTest {
   }
 
   @ParameterizedTest
-  @MethodSource("seeds")
+  @Seeds(name = "nodes", count = 100)
   void givenAnyTrouble_whenAllIsQuiet_thenNodesAreEqualAndNothingIsLost(long seed) {
     NodesSimulation simulation = settled(seed);
     simulation.check();

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A peer behind a router with miniupnpd, in network namespaces of this machine. */
-@Tag("slow")
+@Tag("long")
 class PortMappingTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final String TCP = "listen=/ip4/0.0.0.0/tcp/4001";

@@ -11,13 +11,13 @@ import io.defradb.libp2p.transport.memory.MemoryNetwork;
 import io.defradb.replication.testing.ProtectedNotes;
 import io.defradb.replication.testing.SimulatedNode;
 import io.defradb.replication.testing.SimulatedTypes;
+import io.defradb.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A simulated subscriber that supports only the reference's protocols, so that nothing but the
@@ -91,7 +91,7 @@ class MissedChangesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5})
+  @Seeds(count = 5)
   void givenInterruptionsAndRestarts_whenNothingChangesAnyMore_thenTheReaderHasEverything(
       long seed) {
     start(seed);

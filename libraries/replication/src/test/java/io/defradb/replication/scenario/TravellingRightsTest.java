@@ -18,6 +18,7 @@ import io.defradb.replication.rights.RightsExchange;
 import io.defradb.replication.rpc.RpcServer;
 import io.defradb.replication.testing.RightsNode;
 import io.defradb.replication.testing.SimulatedDisk;
+import io.defradb.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,11 +29,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Owners and relationships replicate with their documents, on a simulated network. */
@@ -474,12 +473,8 @@ class TravellingRightsTest {
     assertThat(requests).hasValue(0);
   }
 
-  static LongStream seeds() {
-    return LongStream.range(0, Long.getLong("rights.seeds", 6));
-  }
-
   @ParameterizedTest
-  @MethodSource("seeds")
+  @Seeds(name = "rights", first = 0, count = 6)
   void givenPartitionsAndKills_whenOwnersGrantAndRevokeAnywhere_thenAllNodesAgree(long seed) {
     random.setSeed(seed);
     List<RightsNode> line = List.of(device("near"), hub("one"), hub("two"), device("far"));

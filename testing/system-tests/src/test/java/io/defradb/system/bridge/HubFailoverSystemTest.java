@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Both connectors on the two hubs of a fleet, of which one is killed or frozen. */
-@Tag("slow")
+@Tag("long")
 class HubFailoverSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final String YAML =

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One source connector that reads several hub groups. */
-@Tag("slow")
+@Tag("long")
 class HubGroupsSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 

@@ -44,7 +44,7 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
  * fleet, its connectors and its worker's agent. Every metric in alerts and dashboard must be
  * exported by one of them.
  */
-@Tag("slow")
+@Tag("long")
 class MonitoringSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final Pattern NAME = Pattern.compile("[a-zA-Z_:][a-zA-Z0-9_:]*");

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Events with converters that store schemas, in a real worker. The sink reads the source's events
  * into a second collection, which must equal the first one, also after a patch of the collection.
  */
-@Tag("slow")
+@Tag("long")
 class SourceConvertersSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final String FIELDS =

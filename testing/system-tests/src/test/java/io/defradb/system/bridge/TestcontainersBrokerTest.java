@@ -13,7 +13,7 @@ import org.testcontainers.kafka.KafkaContainer;
 import org.testcontainers.utility.DockerImageName;
 
 /** Uses the broker's container image. Skipped without a Docker engine. */
-@Tag("slow")
+@Tag("long")
 class TestcontainersBrokerTest {
   @Test
   void givenTheBrokersImage_whenStarted_thenItAnswers() throws Exception {

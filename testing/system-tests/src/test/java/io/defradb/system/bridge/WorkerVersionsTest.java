@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * the class path of its release. Plugins are found only by their service files. Records pass
  * through both connectors.
  */
-@Tag("slow")
+@Tag("long")
 class WorkerVersionsTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final int RECORDS = 50;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * each package; raise it when more pass. {@code differences.txt} names the exchanges that may fail;
  * docs/differences.md gives the reasons.
  */
-@Tag("slow")
+@Tag("long")
 class ReplayTest {
   private static final Path HOME =
       Path.of(System.getProperty("defradb.home", "../..")).toAbsolutePath().normalize();

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Builds the inspection examples from a release, and runs two copies of each with a hub. */
-@Tag("slow")
+@Tag("long")
 class InspectionExampleTest {
   private static final String EXAMPLE = "libraries/examples/inspection";
   private static ReleaseWorkspace workspace;

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uses the libraries of a release in plain, modular, shaded and Spring Boot applications. */
-@Tag("slow")
+@Tag("long")
 class OutsideProjectTest {
   private static final String SOURCES = "testing/system-tests/src/test/resources/outside/";
   private static final String PACKAGING = "docs/java/packaging.md";

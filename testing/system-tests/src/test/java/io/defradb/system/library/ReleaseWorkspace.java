@@ -62,9 +62,8 @@ record ReleaseWorkspace(Path home) {
   }
 
   private Path unpackRelease() throws IOException, InterruptedException {
-    assumeThat(System.getProperty("quick")).as("a build with Javadoc").isNull();
     assumeThat(Newcomer.CHECKOUT.resolve("connect-sink/target/bom.json"))
-        .as("an SBOM, which Maven does not make offline")
+        .as("an SBOM and Javadoc, which only an online build with -Plong makes")
         .exists();
     Path script = Newcomer.CHECKOUT.resolve("tools/distribution/src/release/libraries");
     String name = "defradb-" + pinned("version") + "-maven";

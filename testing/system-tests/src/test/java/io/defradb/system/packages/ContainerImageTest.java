@@ -30,7 +30,7 @@ import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.images.ImagePullPolicy;
 
 /** Starts the images that {@code make images} made, if there are any and an engine to run them. */
-@Tag("slow")
+@Tag("long")
 class ContainerImageTest {
   private static final Path HOME =
       Path.of(System.getProperty("defradb.home", "../..")).toAbsolutePath().normalize();

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Makes a package and runs it like a user who has no Java: only two small commands are on the path.
  */
-@Tag("slow")
+@Tag("long")
 class PackageTest {
   private static final Path CHECKOUT =
       Path.of(System.getProperty("defradb.home", "../..")).toAbsolutePath().normalize();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Collects the connectors and the Maven repository of a release from the modules of this build. */
-@Tag("slow")
+@Tag("long")
 class ReleaseLibrariesTest {
   private static final Path CHECKOUT = Path.of(System.getProperty("defradb.home", "../.."));
   private static final Path SCRIPT = CHECKOUT.resolve("tools/distribution/src/release/libraries");
@@ -27,9 +27,8 @@ class ReleaseLibrariesTest {
 
   @BeforeAll
   static void collectOnce() throws Exception {
-    assumeThat(System.getProperty("quick")).as("a build with Javadoc").isNull();
     assumeThat(CHECKOUT.resolve("connect-sink/target/bom.json"))
-        .as("an SBOM, which Maven does not make offline")
+        .as("an SBOM and Javadoc, which only an online build with -Plong makes")
         .exists();
     collect(release, "UTC");
   }

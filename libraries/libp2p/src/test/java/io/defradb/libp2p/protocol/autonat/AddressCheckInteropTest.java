@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * 1, on the loopback interface. An address at 127.0.0.2 is another IP than that of the connection,
  * so it costs data.
  */
-@Tag("slow")
+@Tag("long")
 class AddressCheckInteropTest {
   private static final String QUIC = "/ip4/127.0.0.1/udp/0/quic-v1";
 

@@ -1,0 +1,43 @@
+# Runs a script of .ci on a machine with the tools that .ci/install expects. The other workflows call it.
+name: script
+on:
+  workflow_call:
+    inputs:
+      script:
+        required: true
+        type: string
+
+permissions:
+  contents: read
+
+jobs:
+  run:
+    runs-on: ubuntu-24.04
+    timeout-minutes: ${{ inputs.script == '.ci/long' && 180 || 60 }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # The long tier builds the released nodes from the history.
+          fetch-depth: ${{ inputs.script == '.ci/long' && '0' || '1' }}
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          # The last version builds. The tests of the packages use the other.
+          java-version: |
+            25
+            17
+          cache: maven
+      - name: Let the tests find the newer JDK
+        run: sudo mkdir -p /usr/lib/jvm && sudo ln -sfn "$JAVA_HOME_25_X64" /usr/lib/jvm/jdk-25
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: ${{ inputs.script }}
+      - if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: reports-of-${{ inputs.script == '.ci/long' && 'long' || 'run' }}
+          include-hidden-files: true
+          path: |
+            .ci/reports
+            **/target/surefire-reports
