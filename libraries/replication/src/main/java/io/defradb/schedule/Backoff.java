@@ -16,6 +16,9 @@ public record Backoff(List<Duration> steps, double jitter) {
   /** The backoff of work that fails only while the local store or the workers are unavailable. */
   public static final Backoff LOCAL = doubling(Duration.ofSeconds(1), Duration.ofSeconds(30));
 
+  /** The backoff of a link to a peer, which a user may be waiting for. */
+  public static final Backoff LINK = doubling(Duration.ofMillis(250), Duration.ofSeconds(30));
+
   public Backoff {
     steps = List.copyOf(steps);
     if (steps.isEmpty() || jitter < 0 || jitter > 1) {

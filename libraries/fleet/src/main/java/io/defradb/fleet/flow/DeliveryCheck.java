@@ -12,13 +12,16 @@ import io.defradb.multiformats.Cid;
 import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.follow.SyncRecords;
-import io.defradb.replication.follow.TaskScope;
 import io.defradb.replication.pull.CheckResult;
 import io.defradb.replication.pull.PullClient;
 import io.defradb.replication.pull.PullRequest;
 import io.defradb.replication.replicator.PushProgress;
 import io.defradb.replication.scope.Scopes;
 import io.defradb.replication.service.LinkServices;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.Task;
+import io.defradb.schedule.TaskScope;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,8 +49,8 @@ final class DeliveryCheck {
   private final PullClient client;
   private final PeerId hub;
   private final Runnable onComplete;
+  private final Task confirmations;
   private boolean isComplete;
-  private boolean isScheduled;
 
   DeliveryCheck(
       LinkServices services, TaskScope scope, Connection connection, Runnable onComplete) {
@@ -58,6 +61,7 @@ final class DeliveryCheck {
     this.client = new PullClient(connection);
     this.hub = connection.remotePeer();
     this.onComplete = onComplete;
+    this.confirmations = scope.task(Backoff.LOCAL, this::confirm);
   }
 
   /** Begins or resumes the check. Call it before the replicator is configured. */
@@ -175,27 +179,27 @@ final class DeliveryCheck {
 
   /** Schedules a confirmation, because the log has grown. */
   void changed() {
-    if (isComplete && !isScheduled) {
-      isScheduled = true;
-      scope.schedule(CONFIRMATION_DELAY, this::confirm);
+    if (isComplete && confirmations.isIdle()) {
+      confirmations.request(services.scheduler().vary(CONFIRMATION_DELAY));
     }
   }
 
-  private void confirm() {
-    isScheduled = false;
+  private Outcome confirm() {
+    boolean isBehind;
     long seq;
     Map<String, String> filters;
     try (Transaction transaction = services.database().begin(true)) {
       var progress = new PushProgress(transaction, hub);
       seq = progress.acknowledgedSeq();
       filters = progress.filters();
-      if (progress.isBehind()) {
-        changed();
-      }
+      isBehind = progress.isBehind();
     }
     if (seq > load().confirmed()) {
       scope.after(client.check(PullRequest.Check.EMPTY), result -> store(result, seq, filters));
     }
+    return isBehind
+        ? new Outcome.Repeat(services.scheduler().vary(CONFIRMATION_DELAY))
+        : Outcome.DONE;
   }
 
   private void store(CheckResult result, long seq, Map<String, String> filters) {

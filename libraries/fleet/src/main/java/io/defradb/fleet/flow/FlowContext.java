@@ -1,7 +1,7 @@
 package io.defradb.fleet.flow;
 
-import io.defradb.replication.follow.SerialTasks;
 import io.defradb.replication.service.LinkServices;
+import io.defradb.schedule.SerialTasks;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 

@@ -8,11 +8,14 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.PeerStatus;
 import io.defradb.replication.Problem;
 import io.defradb.replication.follow.PeerProblems;
-import io.defradb.replication.follow.SerialTasks;
 import io.defradb.replication.replicator.Backlog;
 import io.defradb.replication.replicator.PushProgress;
 import io.defradb.replication.rights.RightsExchange;
 import io.defradb.replication.service.LinkServices;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.SerialTasks;
+import io.defradb.schedule.Task;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,7 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
@@ -36,7 +39,7 @@ public final class Flows implements AutoCloseable {
   private final LinkServices services;
   private final FlowContext context;
   private final EventBus.Subscription subscription;
-  private final AtomicBoolean isChangeNoted = new AtomicBoolean();
+  private final Task changes;
   private final AtomicLong round = new AtomicLong();
 
   /** A device has one selector under its own ID, and a hub has one for each other hub. */
@@ -66,11 +69,12 @@ public final class Flows implements AutoCloseable {
     this.context =
         new FlowContext(
             services,
-            new SerialTasks(services),
+            new SerialTasks(services.scheduler()),
             new HubPushes(services),
             () -> plan,
             round::get,
             this::publish);
+    this.changes = context.tasks().task("Handling local changes", Backoff.LOCAL, this::changed);
     this.subscription = services.events().subscribe(advanced -> noteChange());
   }
 
@@ -143,18 +147,18 @@ public final class Flows implements AutoCloseable {
   }
 
   private void noteChange() {
-    if (!plan.hubs().isEmpty() && !isChangeNoted.getAndSet(true)) {
-      context.tasks().schedule(CHANGE_DELAY, this::changed);
+    if (!plan.hubs().isEmpty()) {
+      changes.request(CHANGE_DELAY);
     }
   }
 
-  private void changed() {
-    isChangeNoted.set(false);
+  private CompletionStage<Outcome> changed() {
     long last = generation;
     try (Transaction transaction = services.database().begin(true)) {
       generation = transaction.catalog().generation();
     }
     sessions().forEach(generation == last ? HubSession::changed : HubSession::refresh);
+    return Outcome.DONE.now();
   }
 
   private void publish() {

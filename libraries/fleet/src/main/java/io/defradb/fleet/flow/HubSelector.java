@@ -8,11 +8,12 @@ import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.replication.follow.PeerProblems;
-import io.defradb.replication.follow.RetryTimer;
-import io.defradb.replication.follow.TaskScope;
 import io.defradb.replication.problem.PushFailures;
 import io.defradb.replication.pull.PullClient;
 import io.defradb.replication.pull.PullRequest;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.RetryTimer;
+import io.defradb.schedule.TaskScope;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -51,8 +52,9 @@ final class HubSelector {
 
   HubSelector(FlowContext context) {
     this.context = context;
-    this.rounds = new RetryTimer(context.services());
-    this.returns = new RetryTimer(context.services(), RETURN_MIN, RETURN_MAX);
+    this.rounds = new RetryTimer(context.services().scheduler(), Backoff.LINK);
+    this.returns =
+        new RetryTimer(context.services().scheduler(), Backoff.doubling(RETURN_MIN, RETURN_MAX));
     this.scope =
         new TaskScope(
             context.tasks(),
@@ -205,6 +207,7 @@ final class HubSelector {
   }
 
   void close() {
+    timer.cancel();
     scope.close();
     endSession();
   }

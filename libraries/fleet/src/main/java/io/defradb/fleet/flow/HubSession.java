@@ -11,10 +11,10 @@ import io.defradb.replication.follow.FollowerListener;
 import io.defradb.replication.follow.LogFollower;
 import io.defradb.replication.follow.PeerProblems;
 import io.defradb.replication.follow.SyncRecords;
-import io.defradb.replication.follow.TaskScope;
 import io.defradb.replication.pull.PullPage;
 import io.defradb.replication.pull.PullRequest;
 import io.defradb.replication.service.LinkServices;
+import io.defradb.schedule.TaskScope;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +57,7 @@ final class HubSession implements FollowerListener {
     this.describer = new PeerProblems(hub.id().toString());
     this.follower = new LogFollower(services, scope, connection, POLLING, describer, this);
     this.delivery = new DeliveryCheck(services, scope, connection, context.onChange());
-    this.watch = new StallWatch(services, scope, connection, onStall);
+    this.watch = new StallWatch(services.database(), scope, connection, onStall);
     this.startNanos = services.host().loop().nanoTime();
   }
 

@@ -1,16 +1,18 @@
 package io.defradb.fleet.flow;
 
+import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ProgressTimeout;
 import io.defradb.libp2p.transport.EventLoop;
-import io.defradb.replication.follow.TaskScope;
 import io.defradb.replication.pull.PullClient;
 import io.defradb.replication.pull.PullRequest;
 import io.defradb.replication.replicator.PushProgress;
-import io.defradb.replication.service.LinkServices;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.Task;
+import io.defradb.schedule.TaskScope;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out within seconds that a hub has stopped responding while pushes wait for it. It sends
@@ -19,22 +21,23 @@ import org.jspecify.annotations.Nullable;
 final class StallWatch {
   private static final Duration SILENCE = Duration.ofSeconds(2);
   private static final Duration RESPONSE_TIME = Duration.ofSeconds(3);
-  private static final Duration PAUSE_MAX = Duration.ofMinutes(5);
+  private static final Backoff PROBES =
+      Backoff.doubling(Duration.ofSeconds(4), Duration.ofMinutes(5));
 
-  private final LinkServices services;
+  private final Database database;
   private final TaskScope scope;
   private final Connection connection;
   private final Runnable onChange;
-  private EventLoop.@Nullable Timer timer;
-  private Duration pause = SILENCE;
+  private final Task task;
   private boolean isProbing;
   private boolean isStalled;
 
-  StallWatch(LinkServices services, TaskScope scope, Connection connection, Runnable onChange) {
-    this.services = services;
+  StallWatch(Database database, TaskScope scope, Connection connection, Runnable onChange) {
+    this.database = database;
     this.scope = scope;
     this.connection = connection;
     this.onChange = onChange;
+    this.task = scope.task(PROBES, this::watch);
   }
 
   boolean isStalled() {
@@ -43,32 +46,19 @@ final class StallWatch {
 
   /** Starts to watch, because there may be something to push. */
   void changed() {
-    if (timer == null || !pause.equals(SILENCE)) {
-      watchAfter(SILENCE);
-    }
+    task.resetBackoff();
+    task.request(SILENCE);
   }
 
-  private void watchAfter(Duration delay) {
-    if (timer != null) {
-      timer.cancel();
-    }
-    pause = delay;
-    timer = scope.schedule(delay, this::watch);
-  }
-
-  private void watch() {
-    timer = null;
-    try (Transaction transaction = services.database().begin(true)) {
+  private Outcome watch() {
+    try (Transaction transaction = database.begin(true)) {
       if (!new PushProgress(transaction, connection.remotePeer()).isBehind()) {
-        return;
+        return Outcome.DONE;
       }
     }
     if (isProbing || connection.sinceProgress().compareTo(SILENCE) < 0) {
-      watchAfter(SILENCE);
-      return;
+      return new Outcome.Repeat(SILENCE);
     }
-    Duration longer = pause.multipliedBy(2);
-    watchAfter(longer.compareTo(PAUSE_MAX) < 0 ? longer : PAUSE_MAX);
     isProbing = true;
     EventLoop.Timer late =
         ProgressTimeout.start(connection, RESPONSE_TIME, () -> scope.execute(this::update));
@@ -79,6 +69,7 @@ final class StallWatch {
           isProbing = false;
           update();
         });
+    return Outcome.RETRY;
   }
 
   private void update() {

@@ -8,24 +8,27 @@ import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.host.FairShareLimiter;
 import io.defradb.libp2p.host.Stream;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.rpc.SingleMessages;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.Scheduler;
+import io.defradb.schedule.Task;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
 
 /**
  * Spreads the fleet's records over admitted connections, and carries reports to the hubs. Each
  * message has the sender's inventory, and a member requests records when its peer's inventory
  * differs. Nothing is sent while nothing changes. Thread-safe and non-blocking.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // a failed request is repeated by retry()
+@SuppressWarnings("FutureReturnValueIgnored") // failures reset the stream
 public final class RecordExchange implements ConnectionListener {
   public static final String PROTOCOL = "/defradb-jvm/fleet/records/1.0.0";
 
-  private static final Logger LOG = Loggers.get("fleet");
+  private static final Backoff BACKOFF = Backoff.of(Duration.ofSeconds(5));
   private static final int REQUEST_BYTES_MAX = 256 << 10;
   private static final int RESPONSE_BYTES_MAX = 12 << 20;
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -35,11 +38,13 @@ public final class RecordExchange implements ConnectionListener {
   private static final int UNSENT_KILOBYTES_MAX = 32 << 10;
 
   private final Membership membership;
+  private final Scheduler scheduler;
   private final RecordMessages messages;
   private final FairShareLimiter<PeerId> requests = new FairShareLimiter<>(REQUESTS_MAX, 2);
   private final FairShareLimiter<PeerId> unsent = new FairShareLimiter<>(UNSENT_KILOBYTES_MAX, 8);
 
-  public RecordExchange(Membership membership) {
+  public RecordExchange(Membership membership, Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.membership = membership;
     this.messages = new RecordMessages(membership);
   }
@@ -59,12 +64,6 @@ public final class RecordExchange implements ConnectionListener {
   /** Contacts each member for which there is news, or which has news. */
   public void update() {
     membership.sessions().all().forEach(this::update);
-  }
-
-  /** Repeats the requests that have failed. */
-  public void retry() {
-    membership.sessions().all().forEach(Session::allowRetry);
-    update();
   }
 
   /** Sends a report to a hub, if it is connected. */
@@ -87,7 +86,7 @@ public final class RecordExchange implements ConnectionListener {
       return () -> false;
     }
     long request = session.needRequest();
-    update(session);
+    task(session).requestUrgently(Duration.ZERO);
     return () -> session.isCurrent(request, Inventory.of(membership.records().require()));
   }
 
@@ -100,36 +99,44 @@ public final class RecordExchange implements ConnectionListener {
   }
 
   private void update(Session session) {
+    if (needsRequest(membership.records().require(), session)) {
+      task(session).request();
+    }
+  }
+
+  private Task task(Session session) {
+    return session.task(
+        () ->
+            scheduler.task(
+                "Exchanging the fleet's records", session.peer(), BACKOFF, () -> request(session)));
+  }
+
+  private boolean needsRequest(FleetState state, Session session) {
+    return session.connection.isOpen()
+        && !state.isRevoked(session.peer())
+        && state.member().isPresent()
+        && session.needsRequest(Inventory.of(state), messages.registryVersion(state, session));
+  }
+
+  private CompletionStage<Outcome> request(Session session) {
     FleetState state = membership.records().require();
-    if (state.isRevoked(session.peer()) || state.member().isEmpty()) {
-      return;
+    if (!needsRequest(state, session)) {
+      return Outcome.DONE.now();
     }
     Session.Request request =
         session.begin(Inventory.of(state), messages.registryVersion(state, session));
-    if (request == null) {
-      return;
-    }
     Bytes message = messages.request(state, request).encode();
-    session
+    return session
         .connection
         .open(List.of(PROTOCOL))
         .thenCompose(stream -> SingleMessages.request(stream, message, RESPONSE_BYTES_MAX, TIMEOUT))
-        .thenAcceptAsync(
-            response -> messages.accept(session, request, Fields.decode(response)),
-            membership.workers())
-        .whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                update(session);
-                updateHubs();
-              } else {
-                session.fail();
-                LOG.atDebug()
-                    .addKeyValue("Peer", session.peer())
-                    .addKeyValue("Error", failure.getMessage())
-                    .log("Exchanging the fleet's records failed");
-              }
-            });
+        .thenApplyAsync(
+            response -> {
+              messages.accept(session, request, Fields.decode(response));
+              updateHubs();
+              return Outcome.AGAIN;
+            },
+            membership.workers());
   }
 
   private void serve(Stream stream) {

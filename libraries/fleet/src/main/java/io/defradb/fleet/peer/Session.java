@@ -5,10 +5,12 @@ import io.defradb.fleet.signed.Certificate;
 import io.defradb.fleet.signed.Signed;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.schedule.Task;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** An admitted connection to a member, with the progress of its exchange. Thread-safe. */
@@ -34,8 +36,7 @@ final class Session {
   private long requestsBegun;
   private long requestsNeeded;
   private long lastSuccessful;
-  private boolean isBusy;
-  private boolean hasFailed;
+  private @Nullable Task task;
 
   /**
    * The reasons for one request.
@@ -87,7 +88,6 @@ final class Session {
 
   /** Makes another request necessary, and returns its number. */
   synchronized long needRequest() {
-    hasFailed = false;
     requestsNeeded = requestsBegun + 1;
     return requestsNeeded;
   }
@@ -100,22 +100,28 @@ final class Session {
     return lastSuccessful >= request && !remote.hasNewerDescriptionThan(own);
   }
 
-  /** Returns the next request; {@code null} if none is needed, or if it must wait. */
-  synchronized @Nullable Request begin(Inventory own, long version) {
-    boolean pulls = remote.mayOffer(own) && !remote.equals(pulled);
-    boolean isNeeded =
-        pulls
-            || unsent != null
-            || lastSuccessful < requestsNeeded
-            || !own.equals(told)
-            || version > toldVersion
-            || remoteVersion > pulledVersion;
-    if (isBusy || hasFailed || !isNeeded) {
-      return null;
-    }
-    isBusy = true;
+  /** Returns the task that sends the requests, which is created on the first call. */
+  synchronized Task task(Supplier<Task> factory) {
+    task = task == null ? factory.get() : task;
+    return task;
+  }
+
+  synchronized boolean needsRequest(Inventory own, long version) {
+    return pulls(own)
+        || unsent != null
+        || lastSuccessful < requestsNeeded
+        || !own.equals(told)
+        || version > toldVersion
+        || remoteVersion > pulledVersion;
+  }
+
+  private boolean pulls(Inventory own) {
+    return remote.mayOffer(own) && !remote.equals(pulled);
+  }
+
+  synchronized Request begin(Inventory own, long version) {
     requestsBegun++;
-    return new Request(own, version, pulls ? remote : null, pulledVersion, unsent);
+    return new Request(own, version, pulls(own) ? remote : null, pulledVersion, unsent);
   }
 
   /**
@@ -125,7 +131,6 @@ final class Session {
    * @param version the version of the peer's registry up to which this node now has it
    */
   synchronized void succeed(Request request, boolean isComplete, long version) {
-    isBusy = false;
     lastSuccessful = requestsBegun;
     responded(request.own, request.version);
     pulledVersion = version;
@@ -135,15 +140,5 @@ final class Session {
     if (Objects.equals(unsent, request.report)) {
       unsent = null;
     }
-  }
-
-  /** Ends a request, and allows no other request before {@link #allowRetry}. */
-  synchronized void fail() {
-    isBusy = false;
-    hasFailed = true;
-  }
-
-  synchronized void allowRetry() {
-    hasFailed = false;
   }
 }

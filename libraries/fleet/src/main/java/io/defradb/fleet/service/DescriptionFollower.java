@@ -12,8 +12,9 @@ import io.defradb.fleet.state.FleetStore;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.service.LinkServices;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.RetryTimer;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -28,14 +29,15 @@ import org.slf4j.Logger;
  */
 final class DescriptionFollower {
   private static final Logger LOG = Loggers.get("fleet");
-  private static final Duration DELAY_MIN = Duration.ofSeconds(5);
-  private static final Duration DELAY_MAX = Duration.ofMinutes(5);
+  private static final Backoff BACKOFF =
+      Backoff.doubling(Duration.ofSeconds(5), Duration.ofMinutes(5));
 
   private final FleetRecords records;
   private final FleetStore store;
   private final LinkServices links;
   private final Flows flows;
   private final Rollout rollout;
+  private final RetryTimer retries;
 
   /** Held while the schema changes, which can take minutes. */
   private final ReentrantLock lock = new ReentrantLock();
@@ -46,9 +48,6 @@ final class DescriptionFollower {
 
   /** The notes of the rollouts since the last description was applied. */
   private final Set<String> newNotes = new LinkedHashSet<>();
-
-  private Duration delay = DELAY_MIN;
-  private long retryNanos;
 
   /**
    * The result of the last attempt.
@@ -66,6 +65,7 @@ final class DescriptionFollower {
     this.links = links;
     this.flows = flows;
     this.rollout = rollout;
+    this.retries = new RetryTimer(links.scheduler(), BACKOFF);
     this.progress =
         store.list(FleetStore.Table.APPLIED).stream()
             .map(each -> new Progress(each.number("number"), "", each.list("notes", String.class)))
@@ -96,8 +96,7 @@ final class DescriptionFollower {
 
   private void follow(FleetState state) {
     Signed<Description> description = state.signedDescription();
-    boolean isRetryDue =
-        !progress.error.isEmpty() && links.host().loop().nanoTime() - retryNanos >= 0;
+    boolean isRetryDue = !progress.error.isEmpty() && retries.left().isZero();
     if (description != null
         && (isRetryDue
             || !description.fingerprint().equals(attempted)
@@ -143,15 +142,14 @@ final class DescriptionFollower {
       }
       newNotes.clear();
       progress = new Progress(description.number(), "", notes);
-      delay = DELAY_MIN;
+      retries.reset();
     } catch (RuntimeException failure) {
       String error = "description " + description.number() + ": " + failure.getMessage();
       if (!error.equals(progress.error)) {
         LOG.atError().addKeyValue("Error", error).log("Applying the fleet's description failed");
       }
       progress = new Progress(progress.number, error, progress.notes);
-      retryNanos = links.host().loop().nanoTime() + delay.toNanos();
-      delay = Collections.min(List.of(delay.multipliedBy(2), DELAY_MAX));
+      retries.backOff();
     }
   }
 

@@ -16,6 +16,9 @@ import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.logging.Loggers;
 import io.defradb.replication.service.LinkServices;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.Task;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -46,12 +49,12 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
   private final StatusView view;
   private final HubVisits visits;
   private final AtomicBoolean isActive = new AtomicBoolean();
-  private final AtomicBoolean isUpdateQueued = new AtomicBoolean();
+  private final Task updates;
+  private final Task ticks;
   private final CompletableFuture<Void> described = new CompletableFuture<>();
   private volatile @Nullable Joining joining;
   private volatile Runnable onUpdate = () -> {};
   private volatile boolean isStarted;
-  private volatile boolean isClosed;
 
   FleetMember(
       LocalNode node,
@@ -71,10 +74,13 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
     flows = new Flows(links);
     follower = new DescriptionFollower(records, store, links, flows, rollout);
     admission = new Admission(membership, enrolment, links.random().nextLong());
-    exchange = new RecordExchange(membership);
+    exchange = new RecordExchange(membership, links.scheduler());
     reporter = new Reporter(membership, links, node, flows, follower, exchange);
     view = new StatusView(membership, admission, rootKey, reporter);
-    visits = new HubVisits(links.host(), flows);
+    visits = new HubVisits(links.host(), flows, links.scheduler());
+    updates =
+        links.scheduler().task("Following the fleet's description", Backoff.LOCAL, this::update);
+    ticks = links.scheduler().periodic("Checking the fleet's connections", TICK, this::tick);
     records.onChange(this::recordsChanged);
     if (records.state().isPresent()) {
       activate();
@@ -94,7 +100,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
       links.host().listen(this);
       admission.recheck();
       if (isStarted) {
-        scheduleTick();
+        ticks.request(TICK);
       }
     }
   }
@@ -102,7 +108,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
   /** Prepares to redeem a token at {@link #start}; see {@link FleetServices#join}. */
   CompletionStage<Void> join(JoinToken token) {
     admission.joinWith(token, node.identity());
-    var attempt = new Joining(links.host(), admission, token, links.random());
+    var attempt = new Joining(links.host(), admission, token, links.scheduler());
     joining = attempt;
     activate();
     return attempt.admitted().thenCompose(admitted -> described);
@@ -111,9 +117,9 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
   void start() {
     isStarted = true;
     if (isActive()) {
-      Optional.ofNullable(joining).ifPresent(Joining::start);
+      Optional.ofNullable(joining).ifPresent(Joining::dialNow);
       queueUpdate();
-      scheduleTick();
+      ticks.request(TICK);
     }
   }
 
@@ -143,66 +149,39 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
   }
 
   private void queueUpdate() {
-    if (isStarted && isUpdateQueued.compareAndSet(false, true)) {
-      execute(
-          () -> {
-            isUpdateQueued.set(false);
-            update();
-          },
-          () -> isUpdateQueued.set(false));
+    if (isStarted) {
+      updates.request();
     }
   }
 
-  private void update() {
+  private CompletionStage<Outcome> update() {
     follower.follow();
     DescriptionFollower.Progress progress = follower.progress();
     if (progress.number() > 0 || !progress.error().isEmpty()) {
       described.complete(null);
     }
+    publish();
+    return Outcome.DONE.now();
+  }
+
+  private void publish() {
     onUpdate.run();
     membership.records().state().ifPresent(reporter::report);
   }
 
-  private void scheduleTick() {
-    if (!isClosed) {
-      links.host().loop().schedule(TICK, () -> execute(this::tick, this::scheduleTick));
-    }
-  }
-
   private void tick() {
     admission.recheck();
-    exchange.retry();
+    exchange.update();
     membership.registry().save();
     membership
         .records()
         .state()
         .filter(state -> state.member().isPresent())
         .ifPresent(visits::poll);
-    scheduleTick();
+    if (!updates.isIdle()) { // a change of the schema can take minutes
+      publish();
+    }
     queueUpdate();
-  }
-
-  /** Runs a task on a worker, and {@code onFailure} if it is rejected or throws. */
-  private void execute(Runnable task, Runnable onFailure) {
-    var unused =
-        CompletableFuture.completedFuture(null)
-            .thenRunAsync(
-                () -> {
-                  if (!isClosed) {
-                    task.run();
-                  }
-                },
-                links.workers())
-            .exceptionally(
-                failure -> {
-                  if (!isClosed) {
-                    LOG.atWarn()
-                        .addKeyValue("Error", failure.getMessage())
-                        .log("A task of the fleet failed, and will be repeated");
-                    onFailure.run();
-                  }
-                  return null;
-                });
   }
 
   /** Returns the attempt to join, unless it has succeeded. */
@@ -221,7 +200,8 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
 
   @Override
   public void close() {
-    isClosed = true;
+    updates.close();
+    ticks.close();
     Optional.ofNullable(joining).ifPresent(attempt -> attempt.admitted().cancel(false));
     flows.close();
     try {

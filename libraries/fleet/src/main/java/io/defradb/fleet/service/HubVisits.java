@@ -5,6 +5,9 @@ import io.defradb.fleet.state.FleetState;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.RetryTimer;
+import io.defradb.schedule.Scheduler;
 import java.time.Duration;
 import java.util.List;
 
@@ -15,28 +18,28 @@ import java.util.List;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed dial is repeated later
 final class HubVisits {
-  private static final Duration INTERVAL = Duration.ofHours(1);
+  private static final Backoff INTERVAL = Backoff.intervals(List.of(Duration.ofHours(1)));
   private static final Duration LENGTH = Duration.ofSeconds(30);
 
   private final Host host;
   private final Flows flows;
-  private long lastNanos;
+  private final RetryTimer visits;
   private int count;
 
-  HubVisits(Host host, Flows flows) {
+  HubVisits(Host host, Flows flows, Scheduler scheduler) {
     this.host = host;
     this.flows = flows;
-    this.lastNanos = host.loop().nanoTime();
+    this.visits = new RetryTimer(scheduler, INTERVAL);
+    visits.backOff();
   }
 
   void poll(FleetState state) {
     List<PeerAddresses> missing =
         FlowPlans.otherHubs(state).filter(hub -> host.connections(hub.id()).isEmpty()).toList();
-    long now = host.loop().nanoTime();
     if (state.isHub()) {
       missing.forEach(host::connect);
-    } else if (!missing.isEmpty() && now - lastNanos >= INTERVAL.toNanos()) {
-      lastNanos = now;
+    } else if (!missing.isEmpty() && visits.left().isZero()) {
+      visits.backOff();
       host.connect(missing.get(Math.floorMod(count++, missing.size())))
           .thenAccept(connection -> host.loop().schedule(LENGTH, () -> leave(connection)));
     }

@@ -9,34 +9,36 @@ import io.defradb.fleet.signed.JoinToken;
 import io.defradb.libp2p.host.Host;
 import io.defradb.logging.Loggers;
 import io.defradb.replication.service.PeerNetwork;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.Scheduler;
+import io.defradb.schedule.Task;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.random.RandomGenerator;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Dials the hub of a token until it admits or rejects this node. Thread-safe and non-blocking. */
-@SuppressWarnings("FutureReturnValueIgnored") // the result is passed on by a future
 final class Joining {
   private static final Logger LOG = Loggers.get("fleet");
-  private static final Duration DELAY_MIN = Duration.ofMillis(500);
-  private static final Duration DELAY_MAX = Duration.ofSeconds(30);
+  private static final Backoff BACKOFF =
+      Backoff.doubling(Duration.ofMillis(500), Duration.ofSeconds(30));
 
   private final Host host;
   private final Admission admission;
   private final JoinToken token;
-  private final RandomGenerator random;
+  private final Task dials;
   private final CompletableFuture<Void> admitted = new CompletableFuture<>();
   private volatile String problem = "the hub has not responded yet";
 
-  Joining(Host host, Admission admission, JoinToken token, RandomGenerator random) {
+  Joining(Host host, Admission admission, JoinToken token, Scheduler scheduler) {
     this.host = host;
     this.admission = admission;
     this.token = token;
-    this.random = random;
+    this.dials = scheduler.task("Joining the fleet", BACKOFF, this::dial);
   }
 
   /** Completes when the hub has admitted this node, and fails when it has rejected the token. */
@@ -44,8 +46,9 @@ final class Joining {
     return admitted;
   }
 
-  void start() {
-    dial(DELAY_MIN);
+  /** Dials without waiting for the end of the backoff. */
+  void dialNow() {
+    dials.requestUrgently(Duration.ZERO);
   }
 
   /** Returns why the node is not a member yet. */
@@ -53,20 +56,13 @@ final class Joining {
     return problem;
   }
 
-  /**
-   * Dials without waiting for the end of the backoff. The next scheduled dial reports a failure.
-   */
-  void retry() {
-    host.connect(token.hub()).thenRun(() -> dialled(null, DELAY_MIN));
+  private CompletionStage<Outcome> dial() {
+    return admitted.isDone()
+        ? Outcome.DONE.now()
+        : host.connect(token.hub()).handle((connection, failure) -> dialled(failure));
   }
 
-  private void dial(Duration delay) {
-    if (!admitted.isDone()) {
-      host.connect(token.hub()).whenComplete((connection, failure) -> dialled(failure, delay));
-    }
-  }
-
-  private void dialled(@Nullable Throwable failure, Duration delay) {
+  private Outcome dialled(@Nullable Throwable failure) {
     RejectedException rejection = admission.rejection().orElse(null);
     if (failure == null) {
       if (admitted.complete(null)) {
@@ -82,11 +78,8 @@ final class Joining {
         LOG.atWarn().addKeyValue("Error", cause).log("Joining the fleet is delayed");
       }
       problem = cause;
-      host.loop()
-          .schedule(
-              delay.plusMillis(random.nextLong(delay.toMillis())).dividedBy(2),
-              () -> dial(Collections.min(List.of(delay.multipliedBy(2), DELAY_MAX))));
     }
+    return admitted.isDone() ? Outcome.DONE : Outcome.RETRY;
   }
 
   /** Returns the status of a node that is not a member yet. */

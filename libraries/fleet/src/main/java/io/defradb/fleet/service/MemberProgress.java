@@ -35,7 +35,7 @@ public final class MemberProgress {
 
   /** Dials the hubs and retries what has failed, without a backoff. Does not block. */
   public void retry() {
-    member.unfinishedJoin().ifPresent(Joining::retry);
+    member.unfinishedJoin().ifPresent(Joining::dialNow);
     member.flows.retry();
   }
 

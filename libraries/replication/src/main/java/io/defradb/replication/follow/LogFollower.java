@@ -7,6 +7,9 @@ import io.defradb.replication.pull.PullClient;
 import io.defradb.replication.pull.PullPage;
 import io.defradb.replication.pull.PullRequest;
 import io.defradb.replication.service.LinkServices;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.RetryTimer;
+import io.defradb.schedule.TaskScope;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.Iterator;
@@ -64,7 +67,7 @@ public final class LogFollower {
     this.records = new SyncRecords(services.database());
     this.incoming =
         new IncomingDocuments(services, connection.remotePeer(), problems, listener::receiving);
-    this.retries = new RetryTimer(services);
+    this.retries = new RetryTimer(services.scheduler(), Backoff.LINK);
     this.position = records.position(connection.remotePeer());
   }
 

@@ -7,6 +7,7 @@ import io.defradb.replication.digest.ChainHeads;
 import io.defradb.replication.pull.PullClient;
 import io.defradb.replication.pull.PullPage;
 import io.defradb.replication.pull.PullRequest;
+import io.defradb.schedule.TaskScope;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,7 +8,8 @@ import io.defradb.replication.Sharing;
 import io.defradb.replication.digest.ChainHeads;
 import io.defradb.replication.follow.IncomingDocuments;
 import io.defradb.replication.follow.LocalDocuments;
-import io.defradb.replication.follow.RetryTimer;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.RetryTimer;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.HashSet;
@@ -50,7 +51,7 @@ final class GossipSession implements Session {
     this.incoming =
         new IncomingDocuments(
             context.links(), connection.remotePeer(), state.problems, state::publishReceiving);
-    this.retries = new RetryTimer(context.links());
+    this.retries = new RetryTimer(context.links().scheduler(), Backoff.LINK);
   }
 
   @Override
@@ -74,13 +75,17 @@ final class GossipSession implements Session {
     unmergedAttempts = unmerged.isEmpty() ? 0 : unmergedAttempts + 1;
     findings.problems.addAll(incoming.problems());
     state.publish(new LinkState.Report(true, true, findings.problems, findings.warnings, unmerged));
-    Duration pause = INTERVAL.plusNanos(PAUSE_FACTOR * (System.nanoTime() - start));
+    Duration pause =
+        context
+            .links()
+            .scheduler()
+            .vary(INTERVAL)
+            .plusNanos(PAUSE_FACTOR * (System.nanoTime() - start));
     if (unmerged.isEmpty() && findings.problems.isEmpty()) {
       state.complete(round);
       retries.reset();
     } else {
-      retries.backOff();
-      pause = retries.left();
+      pause = retries.backOff();
     }
     state.pause(round, pause, () -> !connection.isOpen());
   }

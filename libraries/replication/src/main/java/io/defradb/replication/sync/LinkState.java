@@ -4,7 +4,7 @@ import io.defradb.document.DocId;
 import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.logging.Loggers;
 import io.defradb.replication.follow.PeerProblems;
-import io.defradb.replication.follow.SerialTasks;
+import io.defradb.schedule.SerialTasks;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -47,7 +47,7 @@ final class LinkState {
       Set<DocId> unmerged) {}
 
   LinkState(String name, SyncContext context) {
-    this.tasks = new SerialTasks(context.links());
+    this.tasks = new SerialTasks(context.links().scheduler());
     this.problems = new PeerProblems(name);
     this.changes = context.changes();
   }

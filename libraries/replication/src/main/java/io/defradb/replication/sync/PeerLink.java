@@ -7,10 +7,11 @@ import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
-import io.defradb.replication.follow.RetryTimer;
 import io.defradb.replication.problem.PushFailures;
 import io.defradb.replication.pull.PullServer;
 import io.defradb.replication.rpc.RpcServer;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.RetryTimer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -43,7 +44,7 @@ final class PeerLink {
     this.context = context;
     this.role = role;
     this.state = new LinkState(name, context);
-    this.retries = new RetryTimer(context.links());
+    this.retries = new RetryTimer(context.links().scheduler(), Backoff.LINK);
   }
 
   void start() {
@@ -55,9 +56,8 @@ final class PeerLink {
       while (!state.signal.isClosed()) {
         long round = state.requestedRound();
         attempt();
-        retries.backOff();
         boolean wasConnected = isConnected();
-        state.pause(round, retries.left(), () -> !wasConnected && isConnected());
+        state.pause(round, retries.backOff(), () -> !wasConnected && isConnected());
       }
     } catch (CancellationException | InterruptedException stopped) {
       state.signal.close();

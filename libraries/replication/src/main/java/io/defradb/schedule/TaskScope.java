@@ -1,13 +1,15 @@
-package io.defradb.replication.follow;
+package io.defradb.schedule;
 
 import io.defradb.libp2p.transport.EventLoop;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Groups the steps of one activity, such as the use of a connection, which run as {@link
@@ -17,7 +19,7 @@ import java.util.function.Consumer;
 public final class TaskScope implements Executor, AutoCloseable {
   private final SerialTasks tasks;
   private final Consumer<Throwable> onFailure;
-  private final Set<Delay> delays = new HashSet<>();
+  private final Set<Task> open = new LinkedHashSet<>();
   private boolean isClosed;
 
   /** Creates a scope. {@code onFailure} is called at most once, after the scope was closed. */
@@ -50,21 +52,46 @@ public final class TaskScope implements Executor, AutoCloseable {
                 execute(failure == null ? () -> step.accept(result) : () -> fail(failure)));
   }
 
-  /** Runs a step after a delay. After the timer was cancelled, the step does not run. */
-  public EventLoop.Timer schedule(Duration time, Runnable step) {
-    var delay = new Delay();
-    if (!isClosed) {
-      delays.add(delay);
-      delay.timer =
-          tasks.schedule(
-              time,
-              () -> {
-                if (delays.remove(delay)) {
-                  run(step);
-                }
-              });
+  /** Creates a task whose job is a step of this scope. It is closed with the scope. */
+  public Task task(Backoff backoff, Supplier<Outcome> job) {
+    var task = new Task(tasks.scheduler, this, backoff, () -> outcome(job).now(), outcome -> {});
+    if (isClosed) {
+      task.close();
+    } else {
+      open.add(task);
     }
-    return delay;
+    return task;
+  }
+
+  private Outcome outcome(Supplier<Outcome> job) {
+    try {
+      return job.get();
+    } catch (RuntimeException failure) {
+      fail(failure);
+      return Outcome.DONE;
+    }
+  }
+
+  /** Runs a step after a delay. After the timer was cancelled, the step does not run. */
+  public EventLoop.Timer schedule(Duration delay, Runnable step) {
+    var isCancelled = new AtomicBoolean();
+    EventLoop.Timer timer =
+        tasks
+            .scheduler
+            .loop()
+            .schedule(
+                delay,
+                () ->
+                    execute(
+                        () -> {
+                          if (!isCancelled.get()) {
+                            step.run();
+                          }
+                        }));
+    return () -> {
+      isCancelled.set(true);
+      timer.cancel();
+    };
   }
 
   /** Ends the scope with a failure, unless it is closed. */
@@ -79,17 +106,7 @@ public final class TaskScope implements Executor, AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
-    delays.forEach(delay -> delay.timer.cancel());
-    delays.clear();
-  }
-
-  private final class Delay implements EventLoop.Timer {
-    private EventLoop.Timer timer = () -> {};
-
-    @Override
-    public void cancel() {
-      delays.remove(this);
-      timer.cancel();
-    }
+    open.forEach(Task::close);
+    open.clear();
   }
 }
