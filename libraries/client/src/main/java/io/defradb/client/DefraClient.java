@@ -12,6 +12,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.objects.ObjectStore;
 import io.defradb.objects.TypedCollection;
 import io.defradb.objects.collection.MappedStore;
+import io.defradb.objects.spi.ThreadTransaction;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -61,6 +62,7 @@ public final class DefraClient implements ObjectStore, AutoCloseable {
   private final String address;
   private final HttpClient http;
   private final OpenReaders readers = new OpenReaders();
+  private final ThreadTransaction<RemoteTransaction> transactions = new ThreadTransaction<>();
 
   public DefraClient(ClientSettings settings) {
     this.settings = settings;
@@ -108,8 +110,12 @@ public final class DefraClient implements ObjectStore, AutoCloseable {
     return readers;
   }
 
+  ThreadTransaction<RemoteTransaction> transactions() {
+    return transactions;
+  }
+
   private ObjectStore objects() {
-    return new MappedStore(new RemoteDocuments(this, ""));
+    return new MappedStore(new RemoteDocuments(this, null));
   }
 
   /**
@@ -131,7 +137,10 @@ public final class DefraClient implements ObjectStore, AutoCloseable {
   public NodeAnswer exchange(String method, String path, byte @Nullable [] body)
       throws InterruptedException {
     return receive(
-        request(method, path, body),
+        transactions.current(),
+        method,
+        path,
+        body,
         (head, answer) -> new NodeAnswer(head.statusCode(), answer.readAllBytes()));
   }
 
@@ -141,21 +150,18 @@ public final class DefraClient implements ObjectStore, AutoCloseable {
    */
   public JsonNode call(String method, String path, byte @Nullable [] body)
       throws InterruptedException {
-    return parse(call("", method, path, body));
+    return parse(call(transactions.current(), method, path, body));
   }
 
-  /**
-   * Sends a request and returns the unparsed body. {@code transaction} is an ID, or empty for none.
-   */
-  byte[] call(String transaction, String method, String path, byte @Nullable [] body)
+  /** Sends a request and returns the unparsed body. */
+  byte[] call(
+      @Nullable RemoteTransaction transaction, String method, String path, byte @Nullable [] body)
       throws InterruptedException {
-    HttpRequest request = request(method, API + path, body);
     return receive(
-        transaction.isEmpty()
-            ? request
-            : HttpRequest.newBuilder(request, (name, value) -> true)
-                .header("x-defradb-tx", transaction)
-                .build(),
+        transaction,
+        method,
+        API + path,
+        body,
         (head, answer) -> {
           byte[] bytes = answer.readAllBytes();
           if (head.statusCode() / 100 != 2) {
@@ -402,6 +408,30 @@ public final class DefraClient implements ObjectStore, AutoCloseable {
       request.header("Authorization", "Bearer " + token);
     }
     return request.build();
+  }
+
+  /** Sends a request, in a transaction if there is one that includes it. */
+  private <T> T receive(
+      @Nullable RemoteTransaction transaction,
+      String method,
+      String path,
+      byte @Nullable [] body,
+      AnswerReader<T> reader)
+      throws InterruptedException {
+    HttpRequest request = request(method, path, body);
+    if (transaction == null || !transaction.includes(method, path)) {
+      return receive(request, reader);
+    }
+    return receive(
+        HttpRequest.newBuilder(request, (name, value) -> true)
+            .header(RemoteTransaction.HEADER, transaction.id())
+            .build(),
+        (head, answer) -> {
+          if (head.statusCode() / 100 == 2) {
+            transaction.noteSuccess(method, path, body);
+          }
+          return reader.read(head, answer);
+        });
   }
 
   /** Reads a response while it arrives; it must be complete before the request's timeout. */

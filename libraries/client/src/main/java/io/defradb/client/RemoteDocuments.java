@@ -13,6 +13,7 @@ import io.defradb.objects.spi.ChangeReader;
 import io.defradb.objects.spi.DocumentStore;
 import io.defradb.objects.spi.Row;
 import io.defradb.objects.spi.StoredType;
+import io.defradb.objects.spi.TransactionScope;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,9 +29,10 @@ import org.jspecify.annotations.Nullable;
  * Gives typed collections access to a node. An interrupt fails a call with UNAVAILABLE, and stays
  * set.
  *
- * @param transaction the ID of the node's transaction; empty = none
+ * @param transaction {@code null} = that of the calling thread, if it has one
  */
-record RemoteDocuments(DefraClient client, String transaction) implements DocumentStore {
+record RemoteDocuments(DefraClient client, @Nullable RemoteTransaction transaction)
+    implements DocumentStore {
   @Override
   public Optional<StoredType> describe(String collection) {
     JsonNode found = client.parse(call("GET", "/collections?name=" + collection, null));
@@ -139,18 +141,41 @@ record RemoteDocuments(DefraClient client, String transaction) implements Docume
 
   @Override
   public <R extends @Nullable Object> R transact(Function<DocumentStore, R> work) {
-    if (!transaction.isEmpty()) {
-      return work.apply(this);
+    RemoteTransaction outer = current();
+    if (outer != null) {
+      return join(outer, work);
     }
     String id = client.parse(call("POST", "/tx", null)).path("id").asText();
+    var begun = new RemoteTransaction(id, new TransactionScope());
     try {
-      R result = work.apply(new RemoteDocuments(client, id));
+      R result = join(begun, work);
+      begun.scope().requireComplete();
       call("POST", "/tx/" + id, null);
       return result;
     } catch (RuntimeException | Error failure) {
       discard(id, failure);
+      begun.scope().restoreTypes(failure);
       throw failure;
     }
+  }
+
+  private <R extends @Nullable Object> R join(
+      RemoteTransaction joined, Function<DocumentStore, R> work) {
+    var documents = new RemoteDocuments(client, joined);
+    return client
+        .transactions()
+        .run(joined, () -> joined.scope().nest(() -> work.apply(documents)));
+  }
+
+  private @Nullable RemoteTransaction current() {
+    return transaction == null ? client.transactions().current() : transaction;
+  }
+
+  @Override
+  public Optional<TransactionScope> joined() {
+    return transaction == null
+        ? Optional.ofNullable(current()).map(RemoteTransaction::scope)
+        : Optional.empty();
   }
 
   private void discard(String id, Throwable cause) {
@@ -163,7 +188,7 @@ record RemoteDocuments(DefraClient client, String transaction) implements Docume
 
   @Override
   public ChangeReader changes(String collection, boolean isOfConflicts) {
-    if (!transaction.isEmpty()) {
+    if (transaction != null) {
       throw new IllegalStateException("a collection of a transaction cannot have listeners");
     }
     var reader = new RemoteChanges(this, collection, isOfConflicts);
@@ -173,7 +198,7 @@ record RemoteDocuments(DefraClient client, String transaction) implements Docume
 
   byte[] call(String method, String path, byte @Nullable [] body) {
     try {
-      return client.call(transaction, method, path, body);
+      return client.call(current(), method, path, body);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new DefraException(

@@ -68,7 +68,7 @@ public final class ChangeSubscription implements OpenResources.Resource {
     var page = new ChangeBatchCollector(reader);
     FeedReader.Stop stop = reader.read(page, Long.MAX_VALUE);
     if (!page.isEmpty()) {
-      unread.addAll(database.run(true, transaction -> page.changes(transaction.catalog())));
+      unread.addAll(database.runAlone(true, transaction -> page.changes(transaction.catalog())));
     }
     return stop;
   }

@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds and reports the disk space of an embedded database. Removals are local: they are no
- * deletes, and reach neither peers nor subscriptions. Thread-safe.
+ * deletes, and reach neither peers nor subscriptions. Truncations and changes of policies cannot be
+ * rolled back, so they throw an {@link IllegalStateException} inside {@code inTransaction}.
+ * Thread-safe.
  *
  * <pre>{@code
  * database.retention().policy("Reading").evictAfter(Duration.ofDays(7)).keeper(hubId).apply();
@@ -21,11 +23,17 @@ public final class DatabaseRetention {
   private final Retention retention;
   private final OpenResources open;
   private final Supplier<Principal> principal;
+  private final Runnable requireNoTransaction;
 
-  DatabaseRetention(Retention retention, OpenResources open, Supplier<Principal> principal) {
+  DatabaseRetention(
+      Retention retention,
+      OpenResources open,
+      Supplier<Principal> principal,
+      Runnable requireNoTransaction) {
     this.retention = retention;
     this.open = open;
     this.principal = principal;
+    this.requireNoTransaction = requireNoTransaction;
   }
 
   /** Returns a builder of a new policy for a collection. */
@@ -57,6 +65,7 @@ public final class DatabaseRetention {
    * @param isForced whether to remove documents that peers still need, instead of throwing
    */
   public long truncate(String collection, boolean isForced) {
+    requireNoTransaction.run();
     return open.use(() -> retention.truncate(collection, principal.get(), isForced));
   }
 
@@ -65,6 +74,7 @@ public final class DatabaseRetention {
   }
 
   void set(String collection, @Nullable RetentionPolicy policy) {
+    requireNoTransaction.run();
     open.use(
         () -> {
           retention.set(collection, policy);

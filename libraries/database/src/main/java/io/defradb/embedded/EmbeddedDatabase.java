@@ -8,13 +8,18 @@ import io.defradb.db.feed.FeedReader;
 import io.defradb.embedded.sync.SyncBuilder;
 import io.defradb.engine.DatabaseEngine;
 import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.logging.Loggers;
 import io.defradb.objects.spi.ChangeReader;
+import io.defradb.objects.spi.ThreadTransaction;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * A DefraDB document database that runs inside a Java program, without a server, and stores its
@@ -23,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  * other way round.
  *
  * <p>Every request runs in a transaction of its own, which is stored when the method returns. Use
- * {@link #begin} or {@link #transact} to run several requests together. An acknowledged change
- * survives the end of the process, however it ends. Safe for use by many threads.
+ * {@link #inTransaction}, {@link #begin} or {@link #transact} to run several requests together. An
+ * acknowledged change survives the end of the process, however it ends. Safe for use by many
+ * threads.
  *
  * <pre>{@code
  * try (EmbeddedDatabase database = EmbeddedDatabase.open(Path.of("people"))) {
@@ -40,12 +46,22 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
    */
   private static final int RETRIES_MAX = 10;
 
+  private static final Logger LOG = Loggers.get("db");
+
   private final DatabaseEngine engine;
   private final RetryingTransactions transactions;
   private final Feed feed;
   private final SyncStarter syncStarter;
   private final UnfinishedExports exports;
   private final OpenResources open = new OpenResources();
+
+  /** The transactions of {@link #inTransaction}, which the requests of their threads join. */
+  private final ThreadTransaction<EmbeddedTransaction> joined = new ThreadTransaction<>();
+
+  /** The transactions of {@link #transact}, which only their own requests use. */
+  private final ThreadTransaction<EmbeddedTransaction> explicit = new ThreadTransaction<>();
+
+  private final AtomicBoolean hasWarnedOfSeparateWrite = new AtomicBoolean();
 
   EmbeddedDatabase(
       DatabaseEngine engine,
@@ -78,20 +94,16 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
   }
 
   /**
-   * Begins a transaction. Close it in any case; that discards it unless it was committed.
+   * Begins a transaction. Close it in any case; that discards it unless it was committed. It is
+   * independent of all other transactions, also inside {@link #inTransaction}.
    *
    * @throws DefraException if thousands are open
    */
   public EmbeddedTransaction begin() {
-    return begin(false);
-  }
-
-  private EmbeddedTransaction begin(boolean areErrorsThrown) {
     return open.use(
         () -> {
           var transaction =
-              new EmbeddedTransaction(
-                  services(), engine.database().begin(false), open, areErrorsThrown);
+              new EmbeddedTransaction(services(), engine.database().begin(false), open, joined);
           open.add(transaction);
           return transaction;
         });
@@ -102,17 +114,24 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
    * the work is discarded and repeated, so it should have no other effects. An exception from the
    * work discards the transaction. Every request that fails throws one, {@code execute} too.
    *
+   * <p>Only requests through the work's argument take part. Inside {@link #inTransaction}, the work
+   * joins that transaction.
+   *
    * @return the result of the work
    * @throws TransactionConflictException if the last of several attempts conflicted, too
    */
   public <T extends @Nullable Object> T transact(Function<EmbeddedTransaction, T> work) {
+    EmbeddedTransaction outer = joined.current();
+    if (outer != null) {
+      return outer.join(() -> outer.throwingErrors(work));
+    }
     return transactions
         .queue()
         .run(
             RETRIES_MAX,
             () -> {
-              try (EmbeddedTransaction transaction = begin(true)) {
-                T result = work.apply(transaction);
+              try (EmbeddedTransaction transaction = begin()) {
+                T result = explicit.run(transaction, () -> transaction.throwingErrors(work));
                 transaction.commit();
                 return result;
               }
@@ -166,7 +185,8 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
 
   /** Returns the operations that bound and report the disk space of this database. */
   public DatabaseRetention retention() {
-    return new DatabaseRetention(engine.retention(), open, () -> services().principal());
+    return new DatabaseRetention(
+        engine.retention(), open, () -> services().principal(), this::requireNoTransaction);
   }
 
   /**
@@ -189,8 +209,10 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
    * more than 8 MiB, documents that exist are skipped.
    *
    * @throws DefraException if the file is invalid, or if one of its documents cannot be created
+   * @throws IllegalStateException inside {@link #inTransaction}
    */
   public void importFrom(Path file) {
+    requireNoTransaction();
     open.use(
         () -> {
           DatabaseBackup.restore(file, transactions, services().principal());
@@ -207,8 +229,47 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
     return open.use(() -> engine.store().failure());
   }
 
+  /** Returns the transaction that the requests of this thread join; {@code null} = none. */
+  @Nullable EmbeddedTransaction joined() {
+    return joined.current();
+  }
+
+  /** Rejects an operation that a rollback could not undo. */
+  private void requireNoTransaction() {
+    if (joined.current() != null) {
+      throw new IllegalStateException(
+          "this operation cannot be part of a transaction; call it outside inTransaction");
+    }
+  }
+
+  /** Logs once that a write inside {@link #transact} does not use its transaction. */
+  void noteSeparateWrite() {
+    if (explicit.current() != null && hasWarnedOfSeparateWrite.compareAndSet(false, true)) {
+      LOG.warn(
+          "A write inside transact does not use its transaction, so a rollback keeps it and a retry"
+              + " repeats it. Write through the work's argument, or use inTransaction");
+    }
+  }
+
+  @Override
+  void onFailure(GraphqlResponse response, ErrorCode code) {
+    EmbeddedTransaction transaction = joined.current();
+    if (transaction != null) {
+      transaction.onFailure(response, code);
+    }
+  }
+
   @Override
   <T> T run(boolean isReadOnly, Function<Transaction, T> work) {
+    EmbeddedTransaction transaction = joined.current();
+    return transaction == null ? runAlone(isReadOnly, work) : transaction.run(isReadOnly, work);
+  }
+
+  /** Runs one request in a transaction of its own. */
+  <T> T runAlone(boolean isReadOnly, Function<Transaction, T> work) {
+    if (!isReadOnly) {
+      noteSeparateWrite();
+    }
     try {
       return open.use(() -> transactions.transact(isReadOnly, work));
     } catch (DefraException failure) {

@@ -13,6 +13,7 @@ import io.defradb.objects.spi.ChangeReader;
 import io.defradb.objects.spi.DocumentStore;
 import io.defradb.objects.spi.Row;
 import io.defradb.objects.spi.StoredType;
+import io.defradb.objects.spi.TransactionScope;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexDescription;
@@ -160,13 +161,34 @@ record EmbeddedDocuments(DatabaseSession session) implements DocumentStore {
   @Override
   public <R extends @Nullable Object> R transact(Function<DocumentStore, R> work) {
     if (!(session instanceof EmbeddedDatabase database)) {
-      return work.apply(this);
+      return join((EmbeddedTransaction) session, work);
     }
-    try (EmbeddedTransaction transaction = database.begin()) {
-      R result = work.apply(new EmbeddedDocuments(transaction));
+    EmbeddedTransaction outer = database.joined();
+    if (outer != null) {
+      return join(outer, work);
+    }
+    database.noteSeparateWrite();
+    EmbeddedTransaction transaction = database.begin();
+    try (transaction) {
+      R result = join(transaction, work);
       transaction.commit();
       return result;
+    } catch (RuntimeException | Error failure) {
+      transaction.scope().restoreTypes(failure);
+      throw failure;
     }
+  }
+
+  private static <R extends @Nullable Object> R join(
+      EmbeddedTransaction transaction, Function<DocumentStore, R> work) {
+    return transaction.join(() -> work.apply(new EmbeddedDocuments(transaction)));
+  }
+
+  @Override
+  public Optional<TransactionScope> joined() {
+    return session instanceof EmbeddedDatabase database
+        ? Optional.ofNullable(database.joined()).map(EmbeddedTransaction::scope)
+        : Optional.empty();
   }
 
   @Override

@@ -3,11 +3,15 @@ package io.defradb.embedded;
 import io.defradb.db.Transaction;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.objects.spi.ThreadTransaction;
+import io.defradb.objects.spi.TransactionScope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A transaction of the embedded database, whose requests are committed together or not at all. They
@@ -21,24 +25,41 @@ import java.util.function.Function;
 public final class EmbeddedTransaction extends DatabaseSession implements OpenResources.Resource {
   private final Transaction transaction;
   private final OpenResources open;
-  private final boolean areErrorsThrown;
+  private final ThreadTransaction<EmbeddedTransaction> threads;
+  private final TransactionScope scope = new TransactionScope();
   private final List<GraphqlResponse> failures = new ArrayList<>();
+  private volatile boolean areErrorsThrown;
   private boolean isEnded;
 
-  /**
-   * Creates a transaction.
-   *
-   * @param areErrorsThrown whether {@link #execute} throws errors instead of returning them
-   */
   EmbeddedTransaction(
       RequestServices services,
       Transaction transaction,
       OpenResources open,
-      boolean areErrorsThrown) {
+      ThreadTransaction<EmbeddedTransaction> threads) {
     super(services);
     this.transaction = transaction;
     this.open = open;
-    this.areErrorsThrown = areErrorsThrown;
+    this.threads = threads;
+  }
+
+  TransactionScope scope() {
+    return scope;
+  }
+
+  /** Runs work in which all requests of this thread to the database join this transaction. */
+  <T extends @Nullable Object> T join(Supplier<T> work) {
+    return threads.run(this, () -> scope.nest(work));
+  }
+
+  /** Runs work in which {@link #execute} throws errors instead of returning them. */
+  <T extends @Nullable Object> T throwingErrors(Function<EmbeddedTransaction, T> work) {
+    boolean wereThrown = areErrorsThrown;
+    areErrorsThrown = true;
+    try {
+      return work.apply(this);
+    } finally {
+      areErrorsThrown = wereThrown;
+    }
   }
 
   /**
@@ -55,6 +76,7 @@ public final class EmbeddedTransaction extends DatabaseSession implements OpenRe
           () -> {
             isEnded = true;
             requireFailuresInspected();
+            scope.requireComplete();
             transaction.commit();
           });
     } catch (DefraException failure) {
@@ -91,6 +113,9 @@ public final class EmbeddedTransaction extends DatabaseSession implements OpenRe
     var result = new AtomicReference<T>();
     Runnable request = () -> result.set(work.apply(transaction));
     use(isReadOnly ? request : () -> transaction.catalog().atomically(request));
+    if (!isReadOnly) {
+      scope.noteWrite();
+    }
     return Objects.requireNonNull(result.get());
   }
 

@@ -70,6 +70,21 @@ class EmbeddedTransactionTest {
   }
 
   @Test
+  void givenAFailedRequestOfTheDatabase_whenIgnoredInsideInTransaction_thenNothingIsCommitted() {
+    assertThatThrownBy(
+            () ->
+                database.inTransaction(
+                    transaction -> {
+                      accounts.update(account, Map.of("cents", 200));
+                      return database.execute(
+                          "mutation { create_Account(input: {cents: 0.5}) { cents } }");
+                    }))
+        .hasMessageContaining("nothing was committed");
+
+    assertThat(cents(database)).isEqualTo(500);
+  }
+
+  @Test
   void givenChanges_whenTheTransactionIsClosed_thenTheyAreDiscarded() {
     EmbeddedTransaction transaction = database.begin();
     transaction.collection("Account").delete(account);

@@ -25,9 +25,11 @@ public interface ObjectStore {
   <T> TypedCollection<T> collection(Class<T> type, ObjectMapper mapper);
 
   /**
-   * Runs work in one transaction, and commits it unless the work throws. Only collections of the
-   * work's argument take part. After a conflict with another writer the work runs again, so it
-   * should have no other effects.
+   * Runs work in one transaction, and commits it unless the work throws. Every request of the
+   * calling thread to this database takes part, also through collections that were opened before.
+   * Other threads take part only through the work's argument. A nested call joins the transaction;
+   * if it throws after a write, nothing is committed. After a conflict with another writer the work
+   * runs again, so it should have no other effects.
    */
   <R extends @Nullable Object> R inTransaction(Function<ObjectStore, R> work);
 }

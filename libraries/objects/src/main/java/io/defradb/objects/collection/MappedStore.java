@@ -13,16 +13,18 @@ import org.jspecify.annotations.Nullable;
 public record MappedStore(DocumentStore store) implements ObjectStore {
   @Override
   public <T> TypedCollection<T> collection(Class<T> type) {
-    return open(ClassMapping.of(type));
+    return open(type, ClassMapping.of(type));
   }
 
   @Override
   public <T> TypedCollection<T> collection(Class<T> type, ObjectMapper mapper) {
-    return open(ClassMapping.of(type, mapper));
+    return open(type, ClassMapping.of(type, mapper));
   }
 
-  private <T> TypedCollection<T> open(ClassMapping<T> mapping) {
-    StoredType type = new TypeSetup(mapping).ensure(store);
+  private <T> TypedCollection<T> open(Class<T> objectClass, ClassMapping<T> mapping) {
+    var setup = new TypeSetup(mapping);
+    StoredType type = setup.ensure(store);
+    store.joined().ifPresent(scope -> scope.keepType(objectClass, () -> setup.ensure(store)));
     return new MappedCollection<>(store, mapping.withDecimals(type.decimals()));
   }
 

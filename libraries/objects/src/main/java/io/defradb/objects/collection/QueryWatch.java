@@ -37,7 +37,9 @@ final class QueryWatch<T> extends FeedWatch {
     this.query = query;
     this.listener = listener;
     try {
-      this.initial = query.results();
+      List<MappedQuery.Result<T>> results = query.results();
+      // Listeners get only committed objects.
+      this.initial = query.store.joined().isPresent() ? null : results;
     } catch (RuntimeException failure) {
       close();
       throw failure;

@@ -35,8 +35,19 @@ public interface DocumentStore {
 
   void delete(String collection, String docId);
 
-  /** Runs work once in a new transaction, or in the current transaction. */
+  /**
+   * Runs work once in a new transaction, or in the current transaction. Meanwhile, all calls of
+   * this thread to the database join that transaction.
+   */
   <R extends @Nullable Object> R transact(Function<DocumentStore, R> work);
+
+  /**
+   * Returns the transaction that this thread's calls join; empty if there is none, or if this store
+   * is a transaction itself.
+   */
+  default Optional<TransactionScope> joined() {
+    return Optional.empty();
+  }
 
   /**
    * Opens the change feed of a collection at its end.
