@@ -88,8 +88,9 @@ class UpsertTest extends LakeFixture {
   }
 
   @Test
-  void givenANodeWithANewStore_whenItsPartitionsAreReadInAnyOrder_thenOnlyTheNewFeedIsLeft()
+  void givenAReplacingFeed_whenItsPartitionsAreReadInAnyOrder_thenOnlyTheNewFeedIsLeft()
       throws Exception {
+    lake.settings.put("iceberg.tables.replacing-feeds", "second");
     topic.put("a", "Ann", 1);
     topic.put("b", "Bob", 1);
     lake.write(topic);

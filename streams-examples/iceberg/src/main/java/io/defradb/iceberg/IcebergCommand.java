@@ -1,11 +1,14 @@
 package io.defradb.iceberg;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.defradb.connect.iceberg.table.FeedRule;
 import io.defradb.text.ControlCharacters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -60,8 +63,8 @@ public final class IcebergCommand {
           "file:" + (Files.isDirectory(escaped) ? escaped : folder));
     }
 
-    TableFolder open(HadoopCatalog catalog, String topic) {
-      return new TableFolder(catalog, TableIdentifier.parse(table), topic);
+    TableFolder open(HadoopCatalog catalog, String topic, FeedRule feeds) {
+      return new TableFolder(catalog, TableIdentifier.parse(table), topic, feeds);
     }
 
     /** Opens the table for reading, without creating it. */
@@ -100,6 +103,18 @@ public final class IcebergCommand {
     @Option(names = "--once", description = "End when the current content of the topic is written.")
     boolean isOnce;
 
+    @Option(
+        names = "--keep-former-feeds",
+        description =
+            "Keep the rows when a new feed begins, like iceberg.tables.keep-former-feeds.")
+    boolean keepsFormerFeeds;
+
+    @Option(
+        names = "--replacing-feeds",
+        split = ",",
+        description = "New feeds that remove the former rows, like iceberg.tables.replacing-feeds.")
+    Set<String> replacingFeeds = new HashSet<>();
+
     @Override
     public Integer call() throws IOException {
       var isWanted = new AtomicBoolean(true);
@@ -110,7 +125,7 @@ public final class IcebergCommand {
               new TableWriter(
                   TableWriter.consumer(brokers),
                   topic,
-                  place.open(catalog, topic),
+                  place.open(catalog, topic, new FeedRule(keepsFormerFeeds, replacingFeeds)),
                   documents,
                   Duration.ofSeconds(seconds))) {
         if (isOnce) {

@@ -4,6 +4,7 @@ import io.defradb.connect.iceberg.column.Partitioning;
 import io.defradb.connect.iceberg.event.Change;
 import io.defradb.connect.iceberg.table.Batch;
 import io.defradb.connect.iceberg.table.CurrentStateTable;
+import io.defradb.connect.iceberg.table.FeedRule;
 import io.defradb.connect.iceberg.table.KeyCache;
 import io.defradb.connect.iceberg.table.TableCounters;
 import io.defradb.connect.iceberg.table.TableOptions;
@@ -18,20 +19,19 @@ import org.apache.iceberg.hadoop.HadoopCatalog;
 /** A table in a Hadoop catalog, whose commits are atomic only while its folder is locked. */
 final class TableFolder {
   private static final long KEY_CACHE_BYTES = 64 << 20;
-  private static final TableOptions OPTIONS =
-      new TableOptions(true, true, Partitioning.NONE, Map.of(), Integer.MAX_VALUE, true);
 
   private final CurrentStateTable table;
   private final Path lockFile;
 
   /** Opens the table of that name, and creates it if necessary. */
-  TableFolder(HadoopCatalog catalog, TableIdentifier name, String topic) {
+  TableFolder(HadoopCatalog catalog, TableIdentifier name, String topic, FeedRule feeds) {
     table =
         new CurrentStateTable(
             () -> catalog,
             name,
             topic,
-            OPTIONS,
+            new TableOptions(
+                true, true, Partitioning.NONE, Map.of(), Integer.MAX_VALUE, true, feeds),
             new KeyCache(KEY_CACHE_BYTES),
             new TableCounters());
     table.createIfMissing();

@@ -2,10 +2,12 @@ package io.defradb.iceberg;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.defradb.connect.iceberg.table.FeedRule;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.Set;
 import org.apache.iceberg.hadoop.HadoopCatalog;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +39,7 @@ class IcebergCommandTest {
     place.warehouse = warehouse.resolve(folder);
     place.table = "demo.users";
     try (HadoopCatalog catalog = place.catalog()) {
-      place.open(catalog, "defradb.User");
+      place.open(catalog, "defradb.User", new FeedRule(false, Set.of()));
     }
 
     assertThat(place.warehouse.resolve("demo/users/metadata")).isDirectory();
@@ -51,7 +53,7 @@ class IcebergCommandTest {
     former.warehouse = warehouse.resolve("a%20b");
     former.table = "demo.users";
     try (HadoopCatalog catalog = former.catalog()) {
-      former.open(catalog, "defradb.User");
+      former.open(catalog, "defradb.User", new FeedRule(false, Set.of()));
     }
     former.warehouse = warehouse.resolve("a b");
     assertThat(new CommandLine(new IcebergCommand()).execute(arguments(former))).isZero();

@@ -3,6 +3,7 @@ package io.defradb.iceberg;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.defradb.connect.iceberg.table.FeedRule;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.apache.iceberg.catalog.TableIdentifier;
@@ -50,7 +52,7 @@ class TableWriterTest {
   @BeforeEach
   void open() {
     catalog = new HadoopCatalog(DurableFileSystem.configuration(), warehouse.toUri().toString());
-    table = new TableFolder(catalog, NAME, TOPIC);
+    table = new TableFolder(catalog, NAME, TOPIC, new FeedRule(false, Set.of()));
     consumer.updatePartitions(TOPIC, List.of(new PartitionInfo(TOPIC, 0, null, null, null)));
     consumer.updateBeginningOffsets(Map.of(PARTITION, 0L));
     writer = new TableWriter(consumer, TOPIC, table, 1_000, Duration.ofHours(1));

@@ -37,18 +37,29 @@ final class Lake implements AutoCloseable {
 
   private final Connection duck;
   private final Path folder;
+  private final String replacingFeed;
   private final SortedMap<String, ViewNames> names;
   private final List<String> notes = new ArrayList<>();
   private final Map<String, SQLException> unreadable = new HashMap<>();
 
-  private Lake(Path folder, Connection duck) throws IOException {
+  private Lake(Path folder, String replacingFeed, Connection duck) throws IOException {
+    this.replacingFeed = replacingFeed;
     this.folder = folder;
     this.duck = duck;
     this.names = ViewNames.of(collections());
   }
 
   static Lake open(Path folder) throws IOException, SQLException {
-    var lake = new Lake(folder, memory());
+    return open(folder, "");
+  }
+
+  /**
+   * Opens a lake.
+   *
+   * @param replacingFeed the ID of a feed whose documents replace all earlier ones; empty = none
+   */
+  static Lake open(Path folder, String replacingFeed) throws IOException, SQLException {
+    var lake = new Lake(folder, replacingFeed, memory());
     for (var collection : lake.names.entrySet()) {
       lake.addViews(collection.getKey(), collection.getValue());
     }
@@ -106,7 +117,8 @@ final class Lake implements AutoCloseable {
 
   /**
    * Returns one line for each collection that cannot be read under its usual name, or not at all:
-   * names that differ only in case, unreadable files.
+   * names that differ only in case, unreadable files. Also names the collections that combine the
+   * feeds of replaced nodes.
    */
   List<String> notes() {
     return List.copyOf(notes);
@@ -161,18 +173,18 @@ final class Lake implements AutoCloseable {
   /**
    * Returns the statement of a collection's view: the last change of each document, unless it is a
    * delete. Sequence numbers order only the changes of one feed, so the topic's order chooses the
-   * feed. A single node that starts with a new store reports all its documents again, so its newest
-   * feed replaces what was written before. The feeds of hubs, {@code group/ID}, replace nothing.
+   * feed. A new feed may belong to a node that never had the earlier documents, so they stay unless
+   * the caller names it as replacing them.
    */
-  static String current(String changes) {
+  static String current(String changes, String replacingFeed) {
     return """
-    WITH "a feed" AS (
-      SELECT __feed AS id, min(__ts_ms) AS since FROM %1$s WHERE NOT contains(__feed, '/')
-      GROUP BY __feed ORDER BY max(__ts_ms) DESC LIMIT 1),
+    WITH "a feed" AS (SELECT min(__ts_ms) AS since FROM %1$s WHERE __feed = %2$s),
+    "later feeds" AS (
+      SELECT __feed FROM %1$s GROUP BY __feed HAVING min(__ts_ms) >= (SELECT since FROM "a feed")),
     "kept rows" AS (
       SELECT *, max(__ts_ms) OVER (PARTITION BY "_docID", __partition) AS "last time" FROM %1$s
-      WHERE coalesce(ends_with(__feed, (SELECT id FROM "a feed"))
-        OR contains(__feed, '/') AND __ts_ms >= (SELECT since FROM "a feed"), true)),
+      WHERE (SELECT since FROM "a feed") IS NULL OR __feed IN (FROM "later feeds")
+        OR contains(__feed, '/') AND __ts_ms >= (SELECT since FROM "a feed")),
     "last feed" AS (
       SELECT * FROM "kept rows" QUALIFY __feed = first_value(__feed)
         OVER (PARTITION BY "_docID" ORDER BY "last time" DESC, __offset DESC))
@@ -181,7 +193,7 @@ final class Lake implements AutoCloseable {
     QUALIFY row_number() OVER (PARTITION BY "_docID" ORDER BY __seq DESC, __offset DESC) = 1
       AND __op <> 'd'
     """
-        .formatted(changes);
+        .formatted(changes, Sql.text(replacingFeed));
   }
 
   private void addViews(String collection, ViewNames views) throws IOException {
@@ -190,7 +202,8 @@ final class Lake implements AutoCloseable {
     try (Statement statement = duck.createStatement()) {
       statement.execute(
           "CREATE VIEW " + changes + " AS " + changes(files(folder.resolve(collection))));
-      statement.execute("CREATE VIEW " + documents + " AS " + current(changes));
+      statement.execute("CREATE VIEW " + documents + " AS " + current(changes, replacingFeed));
+      noteFormerFeeds(statement, collection, changes);
     } catch (SQLException e) { // the other collections remain readable
       unreadable.put(collection, e);
       notes.add("The collection " + collection + " cannot be read: " + firstLine(e));
@@ -204,6 +217,25 @@ final class Lake implements AutoCloseable {
               + documents
               + ", its changes are "
               + changes);
+    }
+  }
+
+  /** Adds a note if a collection has rows from before its node's newest feed. */
+  private void noteFormerFeeds(Statement statement, String collection, String changes)
+      throws SQLException {
+    String sql =
+        "SELECT count(DISTINCT __feed), arg_max(__feed, __ts_ms) FROM "
+            + changes
+            + " WHERE NOT contains(__feed, '/')";
+    try (ResultSet feeds = statement.executeQuery(sql)) {
+      if (feeds.next() && feeds.getLong(1) > 1 && !feeds.getString(2).equals(replacingFeed)) {
+        notes.add(
+            "The collection "
+                + collection
+                + " includes documents of former feeds, which its node may no longer have. To omit"
+                + " them, add --replacing-feed "
+                + feeds.getString(2));
+      }
     }
   }
 

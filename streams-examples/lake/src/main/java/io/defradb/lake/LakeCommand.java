@@ -104,6 +104,17 @@ public final class LakeCommand {
     }
   }
 
+  /** The options of the commands that read a lake. */
+  static final class Reading {
+    @Option(names = "--dir", required = true, description = "The lake's folder.")
+    Path folder = Path.of("");
+
+    @Option(
+        names = "--replacing-feed",
+        description = "Omit the documents that were written before this feed began.")
+    String replacingFeed = "";
+  }
+
   /** Runs one statement. */
   @Command(
       name = "sql",
@@ -114,8 +125,7 @@ public final class LakeCommand {
   static final class Ask implements Callable<Integer> {
     @CommandLine.Spec CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
 
-    @Option(names = "--dir", required = true, description = "The lake's folder.")
-    Path folder = Path.of("");
+    @CommandLine.Mixin Reading reading = new Reading();
 
     @Option(
         names = "--format",
@@ -130,7 +140,7 @@ public final class LakeCommand {
     @Override
     public Integer call() throws Exception {
       PrintWriter out = spec.commandLine().getOut();
-      try (Lake lake = Lake.open(folder)) {
+      try (Lake lake = Lake.open(reading.folder, reading.replacingFeed)) {
         try {
           lake.query(sql, row -> out.print(format.line(row) + '\n'));
         } finally {
@@ -150,8 +160,7 @@ public final class LakeCommand {
   static final class Documents implements Callable<Integer> {
     @CommandLine.Spec CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
 
-    @Option(names = "--dir", required = true, description = "The lake's folder.")
-    Path folder = Path.of("");
+    @CommandLine.Mixin Reading reading = new Reading();
 
     @Parameters(paramLabel = "COLLECTION", description = "Its name.")
     String collection = "";
@@ -159,8 +168,9 @@ public final class LakeCommand {
     @Override
     public Integer call() throws Exception {
       PrintWriter out = spec.commandLine().getOut();
-      try (Lake lake = Lake.open(folder)) {
+      try (Lake lake = Lake.open(reading.folder, reading.replacingFeed)) {
         lake.documents(collection, document -> out.println(ControlCharacters.escape(document)));
+        lake.notes().forEach(note -> spec.commandLine().getErr().println(shown(note)));
       }
       return 0;
     }

@@ -149,7 +149,7 @@ class LakeTest {
   }
 
   @Test
-  void givenANodeThatBeganAgain_whenItReportedItsDocumentsAgain_thenOnlyTheseAreLeft()
+  void givenANewFeed_whenQueried_thenEarlierDocumentsStayUnlessItIsNamedAsReplacing()
       throws Exception {
     write(
         0,
@@ -159,7 +159,14 @@ class LakeTest {
 
     try (Lake open = Lake.open(lake)) {
       assertThat(Answers.documents(open, "User"))
+          .containsExactly(
+              "{\"_docID\":\"a\",\"name\":\"Ann\"}", "{\"_docID\":\"b\",\"name\":\"Bobby\"}");
+      assertThat(open.notes()).singleElement().asString().endsWith("--replacing-feed new");
+    }
+    try (Lake open = Lake.open(lake, "new")) {
+      assertThat(Answers.documents(open, "User"))
           .containsExactly("{\"_docID\":\"b\",\"name\":\"Bobby\"}");
+      assertThat(open.notes()).isEmpty();
     }
   }
 

@@ -12,6 +12,8 @@ public final class IcebergConfigDef {
   static final String EVOLVE_SCHEMA = "iceberg.tables.evolve-schema-enabled";
   static final String PARTITION_BY = "iceberg.tables.default-partition-by";
   static final String SNAPSHOTS_MAX = "iceberg.tables.max-snapshots";
+  static final String KEEP_FORMER_FEEDS = "iceberg.tables.keep-former-feeds";
+  static final String REPLACING_FEEDS = "iceberg.tables.replacing-feeds";
   static final String CATALOG = "iceberg.catalog";
   static final String CATALOG_TYPE = "iceberg.catalog.type";
   static final String CATALOG_URI = "iceberg.catalog.uri";
@@ -75,6 +77,20 @@ public final class IcebergConfigDef {
         ConfigDef.Range.atLeast(1),
         Importance.LOW,
         "Number of snapshots of a table above which the oldest expire, whatever their age.");
+    define(
+        KEEP_FORMER_FEEDS,
+        Type.BOOLEAN,
+        false,
+        null,
+        Importance.MEDIUM,
+        "Whether rows stay when the topic continues with the feed of a replaced or purged node. Otherwise the task fails before it changes the table.");
+    define(
+        REPLACING_FEEDS,
+        Type.LIST,
+        "",
+        null,
+        Importance.LOW,
+        "IDs of new feeds whose first event removes the rows of the former feed. The failure of a task names the ID.");
   }
 
   private void defineCatalog() {

@@ -1,12 +1,14 @@
 package io.defradb.connect.iceberg.settings;
 
 import io.defradb.connect.iceberg.column.Partitioning;
+import io.defradb.connect.iceberg.table.FeedRule;
 import io.defradb.connect.iceberg.table.TableOptions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -101,7 +103,10 @@ public final class IcebergSettings {
         partitionings.getOrDefault(table.toString(), defaultPartitioning),
         withPrefix(PROPERTIES_PREFIX),
         config.getInt(IcebergConfigDef.SNAPSHOTS_MAX),
-        false);
+        false,
+        new FeedRule(
+            config.getBoolean(IcebergConfigDef.KEEP_FORMER_FEEDS),
+            Set.copyOf(config.getList(IcebergConfigDef.REPLACING_FEEDS))));
   }
 
   public String catalogName() {

@@ -90,7 +90,8 @@ public final class CurrentStateTable {
   /**
    * Checks the change for which the table was just prepared.
    *
-   * @throws RejectedRecordException if the table cannot store the change
+   * @throws io.defradb.connect.iceberg.event.RejectedRecordException if the table cannot store the
+   *     change
    */
   public void check(Change change) {
     if (change instanceof Change.Write write && write.document() != null) {
@@ -115,7 +116,7 @@ public final class CurrentStateTable {
       batch.discardChanges();
       return true;
     }
-    var upsert = new Upsert(table, topic, batch, cache);
+    var upsert = new Upsert(table, topic, batch, cache, options.feeds());
     Upsert.Outcome outcome = upsert.step();
     while (outcome == Upsert.Outcome.ERASING) {
       if (!hasTime.getAsBoolean()) {

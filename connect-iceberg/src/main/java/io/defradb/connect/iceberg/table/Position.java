@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param offsets the next offset of each partition of the topic
  * @param feed the node's current feed, empty = none yet
  * @param feedMillis time of the latest event
- * @param pastFeeds earlier feeds of the node, whose remaining events are ignored
+ * @param pastFeeds replaced feeds, whose remaining events are ignored
  * @param epoch incremented before unused files are deleted; a file is committed only in the epoch
  *     in which it was begun
  * @param erased the DocIDs of all erased documents, null = none
@@ -71,11 +71,6 @@ record Position(
     return erased == null ? 0 : erased.count();
   }
 
-  /** Returns whether a change counts, which it does unless a newer feed has replaced its feed. */
-  boolean accepts(Change.Write change) {
-    return change.isPartial() || change.feed().equals(feed);
-  }
-
   Position advancedTo(String name, Map<Integer, Long> ends) {
     Map<Integer, Long> merged = new HashMap<>(offsets);
     ends.forEach((partition, end) -> merged.merge(partition, end, Math::max));
@@ -83,9 +78,9 @@ record Position(
   }
 
   /**
-   * Returns the position with the newest feed of these changes. A node with a new store reports all
-   * its documents again, so its feed replaces the former one. The newer feed is the one whose
-   * events were made later, not read later, because partitions are read in any order.
+   * Returns the position with the newest feed of these changes. The feeds before it count as
+   * replaced, which {@link FeedRule} must confirm. The newer feed is the one whose events were made
+   * later, not read later, because partitions are read in any order.
    */
   Position withFeedOf(List<Change.Write> changes) {
     String current = feed;
@@ -103,6 +98,10 @@ record Position(
       latest = change.millis();
     }
     return new Position(topic, offsets, current, latest, past, epoch, erased, purged);
+  }
+
+  Position withPastFeeds(Set<String> past) {
+    return new Position(topic, offsets, feed, feedMillis, past, epoch, erased, purged);
   }
 
   Position inNextEpoch() {

@@ -11,6 +11,7 @@ import java.util.Map;
  * @param properties of a new table
  * @param snapshotsMax number of snapshots above which the oldest expire, whatever their age
  * @param ownsFolder whether unused files of other writers in the table's folder are deleted, too
+ * @param feeds decides about the rows of a former feed
  */
 public record TableOptions(
     boolean isCreated,
@@ -18,4 +19,5 @@ public record TableOptions(
     Partitioning partitioning,
     Map<String, String> properties,
     int snapshotsMax,
-    boolean ownsFolder) {}
+    boolean ownsFolder,
+    FeedRule feeds) {}

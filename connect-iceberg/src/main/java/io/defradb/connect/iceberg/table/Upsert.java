@@ -25,6 +25,7 @@ final class Upsert {
   private final Commits commits;
   private final String topic;
   private final Batch batch;
+  private final FeedRule feedRule;
   private final KeySearch search;
   private final NewRows newRows = new NewRows();
 
@@ -37,10 +38,11 @@ final class Upsert {
     ERASING
   }
 
-  Upsert(Commits commits, String topic, Batch batch, KeyCache cache) {
+  Upsert(Commits commits, String topic, Batch batch, KeyCache cache, FeedRule feedRule) {
     this.commits = commits;
     this.topic = topic;
     this.batch = batch;
+    this.feedRule = feedRule;
     Set<String> docIds = batch.changes().stream().map(Change::docId).collect(Collectors.toSet());
     this.search = new KeySearch(cache, commits.live().name(), docIds);
   }
@@ -70,7 +72,10 @@ final class Upsert {
         }
       }
     }
-    Position after = before.advancedTo(topic, batch.ends()).withFeedOf(writes);
+    Position after = feedRule.advance(before.advancedTo(topic, batch.ends()), writes);
+    if (!feedRule.isDecided(after)) {
+      requireOneFeed(version, after, writes);
+    }
     if (!erasing.isEmpty()) {
       if (eraseFromOneFile(version, erasing)) {
         return Outcome.ERASING;
@@ -79,7 +84,7 @@ final class Upsert {
     }
     Map<String, Change.Write> latest = new LinkedHashMap<>();
     for (Change.Write write : writes) {
-      if (after.accepts(write) && !erasing.contains(write.docId())) {
+      if (feedRule.accepts(after, write) && !erasing.contains(write.docId())) {
         latest.put(write.docId(), write);
       }
     }
@@ -113,6 +118,45 @@ final class Upsert {
                     "was rolled back or replaced: restart the writer, which continues at the table's offsets");
               }
             });
+  }
+
+  /** Throws if the table or the batch has documents of another feed than the newest. */
+  private void requireOneFeed(TableVersion version, Position after, List<Change.Write> writes)
+      throws IOException {
+    String former = version.position().feed();
+    if (!former.isEmpty() && !former.equals(after.feed()) && hasRowsOfFeed(version, former)) {
+      throw undecided(version, former, after.feed());
+    }
+    for (Change.Write write : writes) {
+      if (write.document() != null
+          && !feedRule.accepts(after, write)
+          && !after.pastFeeds().contains(write.feed())) {
+        throw undecided(version, write.feed(), after.feed());
+      }
+    }
+  }
+
+  private static UnusableTableException undecided(
+      TableVersion version, String former, String next) {
+    return version.unusable(
+        ("has documents of the feed %s, but its topic continues with the feed %s: the node was"
+                + " replaced, purged or copied back, or has crashed with its machine. No row was"
+                + " removed. To keep the rows, set iceberg.tables.keep-former-feeds=true. To remove"
+                + " them, only if the node has every document that the table should have, add %2$s to"
+                + " iceberg.tables.replacing-feeds. Sources of several nodes need defradb.groups")
+            .formatted(former, next));
+  }
+
+  private static boolean hasRowsOfFeed(TableVersion version, String feed) throws IOException {
+    var files = new ParquetFiles(version);
+    for (FileScanTask task : version.files().values()) {
+      BitSet rows = rowsOfFeed(files, task, feed);
+      rows.andNot(files.deletedPositions(task));
+      if (!rows.isEmpty()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private boolean eraseFromOneFile(TableVersion version, Set<String> erasing) throws IOException {
