@@ -16,12 +16,14 @@ import java.util.regex.Pattern;
  * Describes one backup. See docs/formats/backup.md.
  *
  * @param time all writes that were acknowledged before it are included
+ * @param storeId empty if the node did not record one; see {@link #store}
  * @param seq the last entry of the log
  * @param storeFormat the format version of the store
  * @param settings the text of {@code config.yaml} without its secret; empty = none
  */
 public record BackupManifest(
     Instant time,
+    String storeId,
     String feedId,
     long seq,
     int storeFormat,
@@ -54,6 +56,16 @@ public record BackupManifest(
     files = List.copyOf(files);
   }
 
+  /** Returns the ID of the store. A store without one will take its feed's ID at its upgrade. */
+  public String store() {
+    return storeId.isEmpty() ? feedId : storeId;
+  }
+
+  /** Returns whether both backups are known to be of one store, or of its restored copies. */
+  public boolean isOfSameStore(BackupManifest other) {
+    return store().equals(other.store());
+  }
+
   /** Returns the size of the restored files. */
   public long bytes() {
     return files.stream().mapToLong(StoreFile::size).sum();
@@ -61,11 +73,12 @@ public record BackupManifest(
 
   BackupManifest with(BackupKeys newKeys, List<StoreFile> newFiles) {
     return new BackupManifest(
-        time, feedId, seq, storeFormat, isEncrypted, newKeys, settings, newFiles);
+        time, storeId, feedId, seq, storeFormat, isEncrypted, newKeys, settings, newFiles);
   }
 
   JsonWriter write(JsonWriter json) {
     json.beginObject().name("version").number(VERSION).name("time").string(time.toString());
+    json.name("storeId").string(storeId);
     json.name("feedId").string(feedId).name("seq").number(seq);
     json.name("storeFormat").number(storeFormat).name("encrypted").bool(isEncrypted);
     json.name("keys").beginObject();
@@ -102,6 +115,7 @@ public record BackupManifest(
     try {
       return new BackupManifest(
           Instant.parse(json.path("time").asText()),
+          json.path("storeId").asText(),
           json.path("feedId").asText(),
           json.path("seq").asLong(),
           json.path("storeFormat").asInt(),

@@ -26,6 +26,7 @@ public final class BackupWriter {
   private final BackupRepository repository;
   private final List<Backup> earlier;
   private final Map<String, StoreFile> reusable = new HashMap<>();
+  private final boolean allowsNewStore;
   private final LongConsumer progress;
   private long addedBytes;
 
@@ -34,13 +35,19 @@ public final class BackupWriter {
    *
    * @param earlier the backups in the target
    * @param isFull whether all files are stored again
+   * @param allowsNewStore whether the backup may be of another store than the earlier ones
    * @param progress receives the size of each part that was read from the node; it may wait
    */
   public BackupWriter(
-      BackupRepository repository, List<Backup> earlier, boolean isFull, LongConsumer progress)
+      BackupRepository repository,
+      List<Backup> earlier,
+      boolean isFull,
+      boolean allowsNewStore,
+      LongConsumer progress)
       throws IOException {
     this.repository = repository;
     this.earlier = List.copyOf(earlier);
+    this.allowsNewStore = allowsNewStore;
     this.progress = progress;
     if (!isFull) {
       Map<String, BackupTarget.Item> chunks = repository.chunks();
@@ -75,13 +82,14 @@ public final class BackupWriter {
    *
    * @param passphrase encrypts the keys in the response; {@code null} = they are not included
    * @param random a cryptographic source
-   * @throws DefraException INVALID_ARGUMENT if the target has the backups of another node
+   * @throws DefraException INVALID_ARGUMENT if the target has the backups of another node or store
    */
   public Backup write(InputStream response, @Nullable String passphrase, RandomGenerator random)
       throws IOException {
     BackupHeader header = BackupHeader.read(response);
     BackupManifest sent = header.manifest();
     requireSameNode(sent);
+    requireSameStore(sent);
     List<StoreFile> files = new ArrayList<>();
     for (StoreFile file : sent.files()) {
       StoreFile known = reusable.get(file.id());
@@ -113,6 +121,28 @@ public final class BackupWriter {
       throw new DefraException(
           ErrorCode.INVALID_ARGUMENT,
           "the target has the backups of a node with another peer key: choose another target");
+    }
+  }
+
+  /** Rejects a node that has lost its store, whose backup a restore would choose as the newest. */
+  private void requireSameStore(BackupManifest manifest) {
+    if (allowsNewStore
+        || earlier.isEmpty()
+        || earlier.stream().anyMatch(backup -> backup.manifest().isOfSameStore(manifest))) {
+      return;
+    }
+    BackupManifest newest = earlier.get(earlier.size() - 1).manifest();
+    // A backup without a store ID may differ only in its feed, which a crash has renewed.
+    if (!newest.storeId().isEmpty() || manifest.seq() < newest.seq()) {
+      throw new DefraException(
+          ErrorCode.INVALID_ARGUMENT,
+          "the node has another store than the backups in the target, and may have started empty."
+              + " Nothing was changed. Mount its volume or restore a backup; if the new store is"
+              + " intended, choose another target or add --new-store",
+          "Seq",
+          manifest.seq(),
+          "BackupSeq",
+          newest.seq());
     }
   }
 

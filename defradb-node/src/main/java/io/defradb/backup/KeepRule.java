@@ -13,7 +13,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Deletes old backups from a target. A backup stays if either limit keeps it.
+ * Deletes old backups of one store from a target. A backup stays if either limit keeps it. Backups
+ * of other stores always stay, and do not count.
  *
  * @param count the number of the newest backups that stay, at least 1
  * @param age backups that are younger stay
@@ -31,10 +32,12 @@ public record KeepRule(int count, Duration age) {
   /**
    * Deletes the other backups, and then the chunks that no backup needs.
    *
+   * @param newest the backup that was just made, which determines the store
    * @return the numbers of the deleted backups
    * @throws DefraException CORRUPT if a manifest is damaged, because its chunks are unknown
    */
-  public List<Integer> apply(BackupRepository repository, Instant now) throws IOException {
+  public List<Integer> apply(BackupRepository repository, BackupManifest newest, Instant now)
+      throws IOException {
     List<Backup> backups =
         repository.all(
             damage -> {
@@ -46,10 +49,11 @@ public record KeepRule(int count, Duration age) {
     List<Integer> deleted = new ArrayList<>();
     Set<String> needed = new HashSet<>();
     Set<String> released = new HashSet<>();
-    for (int i = 0; i < backups.size(); i++) {
-      Backup backup = backups.get(i);
+    List<Backup> own = backups.stream().filter(it -> it.manifest().isOfSameStore(newest)).toList();
+    List<Backup> surplus = own.subList(0, Math.max(0, own.size() - count));
+    for (Backup backup : backups) {
       boolean stays =
-          backups.size() - i <= count
+          surplus.stream().noneMatch(it -> it.number() == backup.number())
               || (!age.isZero() && backup.manifest().time().isAfter(now.minus(age)));
       backup.manifest().files().forEach(file -> (stays ? needed : released).addAll(file.chunks()));
       if (!stays) {

@@ -113,6 +113,7 @@ final class NodeCheckpoints implements CheckpointSource {
       StoreCheckpoint checkpoint, Instant time, Map<String, Bytes> keys) {
     return new BackupManifest(
         time,
+        engine.feedState().storeId(),
         engine.feedState().feedId(),
         checkpoint.read(snapshot -> new LogReader(snapshot).newestSeq()),
         FormatFile.read(config.store().directory()),

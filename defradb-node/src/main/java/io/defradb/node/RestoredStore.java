@@ -123,7 +123,7 @@ public final class RestoredStore implements AutoCloseable {
       transaction.commit();
     }
     long seq = point == null ? manifest.seq() : Rollback.run(stopped.database(), point);
-    stopped.store().write(FeedState.renewal(), KeyValueStore.Durability.SYNC);
+    stopped.store().write(FeedState.renewal(manifest.store()), KeyValueStore.Durability.SYNC);
     stopped.store().flush();
     return seq;
   }

@@ -60,6 +60,7 @@ public final class BackupGroup {
     BackupManifest manifest = backup.manifest();
     json.beginObject().name("backup").number(backup.number());
     json.name("time").string(manifest.time().toString());
+    json.name("storeId").string(manifest.store());
     json.name("feedId").string(manifest.feedId()).name("seq").number(manifest.seq());
     json.name("bytes").number(manifest.bytes()).name("encrypted").bool(manifest.isEncrypted());
     json.name("keysIncluded").bool(manifest.keys().areIncluded()).name("keys").beginObject();

@@ -12,6 +12,7 @@ import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Command;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.command.Flag;
+import io.defradb.cli.config.Secret;
 import io.defradb.cli.config.Settings;
 import io.defradb.document.JsonWriter;
 import io.defradb.identity.Identity;
@@ -43,6 +44,7 @@ final class CreateCommand {
             Flag.on("include-keys", "Include the keys, under " + Settings.BACKUP_PASSPHRASE),
             Flag.number("keep", "Delete all but this many backups"),
             Flag.number("keep-days", "Delete older backups, except those that --keep keeps"),
+            Flag.on("new-store", "Accept a node with another store than the target's backups"),
             Flag.number("rate", "Megabytes per second to read from the node; 0 for no limit")
                 .withDefault(String.valueOf(MEGABYTES_PER_SECOND)));
   }
@@ -58,30 +60,34 @@ final class CreateCommand {
       var repository = new BackupRepository(target);
       List<Backup> earlier =
           repository.all(damage -> err.println("Warning: " + damage.getMessage()));
-      var writer = new BackupWriter(repository, earlier, call.isOn("full"), transfer);
+      var writer =
+          new BackupWriter(
+              repository, earlier, call.isOn("full"), call.isOn("new-store"), transfer);
       Backup backup;
       try (InputStream response = request(call, settings, writer, passphrase != null)) {
         backup = writer.write(response, passphrase, new SecureRandom());
       }
       explainKeys(backup.manifest(), err);
+      explainOtherStores(earlier, backup.manifest(), err);
       if (!NamedTarget.of(call).isStream()) {
         JsonWriter json = BackupGroup.describe(new JsonWriter(), backup);
         json.name("addedBytes").number(writer.addedBytes()).name("deleted").beginArray();
-        rule.apply(repository, Instant.now()).forEach(number -> json.number((long) number));
+        rule.apply(repository, backup.manifest(), Instant.now())
+            .forEach(number -> json.number((long) number));
         BackupGroup.print(call, json.endArray().endObject());
       }
     }
   }
 
   private static String passphrase(Settings settings) {
-    return settings
-        .variable(Settings.BACKUP_PASSPHRASE)
-        .orElseThrow(
-            () ->
-                new CommandException(
-                    "--include-keys needs "
-                        + Settings.BACKUP_PASSPHRASE
-                        + " in the environment or the secret file"));
+    Secret passphrase = settings.backupPassphrase();
+    if (!passphrase.isGiven()) {
+      throw new CommandException(
+          "--include-keys needs "
+              + Settings.BACKUP_PASSPHRASE
+              + " in the environment or the secret file");
+    }
+    return passphrase.forNew();
   }
 
   private static KeepRule keepRule(Call call) {
@@ -106,6 +112,22 @@ final class CreateCommand {
     Identity node = hasLogin ? null : LocalKeys.nodeIdentity(settings);
     return new BufferedInputStream(
         NodeDownload.open(call, node, "/backup/create", body.endArray().endObject().toBytes()));
+  }
+
+  private static void explainOtherStores(
+      List<Backup> earlier, BackupManifest manifest, PrintStream err) {
+    List<Integer> others =
+        earlier.stream()
+            .filter(backup -> !backup.manifest().isOfSameStore(manifest))
+            .map(Backup::number)
+            .toList();
+    if (!others.isEmpty()) {
+      err.println(
+          "Warning: the backups "
+              + others
+              + " are not known to be of this store, so --keep and --keep-days never delete them."
+              + " Restore one with --backup, or delete its file in the target's folder backups");
+    }
   }
 
   private static void explainKeys(BackupManifest manifest, PrintStream err) {

@@ -3,9 +3,11 @@ package io.defradb.cli.backup;
 import io.defradb.backup.BackupKeys;
 import io.defradb.backup.BackupManifest;
 import io.defradb.cli.command.CommandException;
+import io.defradb.cli.config.Secret;
 import io.defradb.cli.config.Setting;
 import io.defradb.cli.config.Settings;
 import io.defradb.cli.keyring.KeyringGroup;
+import io.defradb.error.DefraException;
 import io.defradb.identity.Identity;
 import io.defradb.identity.Keyring;
 import io.defradb.multiformats.Bytes;
@@ -30,11 +32,29 @@ final class LocalKeys {
   LocalKeys(Settings settings, BackupManifest manifest) throws IOException {
     this.settings = settings;
     this.manifest = manifest;
-    Optional<String> passphrase = settings.variable(Settings.BACKUP_PASSPHRASE);
+    Secret passphrase = settings.backupPassphrase();
     this.included =
-        manifest.keys().areIncluded() && passphrase.isPresent()
-            ? new TreeMap<>(manifest.keys().open(passphrase.get()))
+        manifest.keys().areIncluded() && passphrase.isGiven()
+            ? open(manifest.keys(), passphrase)
             : new TreeMap<>();
+  }
+
+  private static SortedMap<String, Bytes> open(BackupKeys keys, Secret passphrase)
+      throws IOException {
+    return keys.open(
+        passphrase.forExisting(
+            reading -> opens(keys, reading),
+            "the backup",
+            "Create a new backup with the complete passphrase"));
+  }
+
+  private static boolean opens(BackupKeys keys, String passphrase) {
+    try {
+      keys.open(passphrase);
+      return true;
+    } catch (DefraException | IOException wrong) {
+      return false; // opening with the usual reading reports the reason
+    }
   }
 
   /** Returns the identity in the keyring; {@code null} if there is no keyring or no secret. */

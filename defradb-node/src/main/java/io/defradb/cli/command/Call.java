@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * One parsed invocation of a CLI command: its positional arguments, flag values and console
@@ -13,9 +15,29 @@ import java.util.Optional;
  * @param words names of the groups and the command
  * @param arguments all that are not flags
  * @param flags values by flag name; a switch has {@code true} or {@code false}
+ * @param warnings the warnings that this invocation has printed
  */
 public record Call(
-    Console console, List<String> words, List<String> arguments, Map<String, List<String>> flags) {
+    Console console,
+    List<String> words,
+    List<String> arguments,
+    Map<String, List<String>> flags,
+    Set<String> warnings) {
+
+  public Call(
+      Console console,
+      List<String> words,
+      List<String> arguments,
+      Map<String, List<String>> flags) {
+    this(console, words, arguments, flags, ConcurrentHashMap.newKeySet());
+  }
+
+  /** Prints a warning, unless this invocation has printed it before. */
+  public void warn(String text) {
+    if (warnings.add(text)) {
+      console.err().println("Warning: " + text);
+    }
+  }
 
   /** Returns the last value of a flag. An empty value counts as missing. */
   public Optional<String> text(String flag) {

@@ -3,8 +3,10 @@ package io.defradb.cli.config;
 import io.defradb.cli.command.CommandException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses a {@code .env} file, which supplies secrets such as the keyring password as environment
@@ -13,28 +15,76 @@ import java.util.regex.Pattern;
  * unchanged; or in double quotes, with {@code \n} and {@code \"}. Quoted values may span lines.
  * Except in single quotes, {@code $NAME} and {@code ${NAME}} are replaced by variables defined
  * above, or by nothing. A file therefore gives the same secrets as with the Go implementation of
- * DefraDB. Errors name the line, never its text, which may be a secret.
+ * DefraDB. The parser reports each value that these rules alter. Errors name the line, never its
+ * text, which may be a secret.
  */
 final class DotEnv {
   private static final String BLANKS = "\t\u000b\f\r \u0085\u00a0";
   private static final Pattern VARIABLE = Pattern.compile("(\\\\)?\\$(\\()?\\{?([A-Z0-9_]+)?}?");
 
   private final String text;
-  private final Map<String, String> variables = new LinkedHashMap<>();
+  private final Map<String, Entry> entries = new LinkedHashMap<>();
   private int at;
+
+  /** The worst alteration of the value that is being read. */
+  private @Nullable Alteration alteration;
+
+  /** A way in which a value differs from its text, ordered by severity. */
+  enum Alteration {
+    BLANKS(false, "the blanks at its end are removed"),
+    COMMENT(false, "the text from a # after a blank on is a comment"),
+    ESCAPE(false, "a backslash in it is an escape"),
+    BACKSLASH(true, "a backslash in it is removed"),
+    QUOTE(true, "it ends at a quote"),
+    UNDEFINED(true, "a $ in it begins an undefined variable, which is replaced by nothing");
+
+    /** Whether a part of the text is lost that cannot have been meant as syntax. */
+    final boolean isLoss;
+
+    final String reason;
+
+    Alteration(boolean isLoss, String reason) {
+      this.isLoss = isLoss;
+      this.reason = reason;
+    }
+  }
+
+  /**
+   * One assignment.
+   *
+   * @param written the text of the value, without its enclosing quotes
+   * @param alteration {@code null} = none, except for defined variables
+   */
+  record Entry(String value, String written, @Nullable Alteration alteration) {
+    boolean isShortened() {
+      return alteration != null && alteration.isLoss;
+    }
+
+    /** Does not show the value. */
+    @Override
+    public String toString() {
+      return "Entry[alteration=" + alteration + "]";
+    }
+  }
 
   private DotEnv(String text) {
     this.text = text;
   }
 
   static Map<String, String> parse(String text) {
+    Map<String, String> values = new LinkedHashMap<>();
+    entries(text).forEach((name, entry) -> values.put(name, entry.value()));
+    return values;
+  }
+
+  static Map<String, Entry> entries(String text) {
     var file = new DotEnv(text.replace("\r\n", "\n"));
     while (file.findAssignment()) {
       String name = file.name();
-      file.variables.put(name, file.value());
+      file.entries.put(name, file.entry());
     }
-    file.variables.remove(""); // a line without a name has no effect
-    return file.variables;
+    file.entries.remove(""); // a line without a name has no effect
+    return file.entries;
   }
 
   /** Skips whitespace, empty lines and comments. */
@@ -77,12 +127,18 @@ final class DotEnv {
     return "";
   }
 
-  private String value() {
+  private Entry entry() {
+    alteration = null;
     char quote = at < text.length() ? text.charAt(at) : '\n';
     if (quote != '"' && quote != '\'') {
       String line = text.substring(at, lineEnd());
       at = lineEnd();
-      return expanded(withoutComment(line));
+      String plain = withoutComment(line);
+      if (!plain.equals(line)) {
+        note(plain.equals(trimmed(line)) ? Alteration.BLANKS : Alteration.COMMENT);
+      }
+      String value = expanded(plain);
+      return new Entry(value, line, alteration);
     }
     int end = at + 1;
     while (end < text.length() && (text.charAt(end) != quote || text.charAt(end - 1) == '\\')) {
@@ -91,9 +147,25 @@ final class DotEnv {
     if (end == text.length()) {
       throw new CommandException("unterminated quoted value in line " + line(at));
     }
-    String value = text.substring(at, end).replaceAll("^" + quote + "+|" + quote + "+$", "");
+    String written = text.substring(at + 1, end);
+    String quoted = text.substring(at, end).replaceAll("^" + quote + "+|" + quote + "+$", "");
     at = end + 1;
-    return quote == '\'' ? value : expanded(unescaped(value));
+    String rest = text.substring(at, lineEnd());
+    if (!quoted.equals(written)) {
+      note(Alteration.QUOTE);
+    }
+    if (!trimmed(rest).isEmpty() && !(isBlank(rest.charAt(0)) && trimmed(rest).startsWith("#"))) {
+      note(Alteration.QUOTE);
+      written = quote + written + quote + rest;
+    }
+    String value = quote == '\'' ? quoted : expanded(unescaped(quoted));
+    return new Entry(value, written, alteration);
+  }
+
+  private void note(@Nullable Alteration found) {
+    if (found != null && (alteration == null || found.compareTo(alteration) > 0)) {
+      alteration = found;
+    }
   }
 
   private static String withoutComment(String line) {
@@ -118,7 +190,7 @@ final class DotEnv {
   }
 
   /** Replaces escapes, except a backslash before a dollar, which {@link #expanded} needs. */
-  private static String unescaped(String value) {
+  private String unescaped(String value) {
     var plain = new StringBuilder();
     for (int i = 0; i < value.length(); i++) {
       char c = value.charAt(i);
@@ -126,6 +198,7 @@ final class DotEnv {
       if (c != '\\' || next == '$') {
         plain.append(c);
       } else {
+        note("nr\"\\".indexOf(next) < 0 ? Alteration.BACKSLASH : Alteration.ESCAPE);
         plain.append(next == 'n' ? '\n' : next == 'r' ? '\r' : next);
         i++;
       }
@@ -136,16 +209,20 @@ final class DotEnv {
   private String expanded(String value) {
     return VARIABLE
         .matcher(value)
-        .replaceAll(
-            found -> {
-              if (found.group(1) != null) {
-                return Matcher.quoteReplacement(found.group().substring(1));
-              }
-              return Matcher.quoteReplacement(
-                  found.group(3) == null
-                      ? found.group()
-                      : variables.getOrDefault(found.group(3), ""));
-            });
+        .replaceAll(found -> Matcher.quoteReplacement(replacement(found)));
+  }
+
+  private String replacement(MatchResult found) {
+    if (found.group(1) != null) {
+      note(Alteration.ESCAPE);
+      return found.group().substring(1);
+    }
+    if (found.group(3) == null) {
+      return found.group();
+    }
+    Entry defined = entries.get(found.group(3));
+    note(defined == null ? Alteration.UNDEFINED : defined.alteration());
+    return defined == null ? "" : defined.value();
   }
 
   private int lineEnd() {

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +54,9 @@ public final class Settings {
 
   /** The Go node and curl use this variable, too. */
   private static final String TRUSTED = "SSL_CERT_FILE";
+
+  /** The variables that commands read. The secret file may also have those of other programs. */
+  private static final Pattern OWN_VARIABLE = Pattern.compile("(DEFRA|AWS)_.*|" + TRUSTED);
 
   /** Settings that the Go node's file lacks; written to the file only if they are set. */
   private static final List<Setting> EXTENSIONS =
@@ -115,6 +119,10 @@ public final class Settings {
   private final Call call;
   private final Map<String, String> environment;
   private final Path root;
+
+  /** The variables that the secret file has supplied. */
+  private final Map<String, DotEnv.Entry> supplied = new HashMap<>();
+
   private @Nullable Map<String, Object> file;
 
   private Settings(Call call, Map<String, String> environment, Path root) {
@@ -208,6 +216,21 @@ public final class Settings {
   /** Returns a variable of the environment or the secret file. */
   public Optional<String> variable(String name) {
     return Optional.ofNullable(environment.get(name)).filter(value -> !value.isEmpty());
+  }
+
+  /** Returns the password of a keyring of files. */
+  public Secret keyringSecret() {
+    return secret(Setting.KEYRING_SECRET.variable(), text(Setting.KEYRING_SECRET));
+  }
+
+  /** Returns the passphrase of the keys in a backup. */
+  public Secret backupPassphrase() {
+    return secret(BACKUP_PASSPHRASE, environment.getOrDefault(BACKUP_PASSPHRASE, ""));
+  }
+
+  private Secret secret(String name, String value) {
+    DotEnv.Entry entry = supplied.getOrDefault(name, new DotEnv.Entry(value, value, null));
+    return new Secret(call, name, text(Setting.SECRET_FILE), entry);
   }
 
   /** Returns the root directory of the node. */
@@ -394,14 +417,27 @@ public final class Settings {
   private void loadSecretFile() {
     String name = text(Setting.SECRET_FILE);
     try {
-      DotEnv.parse(TextEncoding.read(call.console().folder().resolve(name)))
-          .forEach(environment::putIfAbsent);
+      DotEnv.entries(TextEncoding.read(call.console().folder().resolve(name)))
+          .forEach((variable, entry) -> supply(variable, entry, name));
     } catch (CommandException e) {
       throw new CommandException(e.getMessage() + " of " + name, e);
     } catch (NoSuchFileException e) {
       return; // the secret file is optional
     } catch (IOException e) {
       throw new CommandException("open " + name + ": " + FileReason.of(e), e);
+    }
+  }
+
+  /** Sets a variable unless the environment has it, and warns if a part of its value is lost. */
+  private void supply(String variable, DotEnv.Entry entry, String secretFile) {
+    if (environment.putIfAbsent(variable, entry.value()) != null) {
+      return;
+    }
+    supplied.put(variable, entry);
+    boolean isCheckedWhenUsed =
+        variable.equals(BACKUP_PASSPHRASE) || variable.equals(Setting.KEYRING_SECRET.variable());
+    if (entry.isShortened() && !isCheckedWhenUsed && OWN_VARIABLE.matcher(variable).matches()) {
+      call.warn(Secret.describe(variable, secretFile, entry));
     }
   }
 }

@@ -4,6 +4,7 @@ import io.defradb.cli.command.Arguments;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Command;
 import io.defradb.cli.command.CommandException;
+import io.defradb.cli.config.KeyringSecret;
 import io.defradb.cli.config.Setting;
 import io.defradb.cli.config.Settings;
 import io.defradb.error.DefraException;
@@ -36,7 +37,7 @@ final class ChangeSecretCommand {
       throw new CommandException(
           "the system keyring has no secret of DefraDB: change its password in the system");
     }
-    String current = settings.text(Setting.KEYRING_SECRET);
+    String current = KeyringSecret.of(settings);
     var keyring = new FileKeyring(settings.keyringFolder(), current, new SecureRandom());
     String next = read(call);
     if (next.equals(current)) {

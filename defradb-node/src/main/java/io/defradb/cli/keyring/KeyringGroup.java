@@ -8,6 +8,7 @@ import io.defradb.cli.command.Entry;
 import io.defradb.cli.command.Flag;
 import io.defradb.cli.command.Group;
 import io.defradb.cli.config.IdentityKeyReader;
+import io.defradb.cli.config.KeyringSecret;
 import io.defradb.cli.config.LogSettingsReader;
 import io.defradb.cli.config.Setting;
 import io.defradb.cli.config.Settings;
@@ -69,7 +70,7 @@ public final class KeyringGroup {
       return SystemKeyring.open(namespace, new DaemonThreads("keyring"));
     }
     return new FileKeyring(
-        settings.keyringFolder(), settings.text(Setting.KEYRING_SECRET), new SecureRandom());
+        settings.keyringFolder(), KeyringSecret.of(settings), new SecureRandom());
   }
 
   private static void keep(Call call) {

@@ -2,6 +2,7 @@ package io.defradb.cli.start;
 
 import io.defradb.acp.NodeAccess;
 import io.defradb.cli.command.CommandException;
+import io.defradb.cli.config.KeyringSecret;
 import io.defradb.cli.config.Setting;
 import io.defradb.cli.config.Settings;
 import io.defradb.crypto.KeyType;
@@ -198,8 +199,7 @@ public final class NodeConfigs {
     var folder =
         settings.isOn(Setting.NO_KEYRING) || namespace != null
             ? null
-            : new NodeConfig.KeyringFolder(
-                settings.keyringFolder(), settings.text(Setting.KEYRING_SECRET));
+            : new NodeConfig.KeyringFolder(settings.keyringFolder(), KeyringSecret.of(settings));
     KeyType type = KeyType.byWord(settings.text(Setting.DEFAULT_KEY_TYPE));
     return new NodeConfig.Keys(
         folder,

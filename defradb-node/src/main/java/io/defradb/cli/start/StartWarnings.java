@@ -2,8 +2,10 @@ package io.defradb.cli.start;
 
 import io.defradb.cli.config.Setting;
 import io.defradb.cli.config.Settings;
+import io.defradb.identity.Keyring;
 import io.defradb.node.NodeConfig;
 import io.defradb.node.StartChecks;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -34,6 +36,13 @@ final class StartWarnings {
             "The store on disk is not used. It stays unchanged in " + config.store().directory());
       }
       return warnings;
+    }
+    if (!StartChecks.hasStoreOnDisk(config)
+        && Files.exists(settings.keyringFolder().resolve(Keyring.NODE_IDENTITY_KEY))) {
+      warnings.add(
+          "The node has an identity but no store, and starts empty. If it had data, stop it, and"
+              + " mount its volume or restore a backup: "
+              + config.store().directory());
     }
     addIfOn(
         Setting.NO_KEYRING,

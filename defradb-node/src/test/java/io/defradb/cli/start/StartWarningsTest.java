@@ -34,6 +34,14 @@ class StartWarningsTest {
   }
 
   @Test
+  void givenAnIdentityWithoutAStore_thenTheEmptyStartIsReported() throws Exception {
+    Files.createFile(Files.createDirectories(root.resolve("keys")).resolve("node-identity-key"));
+    assertThat(warnings()).singleElement().asString().contains("starts empty");
+    Files.createFile(Files.createDirectories(root.resolve("data")).resolve("CURRENT"));
+    assertThat(warnings()).isEmpty();
+  }
+
+  @Test
   void givenTheFlagForMemory_thenTheLossIsSaid() {
     flags.put("store", List.of("memory"));
     assertThat(warnings()).containsExactly(LOST);

@@ -251,6 +251,11 @@ public final class FileKeyring implements Keyring {
 
   @Override
   public List<String> names() {
+    return namesIn(directory);
+  }
+
+  /** Returns the sorted names of the keys in a folder, which needs no secret. */
+  public static List<String> namesIn(Path directory) {
     try (Stream<Path> files = Files.list(directory)) {
       return files
           .filter(Files::isRegularFile)
@@ -261,7 +266,7 @@ public final class FileKeyring implements Keyring {
     } catch (NoSuchFileException e) {
       return List.of();
     } catch (IOException e) {
-      throw failed("failed to list keys", e);
+      throw failed("failed to list keys", directory, e);
     }
   }
 
@@ -274,6 +279,10 @@ public final class FileKeyring implements Keyring {
   }
 
   private DefraException failed(String text, IOException cause) {
+    return failed(text, directory, cause);
+  }
+
+  private static DefraException failed(String text, Path directory, IOException cause) {
     return new DefraException(
         ErrorCode.STORAGE_FAILED,
         text,

@@ -14,6 +14,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Random;
 import java.util.Set;
@@ -29,9 +30,13 @@ import org.jspecify.annotations.Nullable;
  * store, after {@link #renew} or {@link #renewal}, and after a crash followed by a reboot if writes
  * were not synced: then log entries may have been lost, and their numbers would be assigned again.
  *
+ * <p>The {@code storeId} is the first feed ID that was recorded. It never changes, and backups and
+ * copies have it too, so it tells a continued store from an unrelated one.
+ *
  * <pre>
  * feed: 01 -> 01 feedId, bootId (texts), isSynced(1), isClean(1): of the last run
  *       02 -> images removed up to: seq(8)
+ *       03 -> storeId in ASCII
  * </pre>
  */
 public final class FeedState implements AutoCloseable {
@@ -40,6 +45,7 @@ public final class FeedState implements AutoCloseable {
 
   private static final byte[] IDENTITY_KEY = {1};
   private static final byte[] IMAGES_KEY = {2};
+  private static final byte[] STORE_KEY = {3};
   private static final int VERSION = 1;
   private static final int ID_BYTES = 16;
   private static final int AWAITED_MAX = 1000;
@@ -48,6 +54,7 @@ public final class FeedState implements AutoCloseable {
   private final boolean isSynced;
   private final String bootId;
   private final Random random;
+  private final String storeId;
   private final Set<String> awaitedConnectors = ConcurrentHashMap.newKeySet();
   private volatile String feedId;
   private volatile long imagesRemovedUpTo;
@@ -59,12 +66,14 @@ public final class FeedState implements AutoCloseable {
       boolean isSynced,
       String bootId,
       Random random,
+      String storeId,
       String feedId,
       long imagesRemovedUpTo) {
     this.store = store;
     this.isSynced = isSynced;
     this.bootId = bootId;
     this.random = random;
+    this.storeId = storeId;
     this.feedId = feedId;
     this.imagesRemovedUpTo = imagesRemovedUpTo;
   }
@@ -80,23 +89,24 @@ public final class FeedState implements AutoCloseable {
       KeyValueStore store, Durability durability, String bootId, Random random) {
     Identity last;
     long removed;
+    byte[] recorded;
     try (Snapshot snapshot = store.snapshot()) {
       last = decode(snapshot.get(COLUMN, IDENTITY_KEY));
+      recorded = snapshot.get(COLUMN, STORE_KEY);
       byte[] images = snapshot.get(COLUMN, IMAGES_KEY);
       removed = images == null ? 0 : ByteBuffer.wrap(images).getLong();
     }
     boolean isKnown =
         last != null
             && (last.isClean || last.isSynced || !bootId.isEmpty() && last.bootId.equals(bootId));
+    String feedId = last != null && isKnown ? last.feedId : newId(random);
+    String firstFeedId = last == null ? feedId : last.feedId;
+    String storeId =
+        recorded == null ? firstFeedId : new String(recorded, StandardCharsets.US_ASCII);
     var state =
         new FeedState(
-            store,
-            durability == Durability.SYNC,
-            bootId,
-            random,
-            last != null && isKnown ? last.feedId : newId(random),
-            removed);
-    store.writeBeforeOthers(state.identity(false));
+            store, durability == Durability.SYNC, bootId, random, storeId, feedId, removed);
+    store.writeBeforeOthers(withStoreId(state.identity(false), storeId));
     return state;
   }
 
@@ -107,10 +117,23 @@ public final class FeedState implements AutoCloseable {
     return new WriteBatch().delete(COLUMN, IDENTITY_KEY);
   }
 
+  /** Returns {@link #renewal()} for the copy of a store that may not have recorded its ID yet. */
+  public static WriteBatch renewal(String storeId) {
+    return withStoreId(renewal(), storeId);
+  }
+
+  private static WriteBatch withStoreId(WriteBatch batch, String storeId) {
+    return batch.put(COLUMN, STORE_KEY, storeId.getBytes(StandardCharsets.US_ASCII));
+  }
+
   /** Returns the write after which the images up to a log entry count as expired. */
   public static WriteBatch expiry(long upTo) {
     return new WriteBatch()
         .put(COLUMN, IMAGES_KEY, ByteBuffer.allocate(Long.BYTES).putLong(upTo).array());
+  }
+
+  public String storeId() {
+    return storeId;
   }
 
   public String feedId() {
