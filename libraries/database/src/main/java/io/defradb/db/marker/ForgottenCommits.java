@@ -47,7 +47,7 @@ public record ForgottenCommits(
   }
 
   /** Returns whether only a keeper can tell if a block that is not stored was applied. */
-  public boolean isDoubtful(Cid block, Delta delta) {
+  public boolean isPossiblyPruned(Cid block, Delta delta) {
     return cut != null && cut.covers(delta) && markers.fingerprint(block) == DocumentMarkers.NONE;
   }
 
@@ -56,7 +56,7 @@ public record ForgottenCommits(
     return eviction != null && !eviction.contains(commit);
   }
 
-  /** Returns the error for a commit that is doubtful, or that needs the evicted history. */
+  /** Returns the error for a commit that is possibly pruned, or that needs the evicted history. */
   public DefraException waitsForKeeper() {
     return new DefraException(
         ErrorCode.UNAVAILABLE,

@@ -23,7 +23,8 @@ import java.util.TreeMap;
  * @param frontier commits whose whole history a keeper has promised to keep
  * @param frontierSeq the log entry after which the frontier was the document's heads
  * @param isDelivered whether Kafka had all removed commits
- * @param first the oldest stored commit below the removed ones, to which no head may lead any more
+ * @param first the oldest stored commit below the removed ones. It can be unreachable from the
+ *     current heads
  */
 public record HistoryCut(
     long firstSeq,

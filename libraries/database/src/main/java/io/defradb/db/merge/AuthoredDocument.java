@@ -101,7 +101,7 @@ final class AuthoredDocument {
     try {
       rewind(name, number);
     } catch (DefraException missing) {
-      if (missing.code() != ErrorCode.BLOCK_NOT_FOUND || !context.source().isCut()) {
+      if (missing.code() != ErrorCode.BLOCK_NOT_FOUND || !context.source().pruned().isCut()) {
         throw missing;
       }
       blocks = BLOCKS_MAX + 1;

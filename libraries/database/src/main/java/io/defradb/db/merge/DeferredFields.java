@@ -60,7 +60,7 @@ public final class DeferredFields {
    * Adds an applied block whose value the field's kind cannot hold. One such block is enough to
    * report a counter, and the highest ones are enough for a register.
    */
-  void noteMisfit(int collection, String field, DocId docId, Cid cid, Block block) {
+  void noteTypeMismatch(int collection, String field, DocId docId, Cid cid, Block block) {
     complete.remove(collection);
     byte[] key = key(collection, field, docId);
     List<Head> heads = HeadList.decode(local.get(Space.LATE_FIELD, key));

@@ -41,7 +41,7 @@ record DocIdVerifier(MergeContext context, CollectionVersion collection) {
       collection
           .field(link.name())
           .map(StoredFields::kind)
-          .filter(kind -> UnshownFields.fits(kind, plain))
+          .filter(kind -> UnappliedFields.fits(kind, plain))
           .ifPresent(kind -> kinds.put(link.name(), kind));
       FieldKind kind = kinds.getOrDefault(link.name(), FieldKind.JSON);
       values.put(link.name(), ValueCbor.decode(kind, ReceivedValueValidator.orNull(kind, plain)));

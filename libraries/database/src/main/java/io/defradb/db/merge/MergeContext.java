@@ -149,7 +149,7 @@ final class MergeContext {
         return head.height();
       }
     }
-    long cutHeight = source.cutHeight(cid);
+    long cutHeight = source.pruned().cutHeight(cid);
     if (cutHeight > 0) {
       return cutHeight;
     }

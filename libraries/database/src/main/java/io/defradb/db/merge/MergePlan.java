@@ -182,7 +182,7 @@ final class MergePlan {
     Block block = source.decode(cid, raw);
     bytes += raw.length();
     block.below().forEach(MergePlan::requireBlock);
-    source.requireNew(cid, block);
+    source.pruned().requireNew(cid, block);
     Cid signature = block.signature();
     Bytes signed = signature == null ? Bytes.EMPTY : source.raw(signature);
     if (signed == null) {

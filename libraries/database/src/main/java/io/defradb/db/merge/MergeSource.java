@@ -12,11 +12,6 @@ import io.defradb.db.apply.CommitList;
 import io.defradb.db.keys.BlockLocation;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.log.LogEntry;
-import io.defradb.db.marker.DocumentMarkers;
-import io.defradb.db.marker.Eviction;
-import io.defradb.db.marker.ForgottenCommits;
-import io.defradb.db.marker.MarkerIndex;
-import io.defradb.db.marker.Markers;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.db.secret.FieldKeys;
 import io.defradb.document.DocId;
@@ -27,7 +22,6 @@ import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -48,7 +42,7 @@ final class MergeSource {
   private final LocalState local;
   private final CommitDecoder decoder;
   private final RemovedCommits removed;
-  private final Markers markers;
+  private final PrunedBlocks pruned;
   private final Map<Cid, Bytes> appliedHere = new HashMap<>();
 
   /** Fetched blocks that the store lacks. A merge asks for each of them several times. */
@@ -59,13 +53,10 @@ final class MergeSource {
   /** The document of the current merge, if its collection did not have it before. */
   private @Nullable DocId newDocument;
 
-  /** The removed blocks of the selected document; {@code null} if none is selected. */
-  private @Nullable ForgottenCommits forgotten;
-
   MergeSource(ApplyContext target, CommitReader stored, LocalState local, CommitDecoder decoder) {
     this.overlay = target.overlay();
     this.catalog = target.catalog();
-    this.markers = target.markers();
+    this.pruned = new PrunedBlocks(target.markers());
     this.stored = stored;
     this.own = target.commits();
     this.local = local;
@@ -81,70 +72,16 @@ final class MergeSource {
     findAbsent(collection, tip);
     Bytes raw = raw(tip);
     if (raw != null && BlockCodec.isCommit(raw.unsafeArray())) {
-      forgotten = null;
+      pruned.deselect();
       if (decoder.decode(tip, raw).delta() instanceof Delta.Composite delta) {
-        select(collection.collectionId(), delta.docId());
+        pruned.select(collection.collectionId(), delta.docId());
       }
     }
-    if (forgotten != null && forgotten.needsReturn(tip)) {
-      throw forgotten.waitsForKeeper();
-    }
+    pruned.requireHistory(tip);
   }
 
-  /** See {@link io.defradb.db.BlockMerger#select}. */
-  ForgottenCommits select(String collectionId, DocId docId) {
-    forgotten = ForgottenCommits.of(markers.of(collectionId, docId));
-    return forgotten;
-  }
-
-  /** Throws PEER_FAULT if a commit of another document leads to a document with removed blocks. */
-  void requireSelected(CollectionVersion collection, DocId docId) {
-    boolean isSelected = forgotten != null && forgotten.markers().docId().equals(docId);
-    if (!isSelected
-        && !ForgottenCommits.of(markers.of(collection.collectionId(), docId)).isEmpty()) {
-      throw fault("a parent belongs to another document");
-    }
-  }
-
-  /** Throws UNAVAILABLE if a block may have been applied and cut, so that it would count twice. */
-  void requireNew(Cid cid, Block block) {
-    if (forgotten != null && forgotten.isDoubtful(cid, block.delta())) {
-      throw forgotten.waitsForKeeper();
-    }
-  }
-
-  /** See {@link ForgottenCommits#cutHeight}. */
-  long cutHeight(Cid cid) {
-    return forgotten == null ? DocumentMarkers.NONE : forgotten.cutHeight(cid);
-  }
-
-  boolean isCut() {
-    return forgotten != null && forgotten.cut() != null;
-  }
-
-  /**
-   * Returns whether the merge applies an evicted history again, which this node has accepted
-   * before.
-   */
-  boolean isReturning() {
-    return forgotten != null && forgotten.isReturning();
-  }
-
-  /**
-   * Records the progress of a returning history, and ends the return once all heads are applied.
-   * {@code stages} are the ancestors that are merged next.
-   */
-  void advanceReturn(List<Cid> stages) {
-    ForgottenCommits selected = forgotten;
-    if (selected == null || !selected.isReturning()) {
-      return;
-    }
-    Eviction eviction = Objects.requireNonNull(selected.eviction());
-    if (eviction.heads().stream().allMatch(this::isApplied)) {
-      selected.markers().delete(MarkerIndex.EVICTION);
-    } else if (!stages.isEmpty()) {
-      selected.markers().put(eviction.withAncestors(stages));
-    }
+  PrunedBlocks pruned() {
+    return pruned;
   }
 
   /**
@@ -185,9 +122,7 @@ final class MergeSource {
   }
 
   boolean isApplied(Cid cid) {
-    if (appliedHere.containsKey(cid)
-        || own.block(cid) != null
-        || (forgotten != null && forgotten.contains(cid))) {
+    if (appliedHere.containsKey(cid) || own.block(cid) != null || pruned.contains(cid)) {
       return true;
     }
     if (absent.contains(cid)) {
@@ -289,9 +224,7 @@ final class MergeSource {
   /** Records that the block is applied, and so part of the log. */
   void noteApplied(Cid cid, Bytes raw) {
     appliedHere.put(cid, raw);
-    if (forgotten != null && forgotten.cutHeight(cid) == DocumentMarkers.NEW) {
-      forgotten.markers().deleteFingerprint(cid);
-    }
+    pruned.noteApplied(cid);
     byte[] key = BlockLocation.key(cid);
     if (overlay.getUntracked(ColumnFamilies.PENDING, key) != null) {
       overlay.delete(ColumnFamilies.PENDING, key);

@@ -4,7 +4,6 @@ import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.DagLink;
 import io.defradb.dag.SealedBlocks;
-import io.defradb.db.CommitAccess;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.Commit;
 import io.defradb.db.apply.DocumentApplier;
@@ -13,19 +12,15 @@ import io.defradb.db.apply.HeadSet;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.DocumentRecord;
-import io.defradb.db.keys.Head;
 import io.defradb.db.keys.StoredFields;
-import io.defradb.db.log.Conflict;
 import io.defradb.db.log.LogEntry;
 import io.defradb.document.DocId;
-import io.defradb.document.ReceivedValueValidator;
 import io.defradb.error.DefraException;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -35,13 +30,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies commits received from peers to one local document during a merge. Not thread-safe. */
 final class MergedDocument {
-  private static final Comparator<FieldBlock> BY_PRIORITY =
-      (a, b) -> {
-        int order =
-            Long.compareUnsigned(a.block().delta().priority(), b.block().delta().priority());
-        return order != 0 ? order : a.cid().compareTo(b.cid());
-      };
-
   private final MergeContext context;
 
   private final CollectionVersion collection;
@@ -49,9 +37,9 @@ final class MergedDocument {
   private final DocId docId;
   private final DocumentApplier applier;
   private final Set<Integer> replayed = new HashSet<>();
-  private final List<Conflict> conflicts = new ArrayList<>();
-
-  private record FieldBlock(Cid cid, Block block) {}
+  private final FieldBlocks fields;
+  private final FieldConflicts conflicts;
+  private final FieldReplay history;
 
   MergedDocument(
       MergeContext context, ApplyContext target, CollectionVersion collection, DocId docId) {
@@ -60,6 +48,9 @@ final class MergedDocument {
     this.collection = collection;
     this.shortId = target.catalog().shortId(collection.collectionId());
     this.docId = docId;
+    this.fields = new FieldBlocks(context, collection, shortId, docId);
+    this.conflicts = new FieldConflicts(context, fields);
+    this.history = new FieldReplay(context, collection, fields);
     byte[] key = DocumentKey.of(shortId, docId);
     if (key == null) {
       throw MergeSource.fault("malformed DocID");
@@ -68,7 +59,7 @@ final class MergedDocument {
     this.applier =
         new DocumentApplier(
             target, collection, docId, key, stored == null ? null : DocumentRecord.decode(stored));
-    if (context.source().isReturning()) {
+    if (context.source().pruned().isReturning()) {
       applier.logAsReturn();
     }
   }
@@ -91,7 +82,7 @@ final class MergedDocument {
     if (isLast) {
       replay();
     }
-    return applier.finish(cid, composite, blocks, signer, conflicts);
+    return applier.finish(cid, composite, blocks, signer, conflicts.list());
   }
 
   /**
@@ -115,8 +106,8 @@ final class MergedDocument {
    */
   private void applyChain(DagLink link, Cid composite, List<Commit.Encoded> blocks) {
     if (context.source().isApplied(link.cid())) {
-      if (context.source().cutHeight(link.cid()) <= 0) {
-        requireField(link.name(), context.source().requireBlock(link.cid()).delta());
+      if (context.source().pruned().cutHeight(link.cid()) <= 0) {
+        fields.requireField(link.name(), context.source().requireBlock(link.cid()).delta());
       }
       return;
     }
@@ -139,55 +130,26 @@ final class MergedDocument {
         path.removeLast();
         boolean isLinked = cid.equals(link.cid());
         String name = isLinked ? link.name() : MergeSource.fieldName(block.delta());
-        admitProtected(name, block, isLinked);
+        fields.checkProtection(name, block, isLinked);
         applyField(name, cid, block, composite, blocks);
       }
     }
   }
 
-  /**
-   * Rejects a block that evades its field's policy. Signers are checked by the links of a commit.
-   */
-  private void admitProtected(String name, Block block, boolean isLinked) {
-    boolean isSealed = SealedBlocks.isSealed(block);
-    if (!isLinked && (isSealed || collection.fieldPolicies().containsKey(name))) {
-      throw MergeSource.fault("no commit links to a change of a protected field")
-          .with("Field", name);
-    }
-    if (isSealed) {
-      requireField(name, block.delta());
-      context.source().fieldKeys(shortId).noteApplied(block);
-    } else if (collection.isSecret(name)) {
-      throw MergeSource.fault(
-              "the value is not encrypted: give the field its @permission on all nodes")
-          .with("Field", name);
-    }
-  }
-
-  /** Returns whether an old block of a secret field was cut. The heads decide its value. */
-  private boolean isCutSecret(String name, Cid cid) {
-    return collection.isSecret(name) && context.source().raw(cid) == null;
-  }
-
-  private boolean lacksKey(Block block) {
-    return SealedBlocks.isSealed(block)
-        && context.source().fieldKeys(shortId).keyOf(block).isEmpty();
-  }
-
   private void applyField(
       String name, Cid cid, Block block, Cid composite, List<Commit.Encoded> blocks) {
-    requireField(name, block.delta());
+    fields.requireField(name, block.delta());
     int number = StoredFields.number(collection, name);
     context.requireHeight(
         collection, block, number < 0 ? HeadSet.EMPTY : applier.state().heads(number));
     context.store(cid, block, blocks);
     context.noteCommitOf(cid, composite);
     Bytes plain = context.value(block);
-    if (!fits(name, plain)) {
-      context.deferredFields().noteMisfit(shortId, name, docId, cid, block);
-      plain = plain(block);
+    if (!fields.fits(name, plain)) {
+      context.deferredFields().noteTypeMismatch(shortId, name, docId, cid, block);
+      plain = fields.plain(block);
     } else if (SealedBlocks.isSealed(block)) {
-      plain = plain(block);
+      plain = fields.plain(block);
     }
     if (number >= 0 && !block.heads().isEmpty() && isUnset(number)) {
       replayed.add(number); // the blocks below arrived before the collection had the field
@@ -195,11 +157,11 @@ final class MergedDocument {
     DocumentRecord.Field current = number < 0 ? null : field(number);
     DocumentState.Effect effect = applier.state().applyField(cid, block, plain);
     if (block.delta() instanceof Delta.Lww && applier.state().record().isDeleted()) {
-      noteDeleted(name, plain);
+      conflicts.noteDeleted(name, plain, applier.state());
     } else if (block.delta() instanceof Delta.Lww
         && current != null
         && !current.value().equals(plain)) {
-      noteConflict(name, block, plain, current, effect == DocumentState.Effect.WON);
+      conflicts.noteConflict(name, block, plain, current, effect == DocumentState.Effect.WON);
     }
     switch (effect) {
       case OUT_OF_ORDER -> replayed.add(number);
@@ -216,156 +178,35 @@ final class MergedDocument {
     int number = StoredFields.number(collection, name);
     List<Cid> heads = new ArrayList<>(applier.state().heads(number).cids());
     heads.addAll(deferred);
-    List<FieldBlock> chain = chain(name, heads);
-    chain.forEach(part -> requireField(name, part.block().delta()));
-    replay(number, chain);
+    List<FieldReplay.FieldBlock> chain = history.chain(name, heads);
+    chain.forEach(part -> fields.requireField(name, part.block().delta()));
+    history.replay(applier.state(), number, chain);
     Cid tip = applier.state().heads().cids().get(0);
     applier.finishLate(tip, context.source().requireBlock(tip), name);
     context.deferredFields().forget(shortId, name, docId);
-    for (FieldBlock part : chain) {
-      if (!fits(name, context.value(part.block()))) {
-        context.deferredFields().noteMisfit(shortId, name, docId, part.cid(), part.block());
+    for (FieldReplay.FieldBlock part : chain) {
+      if (!fields.fits(name, context.value(part.block()))) {
+        context.deferredFields().noteTypeMismatch(shortId, name, docId, part.cid(), part.block());
       }
     }
-  }
-
-  /** Returns false if the collection has the field, and it cannot hold the value exactly. */
-  private boolean fits(String name, Bytes value) {
-    int place = collection.indexOf(name);
-    return place < 0
-        || UnshownFields.fits(StoredFields.kind(collection.fields().get(place)), value);
   }
 
   private boolean isUnset(int number) {
     return field(number) == null;
   }
 
-  private void requireField(String name, Delta delta) {
-    DocId owner =
-        delta instanceof Delta.Lww lww
-            ? lww.docId()
-            : delta instanceof Delta.Counter counter ? counter.docId() : new DocId("");
-    if (!owner.equals(docId)
-        || !MergeSource.fieldName(delta).equals(name)
-        || !context.source().canBeOf(collection, delta)) {
-      throw MergeSource.fault("a composite links to a block of another field");
-    }
-    int fieldIndex = collection.indexOf(name);
-    boolean isCounter = delta instanceof Delta.Counter;
-    if (fieldIndex >= 0 && collection.fields().get(fieldIndex).crdt().isCounter() != isCounter) {
-      throw MergeSource.fault("the delta's type does not match its field").with("Field", name);
-    }
-  }
-
-  /**
-   * Returns the block's decrypted value, or CBOR null if the field cannot hold it; an invalid value
-   * would make the collection unreadable.
-   */
-  private Bytes plain(Block block) {
-    Bytes plain =
-        SealedBlocks.isSealed(block)
-            ? context.source().fieldKeys(shortId).open(block)
-            : context.value(block);
-    return collection
-        .field(MergeSource.fieldName(block.delta()))
-        .map(field -> ReceivedValueValidator.orNull(StoredFields.kind(field), plain))
-        .orElse(plain);
-  }
-
-  /**
-   * Records a conflict if two commits changed the field concurrently, so that one value is lost.
-   * The changes are not concurrent if the block that wrote the previous value is a parent of this
-   * one.
-   */
-  private void noteConflict(
-      String name, Block block, Bytes plain, DocumentRecord.Field before, boolean isWon) {
-    if (before.heads().stream().allMatch(head -> block.heads().contains(head.cid()))) {
-      return; // the normal case: no concurrent change
-    }
-    Cid writer = writer(before);
-    Cid other = writer == null || block.heads().contains(writer) ? null : context.commitOf(writer);
-    if (other != null && !lacksKey(block)) {
-      conflicts.add(new Conflict(name, isWon, other, isWon ? before.value() : plain));
-    }
-  }
-
-  /**
-   * Records a conflict for a value that arrives after the document was deleted. The deletion wins.
-   */
-  private void noteDeleted(String name, Bytes plain) {
-    for (Cid head : applier.state().heads().cids()) {
-      Block block = context.source().block(head);
-      if (block != null && block.delta() instanceof Delta.Composite tip && tip.isDelete()) {
-        conflicts.add(new Conflict(name, false, head, plain));
-        return;
-      }
-    }
-  }
-
-  /** Returns the block that wrote the field's value, or {@code null} if it is not available. */
-  private @Nullable Cid writer(DocumentRecord.Field field) {
-    for (Head head : field.heads()) {
-      if (head.height() == field.priority()) {
-        Block block = context.source().block(head.cid());
-        if (block != null && !lacksKey(block) && plain(block).equals(field.value())) {
-          return head.cid();
-        }
-      }
-    }
-    return null;
-  }
-
   private DocumentRecord.@Nullable Field field(int number) {
     return applier.state().record().fields().get(number);
   }
 
-  /**
-   * Recalculates fields whose blocks arrived out of order. Sums of floats depend on the order of
-   * their parts, so all parts are added again by priority, then CID. Nodes with the same blocks
-   * thus have the same sum.
-   */
+  /** Computes the fields again whose blocks arrived out of order. */
   private void replay() {
     for (int number : replayed) {
       String name = collection.fields().get(collection.indexOfNumber(number)).name();
-      replay(number, chain(name, applier.state().heads(number).cids()));
+      history.replay(
+          applier.state(), number, history.chain(name, applier.state().heads(number).cids()));
     }
     replayed.clear();
-  }
-
-  private void replay(int number, List<FieldBlock> chain) {
-    DocumentState state = applier.state();
-    chain.sort(BY_PRIORITY);
-    state.forget(number);
-    chain.forEach(part -> state.applyField(part.cid(), part.block(), plain(part.block())));
-  }
-
-  /** Returns the field's own blocks from {@code heads} down. */
-  private List<FieldBlock> chain(String name, List<Cid> heads) {
-    List<FieldBlock> chain = new ArrayList<>();
-    Set<Cid> seen = new HashSet<>();
-    Deque<Cid> open = new ArrayDeque<>(heads);
-    while (!open.isEmpty()) {
-      Cid cid = open.remove();
-      if (seen.add(cid) && !isCutOfAnotherField(name, cid) && !isCutSecret(name, cid)) {
-        Block block = context.source().requireBlock(cid);
-        if (MergeSource.fieldName(block.delta()).equals(name)
-            && docId.equals(CommitAccess.docId(block.delta()))) {
-          chain.add(new FieldBlock(cid, block));
-          open.addAll(block.heads());
-        }
-      }
-    }
-    return chain;
-  }
-
-  /**
-   * Returns whether a parent of a float counter's block was cut. The counter's own blocks never
-   * are.
-   */
-  private boolean isCutOfAnotherField(String name, Cid parent) {
-    return context.source().isCut()
-        && collection.field(name).filter(StoredFields::isFloatCounter).isPresent()
-        && context.source().raw(parent) == null;
   }
 
   void store(Consumer<DefraException> onViolation) {

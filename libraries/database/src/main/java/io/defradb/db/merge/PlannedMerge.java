@@ -86,7 +86,7 @@ final class PlannedMerge {
     }
     List<DefraException> violations = apply(commits, admission);
     List<Cid> stages = plan.stages(commits.size(), commitsMax);
-    source.advanceReturn(stages);
+    source.pruned().advanceReturn(stages, source::isApplied);
     return new MergeOutcome.Applied(commits.size(), stages, violations);
   }
 
@@ -140,7 +140,7 @@ final class PlannedMerge {
     for (PlannedCommit commit : commits) {
       DocId docId = commit.docId();
       if (docId != null) {
-        source.requireSelected(commit.collection(), docId);
+        source.pruned().requireSelected(commit.collection(), docId);
         last.put(docId, commit.cid());
       }
     }

@@ -63,7 +63,7 @@ public final class StoreMerger implements BlockMerger {
 
   @Override
   public ForgottenCommits select(String collectionId, DocId docId) {
-    return source.select(collectionId, docId);
+    return source.pruned().select(collectionId, docId);
   }
 
   @Override
@@ -148,7 +148,7 @@ public final class StoreMerger implements BlockMerger {
       CommitAdmission admission) {
     source.begin(collection, tip, fetched);
     return new PlannedMerge(context, target, reader, local, collection, tip)
-        .run(source.isReturning() ? AcceptedHistory.RETURNING : admission, commitsMax);
+        .run(source.pruned().isReturning() ? AcceptedHistory.RETURNING : admission, commitsMax);
   }
 
   @Override
@@ -186,22 +186,22 @@ public final class StoreMerger implements BlockMerger {
 
   @Override
   public List<UnshownField> unshownFields(CollectionVersion collection, DocId docId) {
-    UnshownFields unshown = unshown(collection);
-    return context.deferredFields().of(unshown.shortId(), docId).stream()
-        .flatMap(chain -> unshown.of(chain).stream())
+    UnappliedFields unapplied = unapplied(collection);
+    return context.deferredFields().of(unapplied.shortId(), docId).stream()
+        .flatMap(chain -> unapplied.of(chain).stream())
         .toList();
   }
 
   @Override
   public void scanUnshownFields(CollectionVersion collection, Predicate<UnshownField> visitor) {
-    UnshownFields unshown = unshown(collection);
+    UnappliedFields unapplied = unapplied(collection);
     context
         .deferredFields()
-        .scan(unshown.shortId(), chain -> unshown.of(chain).map(visitor::test).orElse(true));
+        .scan(unapplied.shortId(), chain -> unapplied.of(chain).map(visitor::test).orElse(true));
   }
 
-  private UnshownFields unshown(CollectionVersion collection) {
-    return new UnshownFields(
+  private UnappliedFields unapplied(CollectionVersion collection) {
+    return new UnappliedFields(
         context, collection, target.catalog().shortId(collection.collectionId()));
   }
 

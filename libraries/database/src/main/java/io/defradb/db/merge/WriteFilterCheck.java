@@ -107,7 +107,7 @@ final class WriteFilterCheck {
                 commit.heads().stream()
                     .allMatch(
                         cid ->
-                            context.source().cutHeight(cid) <= 0
+                            context.source().pruned().cutHeight(cid) <= 0
                                 && beginsKeyedCreate(block(cid)))));
   }
 

@@ -117,7 +117,7 @@ public record RetentionPolicy(
   }
 
   /** Returns why a collection cannot have this policy; empty if it can. */
-  public Optional<String> misfit(CollectionVersion collection) {
+  public Optional<String> findMismatch(CollectionVersion collection) {
     if (evicts() && collection.indexes().stream().anyMatch(IndexDescription::isUnique)) {
       return Optional.of(UniqueIndexRule.REASON);
     }

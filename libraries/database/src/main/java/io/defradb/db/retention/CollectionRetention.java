@@ -61,10 +61,10 @@ final class CollectionRetention {
     boolean isMore = false;
     try {
       policy
-          .misfit(collection)
+          .findMismatch(collection)
           .ifPresent(
-              misfit -> {
-                throw new DefraException(ErrorCode.UNSUPPORTED, misfit);
+              mismatch -> {
+                throw new DefraException(ErrorCode.UNSUPPORTED, mismatch);
               });
       if (!hasBegun) {
         begin(collection, sizes);

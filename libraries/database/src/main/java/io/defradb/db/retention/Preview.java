@@ -53,7 +53,7 @@ final class Preview {
   RetentionStatus run() {
     long size = policy.maxBytes() == 0 ? 0 : size();
     probe();
-    policy.misfit(collection).ifPresentOrElse(problems::add, () -> countAll(size));
+    policy.findMismatch(collection).ifPresentOrElse(problems::add, () -> countAll(size));
     try (Transaction afterProbe = context.database().begin(true)) {
       var records = new RetentionRecords(afterProbe, collection);
       if (!records.alarm().isEmpty()) {

@@ -120,7 +120,7 @@ public final class Retention {
 
   private void validate(
       Transaction transaction, CollectionVersion collection, RetentionPolicy policy) {
-    reject(policy.misfit(collection), collection);
+    reject(policy.findMismatch(collection), collection);
     context.peers().validate(policy.keepers());
     if (!policy.filter().isEmpty()) {
       context.filters().compile(collection, policy.filter(), transaction.catalog());

@@ -184,7 +184,7 @@ public record Rollout(Database database) {
     }
     int keepers = Integer.parseInt(rule.settings().getOrDefault("confirmations", "1").strip());
     rule.sample(keepers)
-        .misfit(catalog.requireByName(rule.collection()))
+        .findMismatch(catalog.requireByName(rule.collection()))
         .ifPresent(
             reason -> {
               throw new DefraException(

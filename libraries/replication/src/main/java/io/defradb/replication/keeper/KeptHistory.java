@@ -94,13 +94,14 @@ public final class KeptHistory implements RemovedHistory {
   }
 
   @Override
-  public CompletionStage<Boolean> decide(
-      CollectionVersion collection, DocId docId, Set<Cid> doubtful, Set<Cid> unavailable) {
+  public CompletionStage<Boolean> classifyBlocks(
+      CollectionVersion collection, DocId docId, Set<Cid> possiblyPruned, Set<Cid> unavailable) {
     var turn = new CompletableFuture<Boolean>();
     return Objects.requireNonNullElse(
             questions.put(docId, turn), CompletableFuture.completedFuture(true))
         .thenComposeAsync(
-            previous -> decideNow(collection, docId, doubtful, unavailable), returns.workers())
+            previous -> classifyNow(collection, docId, possiblyPruned, unavailable),
+            returns.workers())
         .whenComplete(
             (result, failure) -> {
               questions.remove(docId, turn);
@@ -108,52 +109,52 @@ public final class KeptHistory implements RemovedHistory {
             });
   }
 
-  private CompletionStage<Boolean> decideNow(
-      CollectionVersion collection, DocId docId, Set<Cid> doubtful, Set<Cid> unavailable) {
+  private CompletionStage<Boolean> classifyNow(
+      CollectionVersion collection, DocId docId, Set<Cid> possiblyPruned, Set<Cid> unavailable) {
     try (Transaction transaction = database.begin(true)) {
       BlockMerger merger = transaction.merger();
       ForgottenCommits forgotten = merger.select(collection.collectionId(), docId);
       HistoryCut cut = forgotten.cut();
       List<Cid> open =
-          Stream.concat(doubtful.stream(), unavailable.stream())
+          Stream.concat(possiblyPruned.stream(), unavailable.stream())
               .filter(
                   cid -> !merger.isApplied(cid) && forgotten.cutHeight(cid) == DocumentMarkers.NONE)
               .limit(KeeperRequest.BLOCKS_MAX)
               .toList();
       if (cut == null || cut.frontier().isEmpty() || open.isEmpty()) {
         return CompletableFuture.completedFuture(
-            !doubtful.isEmpty() || unavailable.stream().anyMatch(merger::isApplied));
+            !possiblyPruned.isEmpty() || unavailable.stream().anyMatch(merger::isApplied));
       }
       var question =
           new KeeperRequest.Below(collection.collectionId(), docId, cut.frontier(), open);
       return ask(returns.keepers(collection), question, "")
           .thenApplyAsync(
-              heights -> ConflictRetry.OWN.run(() -> store(question, cut, heights, doubtful)),
+              heights -> ConflictRetry.OWN.run(() -> store(question, cut, heights, possiblyPruned)),
               returns.workers());
     }
   }
 
   private boolean store(
-      KeeperRequest.Below question, HistoryCut cut, List<Long> heights, Set<Cid> doubtful) {
+      KeeperRequest.Below question, HistoryCut cut, List<Long> heights, Set<Cid> possiblyPruned) {
     try (Transaction transaction = database.begin(false)) {
       DocumentMarkers markers = transaction.markers().of(question.collectionId(), question.docId());
       HistoryCut current = markers.cut();
       if (current == null || current.firstSeq() != cut.firstSeq()) {
         return false;
       }
-      boolean hasLearned = false;
+      boolean isResultStored = false;
       for (int i = 0; i < heights.size(); i++) {
         Cid block = question.blocks().get(i);
         if (heights.get(i) > 0) {
           transaction.merger().drop(block);
         }
-        if (heights.get(i) > 0 || doubtful.contains(block)) {
+        if (heights.get(i) > 0 || possiblyPruned.contains(block)) {
           markers.putFingerprint(block, heights.get(i));
-          hasLearned = true;
+          isResultStored = true;
         }
       }
       transaction.commit();
-      return hasLearned;
+      return isResultStored;
     }
   }
 

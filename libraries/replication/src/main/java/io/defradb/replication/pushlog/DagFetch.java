@@ -58,7 +58,7 @@ final class DagFetch {
   private final Services services;
   private final BlockSession session;
   private final PeerId from;
-  private final Doubts doubts;
+  private final PossiblyPrunedBlocks pruned;
   private final Supplier<List<Cid>> known;
   private final Consumer<Map<Cid, Bytes>> store;
   private final CompletableFuture<Map<Cid, Bytes>> result = new CompletableFuture<>();
@@ -101,13 +101,13 @@ final class DagFetch {
       Services services,
       BlockSession session,
       PeerId from,
-      Doubts doubts,
+      PossiblyPrunedBlocks pruned,
       Supplier<List<Cid>> known,
       Consumer<Map<Cid, Bytes>> store) {
     this.services = services;
     this.session = session;
     this.from = from;
-    this.doubts = doubts;
+    this.pruned = pruned;
     this.known = known;
     this.store = store;
   }
@@ -230,7 +230,7 @@ final class DagFetch {
 
   private List<Cid> below(BlockMerger merger, Cid cid, Block block) {
     note(block);
-    return doubts.follows(merger, cid, block) ? block.below() : List.of();
+    return pruned.follows(merger, cid, block) ? block.below() : List.of();
   }
 
   /** Tracks the lowest block. The first one is the commit itself and determines the chain. */
@@ -255,7 +255,7 @@ final class DagFetch {
   private void examine(Function<BlockMerger, List<Cid>> cids) {
     try (Transaction transaction = services.database().begin(true)) {
       BlockMerger merger = transaction.merger();
-      doubts.select(merger);
+      pruned.select(merger);
       Deque<Cid> open = new ArrayDeque<>(cids.apply(merger));
       while (!open.isEmpty()) {
         Cid cid = open.remove();
@@ -287,7 +287,7 @@ final class DagFetch {
     }
     Block block = merger.decode(cid, available);
     boolean isField = block.delta() instanceof Delta.Lww || block.delta() instanceof Delta.Counter;
-    if (isField && !isBundled && !doubts.arePossible()) {
+    if (isField && !isBundled && !pruned.arePossible()) {
       Cid signature = block.signature();
       return signature == null ? List.of() : List.of(signature);
     }
@@ -388,7 +388,7 @@ final class DagFetch {
                 onWorker(
                     () -> {
                       if (block == null) {
-                        doubts.addUnavailable(cid);
+                        pruned.addUnavailable(cid);
                       } else {
                         arrived(cid, block);
                       }

@@ -49,10 +49,13 @@ final class IncomingCommit {
    */
   private static final int KNOWN_MAX = 256;
 
-  /** The doubtful blocks after which a fetch asks a keeper. The number grows with each question. */
-  private static final int DOUBTS_MIN = 32;
+  /**
+   * The possibly pruned blocks after which a fetch asks a keeper. The number grows with each
+   * question.
+   */
+  private static final int PRUNED_BLOCKS_MIN = 32;
 
-  private static final int DOUBTS_MAX = 16_384;
+  private static final int PRUNED_BLOCKS_MAX = 16_384;
   private static final int RETURNS_MAX = 2;
 
   private enum State {
@@ -95,7 +98,7 @@ final class IncomingCommit {
   private State state = State.QUEUED;
   private boolean isReturning;
   private int returns;
-  private int doubtsMax = DOUBTS_MIN;
+  private int prunedBlocksMax = PRUNED_BLOCKS_MIN;
   private @Nullable CollectionVersion collection;
   private @Nullable Transfer transfer;
 
@@ -152,10 +155,10 @@ final class IncomingCommit {
       isReturning = forgotten != null && forgotten.isReturning();
       fetch(
           heads,
-          new Doubts(
+          new PossiblyPrunedBlocks(
               version.collectionId(),
               forgotten == null || forgotten.isEmpty() ? null : docId,
-              doubtsMax));
+              prunedBlocksMax));
     } else if (++returns > RETURNS_MAX) {
       throw forgotten.waitsForKeeper();
     } else {
@@ -166,28 +169,28 @@ final class IncomingCommit {
     }
   }
 
-  private void fetch(List<Cid> heads, Doubts doubts) {
+  private void fetch(List<Cid> heads, PossiblyPrunedBlocks pruned) {
     BlockSession session = services.exchange.session(List.of(from));
     var fetch =
         new DagFetch(
             services.fetching,
             session,
             from,
-            doubts,
+            pruned,
             () -> known(heads),
             blocks -> services.merges.pending().keep(commit.merge(blocks)));
     transfer = new Transfer(session, fetch);
-    await(State.FETCHING, fetch.start(commit.cid(), bundled), fetched -> resolve(doubts, fetched));
+    await(State.FETCHING, fetch.start(commit.cid(), bundled), fetched -> resolve(pruned, fetched));
   }
 
-  private void resolve(Doubts doubts, Map<Cid, Bytes> fetched) {
+  private void resolve(PossiblyPrunedBlocks pruned, Map<Cid, Bytes> fetched) {
     await(
         State.ASKING_KEEPER,
-        doubts.resolve(services.history, Objects.requireNonNull(collection)),
-        hasLearned -> {
-          if (hasLearned) {
+        pruned.resolve(services.history, Objects.requireNonNull(collection)),
+        isResultStored -> {
+          if (isResultStored) {
             closeTransfer();
-            doubtsMax = Math.min(4 * doubtsMax, DOUBTS_MAX);
+            prunedBlocksMax = Math.min(4 * prunedBlocksMax, PRUNED_BLOCKS_MAX);
             check();
           } else {
             merge(fetched);

@@ -29,14 +29,14 @@ public interface RemovedHistory {
   default void noteAncestor(CollectionVersion collection, DocId docId, Cid commit) {}
 
   /**
-   * Finds out which blocks this node has applied before it cut them, and returns whether it has
-   * learned anything.
+   * Asks a keeper which blocks this node has applied and pruned. Returns true if the keeper's
+   * result was stored.
    *
-   * @param doubtful received blocks within the horizon of the cut
+   * @param possiblyPruned received blocks within the horizon of the cut
    * @param unavailable linked blocks that no peer has sent
    */
-  default CompletionStage<Boolean> decide(
-      CollectionVersion collection, DocId docId, Set<Cid> doubtful, Set<Cid> unavailable) {
+  default CompletionStage<Boolean> classifyBlocks(
+      CollectionVersion collection, DocId docId, Set<Cid> possiblyPruned, Set<Cid> unavailable) {
     return CompletableFuture.completedFuture(false);
   }
 }

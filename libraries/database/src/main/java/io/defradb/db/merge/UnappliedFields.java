@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Decides which of the {@link DeferredFields} still make a document differ from that of their
  * author. A value that was overwritten or deleted since does not.
  */
-record UnshownFields(MergeContext context, CollectionVersion collection, int shortId) {
+record UnappliedFields(MergeContext context, CollectionVersion collection, int shortId) {
   /** Returns whether a field of this kind shows a received value unchanged. */
   static boolean fits(FieldKind kind, Bytes cbor) {
     if (!ReceivedValueValidator.orNull(kind, cbor).equals(cbor)) {

@@ -13,18 +13,18 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the blocks of one fetch that this node may have applied and cut. It ends the fetch
- * early, which would otherwise get the whole cut history. Thread-safe.
+ * Collects the blocks of one fetch that this node may have applied and pruned. It ends the fetch
+ * early, which would otherwise get the whole pruned history. Thread-safe.
  */
-final class Doubts {
+final class PossiblyPrunedBlocks {
   private final String collectionId;
   private final @Nullable DocId docId;
   private final int blocksMax;
-  private final Set<Cid> doubtful = new LinkedHashSet<>();
+  private final Set<Cid> possiblyPruned = new LinkedHashSet<>();
   private final Set<Cid> unavailable = new LinkedHashSet<>();
 
   /** {@code docId} is {@code null} if this node has removed nothing of the commit's document. */
-  Doubts(String collectionId, @Nullable DocId docId, int blocksMax) {
+  PossiblyPrunedBlocks(String collectionId, @Nullable DocId docId, int blocksMax) {
     this.collectionId = collectionId;
     this.docId = docId;
     this.blocksMax = blocksMax;
@@ -42,11 +42,11 @@ final class Doubts {
   /** Notes a block that is not applied, and returns whether to follow its links. */
   synchronized boolean follows(BlockMerger merger, Cid cid, Block block) {
     ForgottenCommits forgotten = select(merger);
-    if (forgotten == null || !forgotten.isDoubtful(cid, block.delta())) {
+    if (forgotten == null || !forgotten.isPossiblyPruned(cid, block.delta())) {
       return true;
     }
-    doubtful.add(cid);
-    return doubtful.size() < blocksMax;
+    possiblyPruned.add(cid);
+    return possiblyPruned.size() < blocksMax;
   }
 
   synchronized void addUnavailable(Cid cid) {
@@ -58,8 +58,8 @@ final class Doubts {
   /** Asks a keeper after the fetch, and returns whether to fetch again. */
   synchronized CompletionStage<Boolean> resolve(
       RemovedHistory history, CollectionVersion collection) {
-    return docId == null || (doubtful.isEmpty() && unavailable.isEmpty())
+    return docId == null || (possiblyPruned.isEmpty() && unavailable.isEmpty())
         ? CompletableFuture.completedFuture(false)
-        : history.decide(collection, docId, doubtful, unavailable);
+        : history.classifyBlocks(collection, docId, possiblyPruned, unavailable);
   }
 }
