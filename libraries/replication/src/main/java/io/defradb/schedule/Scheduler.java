@@ -4,6 +4,7 @@ import io.defradb.error.DefraException;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.logging.Loggers;
+import io.defradb.logging.TaskFailures;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -14,8 +15,8 @@ import org.slf4j.Logger;
 
 /**
  * Creates the tasks of one node, and runs their steps on its workers. A new task waits for its
- * first request. The name of a task describes its work for the log, as in "Pushing commits".
- * Thread-safe and non-blocking.
+ * first request. The name of a task is a constant for {@link TaskFailures}, such as "Pushing
+ * commits". Thread-safe and non-blocking.
  */
 public final class Scheduler implements Executor, AutoCloseable {
   private static final Logger LOG = Loggers.get("net");
@@ -24,6 +25,7 @@ public final class Scheduler implements Executor, AutoCloseable {
   private final EventLoop loop;
   private final Executor workers;
   private final RandomGenerator random;
+  private final TaskFailures failures;
   private final long startNanos;
   private volatile boolean isClosed;
 
@@ -32,15 +34,19 @@ public final class Scheduler implements Executor, AutoCloseable {
     this.loop = loop;
     this.workers = workers;
     this.random = random;
+    this.failures = loop.taskFailures();
     this.startNanos = loop.nanoTime();
   }
 
-  /** Creates a task of this node alone. Each of its failures is logged as a warning. */
+  /** Creates a task of this node alone. Its exceptions are logged and counted. */
   public Task task(String name, Backoff backoff, Task.Job job) {
+    failures.register(name);
     return new Task(this, this, backoff, job, outcome -> report(name, null, outcome));
   }
 
-  /** Creates a task for a peer. A {@link DefraException} is an ordinary result of its runs. */
+  /**
+   * Creates a task for a peer. A {@link DefraException} is an ordinary result, and is not counted.
+   */
   public Task task(String name, PeerId peer, Backoff backoff, Task.Job job) {
     return new Task(this, this, backoff, job, outcome -> report(name, peer, outcome));
   }
@@ -87,7 +93,7 @@ public final class Scheduler implements Executor, AutoCloseable {
             .addKeyValue("Error", cause.getMessage())
             .log(name + " failed");
       } else {
-        LOG.atWarn().setCause(cause).log(name + " failed");
+        failures.record(name, cause);
       }
     }
   }

@@ -65,6 +65,7 @@ class SchedulerTest {
     clock.runFor(MINUTE);
     assertThat(runs).isEqualTo(4);
     assertThat(task.isIdle()).isTrue();
+    assertThat(clock.taskFailures().counts()).containsEntry("Testing", 2L);
   }
 
   @Test

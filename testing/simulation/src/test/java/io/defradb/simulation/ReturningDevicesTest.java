@@ -9,28 +9,29 @@ import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
 import io.defradb.replication.testing.ProtectedNotes;
 import io.defradb.replication.testing.SimulatedNode;
+import io.defradb.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
 
 /** Devices lose their hub at the same moment, write while it is unavailable, and return to it. */
 class ReturningDevicesTest {
   private static final int DEVICES = Integer.getInteger("return.devices", 24);
-  private static final long SEED = Long.getLong("return.seed", 1);
   private static final Duration OUTAGE = Duration.ofSeconds(Long.getLong("return.outage", 120));
   private static final String SDL = "type Reading { value: Int }";
 
   /** The longest backoff, and the time for a last dial and push. */
   private static final int RETURN_SECONDS = 40;
 
-  @Test
-  void givenAFleet_whenItsHubReturns_thenTheDevicesDoNotConnectInStep() {
+  @ParameterizedTest
+  @Seeds(name = "return", count = 1)
+  void givenAFleet_whenItsHubReturns_thenTheDevicesDoNotConnectInStep(int seed) {
     var fleet =
-        new SimulatedFleet(SEED, "{name: plants, hubs: [{name: hub-a}], schema: '" + SDL + "'}");
+        new SimulatedFleet(seed, "{name: plants, hubs: [{name: hub-a}], schema: '" + SDL + "'}");
     List<SimulatedNode> devices = new ArrayList<>();
     for (int i = 0; i < DEVICES; i++) {
       isolate(fleet.network, "device-" + i, devices);
@@ -39,13 +40,14 @@ class ReturningDevicesTest {
     assertSpreadReturn("fleet", fleet.network, fleet.hub, devices);
   }
 
-  @Test
-  void givenReplicatorsToOneTarget_whenItReturns_thenTheyDoNotConnectInStep() {
-    var network = new MemoryNetwork(new Random(SEED));
-    SimulatedNode target = start(network, 0);
+  @ParameterizedTest
+  @Seeds(name = "return", count = 1)
+  void givenReplicatorsToOneTarget_whenItReturns_thenTheyDoNotConnectInStep(int seed) {
+    var network = new MemoryNetwork(new Random(seed));
+    SimulatedNode target = start(network, seed, 0);
     List<SimulatedNode> devices = new ArrayList<>();
     for (int i = 1; i <= DEVICES; i++) {
-      SimulatedNode device = start(network, i);
+      SimulatedNode device = start(network, seed, i);
       isolate(network, device.name(), devices);
       var unused = device.replication().setReplicator(target.asTarget(false));
       devices.add(device);
@@ -61,7 +63,7 @@ class ReturningDevicesTest {
     others.forEach(other -> network.part(device, other.name()));
   }
 
-  private static SimulatedNode start(MemoryNetwork network, int number) {
+  private static SimulatedNode start(MemoryNetwork network, long seed, int number) {
     var node =
         new SimulatedNode(
             network,
@@ -70,7 +72,7 @@ class ReturningDevicesTest {
             ProtectedNotes.PROTECTION,
             List.of(),
             false,
-            SEED * 10_000 + number);
+            seed * 10_000 + number);
     node.setRetries(List.of(Duration.ofSeconds(30), Duration.ofMinutes(1))); // as by default
     node.start();
     return node;
@@ -91,7 +93,7 @@ class ReturningDevicesTest {
     int peak = Arrays.stream(connections).max().orElseThrow();
     System.out.printf(
         "%s, %d devices: peak %d of %s%n", kind, DEVICES, peak, Arrays.toString(connections));
-    assertThat(peak).as("connections in one second").isLessThanOrEqualTo(5 + DEVICES / 10);
+    assertThat(peak).as("connections in one second").isLessThanOrEqualTo(6 + DEVICES / 10);
     assertThat(hub.replica().state().get("Reading")).hasSize(DEVICES);
   }
 

@@ -9,17 +9,20 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * Keeps a libp2p host connected to the peers that the operator configured, by redialling them with
  * backoff. They are dialled at the start and, after a loss, until {@value #CONNECTED_WANTED} of
- * them are connected. The delay between dials to an unreachable peer grows. The state is used on
- * the host's event loop only.
+ * them are connected. The delay between dials to an unreachable peer grows, and varies at random by
+ * a third, so that hosts that lose a peer together do not return together. The state is used on the
+ * host's event loop only.
  */
 public final class PersistentPeers implements AutoCloseable {
   private static final Logger LOG = Loggers.get("net");
@@ -34,6 +37,7 @@ public final class PersistentPeers implements AutoCloseable {
           Duration.ofSeconds(30));
 
   private final Host host;
+  private final RandomGenerator random;
   private final Map<PeerId, PeerState> peers = new LinkedHashMap<>();
   private final Set<PeerId> unattempted;
   private final CompletableFuture<Void> allAttempted = new CompletableFuture<>();
@@ -55,6 +59,7 @@ public final class PersistentPeers implements AutoCloseable {
 
   private PersistentPeers(Host host, List<PeerAddresses> configured) {
     this.host = host;
+    this.random = new Random(host.id().toString().hashCode()); // it only has to differ among hosts
     for (PeerAddresses peer : configured) {
       if (!peer.id().equals(host.id())) {
         peers.put(peer.id(), new PeerState(peer));
@@ -173,7 +178,8 @@ public final class PersistentPeers implements AutoCloseable {
 
   private void scheduleRetry(PeerState peer) {
     if (!isClosed && peer.timer == null) {
-      Duration delay = RETRY_DELAYS.get(Math.min(peer.failures, RETRY_DELAYS.size() - 1));
+      Duration step = RETRY_DELAYS.get(Math.min(peer.failures, RETRY_DELAYS.size() - 1));
+      Duration delay = step.plusMillis(random.nextLong(-step.toMillis() / 3, step.toMillis() / 3));
       peer.timer =
           host.loop()
               .schedule(
