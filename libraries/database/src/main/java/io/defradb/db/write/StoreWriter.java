@@ -15,7 +15,6 @@ import io.defradb.db.apply.CommitList;
 import io.defradb.db.identity.DeclaredKey;
 import io.defradb.db.identity.Generations;
 import io.defradb.db.identity.KeyFinder;
-import io.defradb.db.identity.Referrers;
 import io.defradb.db.index.DocumentIndexes;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
@@ -29,7 +28,6 @@ import io.defradb.db.overlay.Overlay;
 import io.defradb.db.secret.FieldKeys;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
-import io.defradb.document.FieldKind;
 import io.defradb.document.FieldKinds;
 import io.defradb.document.Value;
 import io.defradb.document.ValueCbor;
@@ -40,18 +38,18 @@ import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
  * Creates, updates and deletes documents in one transaction on the key-value store, recording each
- * change as a Merkle-CRDT commit. Not thread-safe.
+ * change as a Merkle-CRDT commit. {@link KeyedWrites} and {@link SharedIncrementWrites} plan the
+ * commits of business keys and shared increments, and pass them to {@link #insert} and {@code
+ * update}, which check every change. Not thread-safe.
  */
 public final class StoreWriter implements DocumentWriter {
   private final ApplyContext target;
@@ -65,6 +63,7 @@ public final class StoreWriter implements DocumentWriter {
   private final CommitList commits;
   private final DocumentChange.Tools tools;
   private final Embeddings embeddings;
+  private final KeyedWrites keyed;
 
   /** The settings for writes, shared by all transactions of a database. */
   public record WriteSettings(
@@ -93,7 +92,6 @@ public final class StoreWriter implements DocumentWriter {
       Principal principal,
       Migrations migrations) {
     this.migrations = migrations;
-
     this.target = target;
     this.finder = finder;
     this.random = settings.random();
@@ -111,6 +109,7 @@ public final class StoreWriter implements DocumentWriter {
             new ChainKeys(overlay, target.commits(), keys),
             finder.local(),
             random);
+    this.keyed = new KeyedWrites(this, target, finder, random, embeddings, migrations);
   }
 
   /**
@@ -125,38 +124,26 @@ public final class StoreWriter implements DocumentWriter {
         collection.versionId(), true, signsFields, isCreate ? () -> 0 : random::counterNonce);
   }
 
-  private boolean isIngest() {
-    return target.origin() instanceof Origin.Ingest;
+  KeyedCommits keyedCommits(CollectionVersion collection, EncryptionChoice encryption) {
+    return new KeyedCommits(collection, catalog, random, encryption, !isIngest());
   }
 
-  private KeyedCommits keyedCommits(CollectionVersion collection, EncryptionChoice encryption) {
-    return new KeyedCommits(collection, catalog, random, encryption, !isIngest());
+  private boolean isIngest() {
+    return target.origin() instanceof Origin.Ingest;
   }
 
   @Override
   public DocId create(
       CollectionVersion collection, Map<String, Value> given, EncryptionChoice encryption) {
     if (collection.identity().hasKey()) {
-      return upsert(
-          collection,
-          given,
-          encryption,
-          stored -> {
-            throw new DefraException(
-                ErrorCode.DOCUMENT_EXISTS,
-                "a document with this key already exists: update or upsert it",
-                "Key",
-                String.join(",", collection.identity().key()),
-                "DocID",
-                stored.docId());
-          });
+      return keyed.create(collection, given, encryption);
     }
     Map<String, FieldInput.Written> fields =
         FieldInput.resolve(collection, withGenerated(collection, given), true);
     fields.putAll(vectors(collection, fields, name -> Value.NULL));
     Map<String, Value> values = collection.withoutSecrets(FieldInput.values(fields));
     DocId docId = DocIds.derive(values, kinds(fields), collection.collectionId());
-    create(
+    insert(
         collection,
         docId,
         values,
@@ -179,7 +166,7 @@ public final class StoreWriter implements DocumentWriter {
     if (!vectors.isEmpty()) {
       planned.add(new NewCommit(vectors, style(collection, false)));
     }
-    create(collection, docId, collection.withoutSecrets(values), planned, encryption, false);
+    insert(collection, docId, collection.withoutSecrets(values), planned, encryption, false);
   }
 
   @Override
@@ -188,21 +175,7 @@ public final class StoreWriter implements DocumentWriter {
       Map<String, Value> given,
       EncryptionChoice encryption,
       Function<StoredDocument, Map<String, Value>> changes) {
-    Map<String, Value> values = completed(collection, given);
-    Map<String, Value> key = DeclaredKey.require(collection, values);
-    KeyFinder.Found found = finder.find(collection, key);
-    if (found.live() == null) {
-      FreeKey free =
-          Generations.choose(
-              collection, new FreeKey(key, found.generation(), found.docId()), values);
-      createKeyed(collection, free, values, Map.of(), encryption);
-      return free.docId();
-    }
-    Map<String, Value> changed = changes.apply(found.live());
-    if (!changed.isEmpty()) {
-      update(collection, found.docId(), changed);
-    }
-    return found.docId();
+    return keyed.upsert(collection, given, encryption, changes);
   }
 
   @Override
@@ -212,46 +185,11 @@ public final class StoreWriter implements DocumentWriter {
       Map<String, Value> values,
       Map<String, Value> increments,
       EncryptionChoice encryption) {
-    Map<String, Value> all = new LinkedHashMap<>(values);
-    all.putAll(key.values());
-    createKeyed(collection, key, completed(collection, all), increments, encryption);
+    keyed.createByKey(collection, key, values, increments, encryption);
   }
 
-  /** Creates the document of a key from all its values; changes the map. */
-  private void createKeyed(
-      CollectionVersion collection,
-      FreeKey key,
-      Map<String, Value> values,
-      Map<String, Value> increments,
-      EncryptionChoice encryption) {
-    Map<String, Value> content = Generations.content(collection, key);
-    values.values().removeIf(Value::isNull);
-    if (!collection.vectorEmbeddings().isEmpty()) {
-      values.putAll(
-          embeddings.made(
-              collection, FieldInput.resolve(collection, values, false), name -> Value.NULL));
-    }
-    content.keySet().forEach(values::remove);
-    List<NewCommit> planned = keyedCommits(collection, encryption).of(content, values, increments);
-    // The search for the key has not seen documents that a policy or a lens hides.
-    boolean isKeyChecked =
-        key.generation() == 0 && collection.policy() == null && !migrations.areFor(collection);
-    create(collection, key.docId(), content, planned, encryption, isKeyChecked);
-    finder
-        .predecessor(collection, key.values(), key.generation())
-        .ifPresent(
-            deleted ->
-                new Referrers(catalog, finder.documents(), this)
-                    .move(collection, deleted.docId(), key.docId()));
-  }
-
-  /** Returns a new document's values by their stored names, with defaults and generated values. */
-  private Map<String, Value> completed(CollectionVersion collection, Map<String, Value> given) {
-    return FieldInput.values(
-        FieldInput.resolve(collection, withGenerated(collection, given), true));
-  }
-
-  private Map<String, Value> withGenerated(CollectionVersion collection, Map<String, Value> given) {
+  /** Adds a random UUID for each generated field without a value. */
+  Map<String, Value> withGenerated(CollectionVersion collection, Map<String, Value> given) {
     Map<String, Value> values = given;
     for (String name : collection.identity().generated()) {
       if (collection.indexOf(name) >= 0 && given.getOrDefault(name, Value.NULL).isNull()) {
@@ -275,12 +213,12 @@ public final class StoreWriter implements DocumentWriter {
   }
 
   /**
-   * Creates a document.
+   * Checks and stores the commits of a new document.
    *
    * @param content the values from which the DocID is derived
    * @param isKeyChecked see {@link DocumentChange#skipKeyCheck}
    */
-  private void create(
+  void insert(
       CollectionVersion collection,
       DocId docId,
       Map<String, Value> content,
@@ -300,8 +238,9 @@ public final class StoreWriter implements DocumentWriter {
             principal, collection, docId); // of another principal: throws the reason
       }
       throw stored == null
-          ? exists(ErrorCode.FORBIDDEN, docId)
-          : whyItExists(collection, docId, fields.values(), stored);
+          ? DuplicateErrors.exists(ErrorCode.FORBIDDEN, docId)
+          : DuplicateErrors.explain(
+              collection, docId, fields.values(), stored, protection(collection));
     }
     requireWritable();
     target.markers().of(collection.collectionId(), docId).requireNew();
@@ -323,51 +262,6 @@ public final class StoreWriter implements DocumentWriter {
           Generations.note(finder.local(), content, kinds(fields), collection.collectionId());
           access.registerCreated(principal, collection, docId); // unowned documents are public
         });
-  }
-
-  /** Creates the error for a new document whose DocID a stored document has. */
-  private DefraException whyItExists(
-      CollectionVersion collection,
-      DocId docId,
-      Collection<FieldInput.Written> fields,
-      byte[] stored) {
-    DocumentRecord record = DocumentRecord.decode(stored);
-    if (record.isDeleted()) {
-      return exists(ErrorCode.DOCUMENT_EXISTS, docId)
-          .with(
-              "Reason",
-              "a deleted document was created with the same values, from which the ID is derived;"
-                  + " let one value differ, such as a creation time");
-    }
-    if (!collection.fieldPolicies().isEmpty()
-        && protection(collection).mayDiffer(docId, fields, record)) {
-      return exists(ErrorCode.INVALID_VALUE, docId)
-          .with(
-              "Reason",
-              "the ID does not depend on fields with a read permission; let another value differ");
-    }
-    for (FieldInput.Written field : fields) {
-      DocumentRecord.Field other = record.fields().get(field.number());
-      boolean isAnotherList =
-          field.kind().hasNillableElements()
-              && !collection.isSecret(field.field().name())
-              && other != null
-              && other.priority() == 1 // as it was created
-              && !ValueCbor.decode(field.kind(), other.value()).equals(field.value());
-      if (isAnotherList) { // not DOCUMENT_EXISTS: imports skip those as stored before
-        return exists(ErrorCode.INVALID_VALUE, docId)
-            .with("Field", field.field().name())
-            .with(
-                "Reason",
-                "the ID depends only on the length of a list that can contain null; declare the"
-                    + " elements with !, or let another value differ");
-      }
-    }
-    return exists(ErrorCode.DOCUMENT_EXISTS, docId);
-  }
-
-  private static DefraException exists(ErrorCode code, DocId docId) {
-    return new DefraException(code, "a document with the given ID already exists", "DocID", docId);
   }
 
   /**
@@ -400,7 +294,7 @@ public final class StoreWriter implements DocumentWriter {
 
   @Override
   public void update(CollectionVersion collection, DocId docId, Map<String, Value> changes) {
-    update(collection, docId, changes, change -> {});
+    update(collection, docId, changes, (change, before) -> {});
   }
 
   @Override
@@ -411,61 +305,11 @@ public final class StoreWriter implements DocumentWriter {
       Map<String, Value> increments,
       String recordId,
       Predicate<Cid> isApplied) {
-    DocId docId = key.docId();
-    Map<String, FieldInput.Written> amounts = FieldInput.resolve(collection, increments, false);
-    requireShared(collection.policy() == null, "the collection has a policy");
-    requireShared(
-        amounts.values().stream().allMatch(field -> field.kind() == FieldKind.INT),
-        "the counter is not an Int");
-    requireShared(
-        docId.equals(Generations.docId(collection, key.values(), key.generation())),
-        "the DocID is not derived from the key");
-    var shared =
-        SharedIncrement.of(
-            tools.blocks(),
-            docId,
-            FieldInput.resolve(collection, Generations.content(collection, key), false),
-            amounts,
-            recordId,
-            keyedCommits(collection, EncryptionChoice.NONE)::oldestVersionWith);
-    if (isApplied.test(shared.increment().made().cid())) {
-      if (!changes.isEmpty()) {
-        update(collection, docId, changes);
-      }
-      return !changes.isEmpty();
-    }
-    Map<String, Value> merging = new LinkedHashMap<>(changes);
-    amounts
-        .keySet()
-        .forEach(name -> merging.put(name, new Value.Int(0))); // joins the counter's heads
-    update(
-        collection,
-        docId,
-        merging,
-        change -> {
-          requireShared(!change.isEncrypted(amounts.values()), "the document is encrypted");
-          var before =
-              new RecordView(
-                  Objects.requireNonNull(
-                      overlay.get(ColumnFamilies.STATE, key(collection, docId))));
-          amounts.values().forEach(field -> checkIncrement(collection, docId, before, field));
-          change.apply(shared.root(), isApplied);
-          change.apply(shared.increment(), isApplied);
-        });
-    return true;
+    return new SharedIncrementWrites(this, tools.blocks())
+        .updateOnce(collection, key, changes, increments, recordId, isApplied);
   }
 
-  private static void requireShared(boolean isPossible, String reason) {
-    if (!isPossible) {
-      throw new DefraException(
-          ErrorCode.UNSUPPORTED,
-          "the increment could count twice on several hubs, or after a restore",
-          "Reason",
-          reason);
-    }
-  }
-
-  private static void checkIncrement(
+  static void checkIncrement(
       CollectionVersion collection, DocId docId, RecordView before, FieldInput.Written field) {
     String name = field.field().name();
     try {
@@ -475,12 +319,16 @@ public final class StoreWriter implements DocumentWriter {
     }
   }
 
-  /** Updates a document. {@code first} may apply other commits, which the new one then follows. */
-  private void update(
+  /**
+   * Updates a document.
+   *
+   * @param first receives the stored record, and may apply other commits, which the new one follows
+   */
+  void update(
       CollectionVersion collection,
       DocId docId,
       Map<String, Value> changes,
-      Consumer<DocumentChange> first) {
+      BiConsumer<DocumentChange, RecordView> first) {
     requireChangeable(collection);
     requireNotEvicted(collection, docId);
     target.sizeLimits().requireRoom(collection);
@@ -521,7 +369,7 @@ public final class StoreWriter implements DocumentWriter {
                 .values(collection, docId, new RecordView(stored))
                 .ifPresent(change::keepLocally);
           }
-          first.accept(change);
+          first.accept(change, before);
           change.commit(fields.values(), Delta.Composite.ACTIVE, style(collection, false));
           change.store();
         });
