@@ -1,7 +1,5 @@
 package io.defradb.connect.source;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.client.DefraClient;
 import io.defradb.connect.settings.Version;
 import io.defradb.connect.source.jmx.BeanNames;
@@ -23,16 +21,12 @@ import io.defradb.connect.source.snapshot.PartitionSnapshot;
 import io.defradb.connect.source.snapshot.SnapshotProgress;
 import io.defradb.connect.source.stream.AuxiliaryEvents;
 import io.defradb.connect.source.stream.Backoff;
-import io.defradb.connect.source.stream.PageArrivalSignal;
 import io.defradb.connect.source.stream.ShardStream;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,16 +36,15 @@ import java.util.function.Supplier;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTaskContext;
-import org.apache.kafka.connect.source.TransactionContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The implementation of a running Kafka source task: takes snapshots of DefraDB collections and
- * streams the node's change feed as Connect records. It decides where each partition resumes, takes
- * the necessary snapshots while it streams the other partitions, and then streams all. In every
- * state it waits for an unavailable node. For the task's thread.
+ * Moves a running source task through its {@link TaskPhase}s, and waits in each of them for an
+ * unavailable node. The {@link ResumePlanner} decides where each partition resumes. The task then
+ * takes the necessary snapshots, while {@link FeedStreams} streams the partitions that need none.
+ * For the task's thread.
  */
 final class StartedSource implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StartedSource.class);
@@ -59,8 +52,7 @@ final class StartedSource implements AutoCloseable {
   private static final Duration OFFSET_WAIT = Duration.ofMillis(200);
 
   private final SourceSettings settings;
-  private final SourceTaskContext context;
-  private final String readerName;
+  private final KafkaTransactions transactions;
   private final @Nullable HubFailover failover;
   private final Supplier<EventMapper> mappers;
   private final EventMapper mapper;
@@ -69,32 +61,24 @@ final class StartedSource implements AutoCloseable {
   private final Heartbeats heartbeats;
   private final StoredOffsets offsets;
   private final DeliveryProgress delivery;
-
   private final SourceMetrics metrics;
   private final Notifications notifications;
   private final SnapshotProgress snapshotProgress;
-  private final AuxiliaryEvents auxiliaryEvents;
   private final IncrementalSnapshots incremental;
-  private final SignalProcessor signalProcessor;
-  private final PageArrivalSignal pageArrivalSignal = new PageArrivalSignal();
-  private final List<SourcePartition> sourcePartitions = new ArrayList<>();
+  private final List<SourcePartition> sourcePartitions;
   private final Backoff backoff;
-  private final Backoff incrementalBackoff;
   private final InitialSnapshots snapshots;
-  private final Map<SourcePartition, SourceOffset.Streaming> ready = new HashMap<>();
-  private final List<ShardStream> streams = new ArrayList<>();
+  private final ResumePlanner planner;
+  private final FeedStreams streams;
+  private final ProgressReporter reporter;
   private volatile DefraClient client;
-  private FeedRetention feedRetention;
   private long retryAt = System.nanoTime();
-  private long incrementalAgainAt = System.nanoTime();
   private TaskPhase phase = new TaskPhase.Planning(false);
-  private ResumePlan.Feed feed = new ResumePlan.Feed("", 0, 0);
 
   StartedSource(SourceSettings settings, List<Integer> shards, SourceTaskContext context) {
     this.settings = settings;
-    this.context = context;
+    this.transactions = new KafkaTransactions(context);
     this.backoff = new Backoff("collections", settings.limits());
-    this.incrementalBackoff = new Backoff("an incremental snapshot", settings.limits());
     Clock clock = Clock.systemUTC();
     this.client = settings.node().client(clock);
     var collectionVersionCache = new CollectionVersionCache(() -> client);
@@ -104,13 +88,7 @@ final class StartedSource implements AutoCloseable {
     this.mapper = mappers.get();
     this.rows = new RowReader(schemas);
     this.sizes = new RecordSizeCheck(settings.producerLimit());
-    for (int shard : shards) {
-      for (String collection : settings.collections()) {
-        sourcePartitions.add(
-            new SourcePartition(
-                settings.topicPrefix(), collection, shard, settings.shards(), settings.group()));
-      }
-    }
+    this.sourcePartitions = partitions(settings, shards);
     Map<String, String> group =
         settings.group().isEmpty() ? Map.of() : Map.of("group", settings.group());
     Map<String, String> tags = new LinkedHashMap<>(settings.metricTags());
@@ -126,23 +104,72 @@ final class StartedSource implements AutoCloseable {
             names.of("management", "notifications"));
     this.snapshotProgress = new SnapshotProgress(notifications, metrics.snapshot());
     this.snapshots = new InitialSnapshots(settings, snapshotProgress::initialInProgress);
-    this.auxiliaryEvents =
+    var auxiliaryEvents =
         new AuxiliaryEvents(
             settings,
             schemas,
             new SchemaChangeEvents(settings, collectionVersionCache::of),
             metrics.streaming());
     this.incremental = new IncrementalSnapshots(settings, client, mapper, rows, snapshotProgress);
-    this.signalProcessor =
-        new SignalProcessor(
-            settings, shards, List.copyOf(sourcePartitions), incremental, this::noteIncremental);
     this.heartbeats = new Heartbeats(settings, clock);
     this.offsets = new StoredOffsets(settings, sourcePartitions, context.offsetStorageReader());
-    this.readerName = settings.readerName(shards);
     this.delivery = new DeliveryProgress(settings, shards);
-    this.feedRetention = new FeedRetention(readerName, client, System::nanoTime);
     this.failover =
         settings.node().hasHubs() ? new HubFailover(settings, shards, sourcePartitions) : null;
+    this.reporter =
+        new ProgressReporter(
+            settings.readerName(shards), client, offsets, delivery, heartbeats, failover);
+    this.planner =
+        new ResumePlanner(
+            settings,
+            sourcePartitions,
+            client,
+            offsets,
+            delivery,
+            metrics,
+            failover,
+            this::continueOn);
+    FeedStreams.Factory shardStreams =
+        (signal, from) ->
+            new ShardStream(
+                settings,
+                client,
+                mapper,
+                rows,
+                auxiliaryEvents,
+                metrics,
+                signal,
+                from,
+                transactions::endTransaction);
+    this.streams =
+        new FeedStreams(
+            settings,
+            shards,
+            sourcePartitions,
+            shardStreams,
+            incremental,
+            heartbeats,
+            metrics,
+            transactions);
+  }
+
+  private static List<SourcePartition> partitions(SourceSettings settings, List<Integer> shards) {
+    List<SourcePartition> partitions = new ArrayList<>();
+    for (int shard : shards) {
+      for (String collection : settings.collections()) {
+        partitions.add(
+            new SourcePartition(
+                settings.topicPrefix(), collection, shard, settings.shards(), settings.group()));
+      }
+    }
+    return partitions;
+  }
+
+  /** Directs all requests to a hub. */
+  private void continueOn(DefraClient hub) {
+    client = hub;
+    incremental.continueOn(hub);
+    reporter.continueOn(hub);
   }
 
   List<SourceRecord> poll() throws InterruptedException {
@@ -163,8 +190,8 @@ final class StartedSource implements AutoCloseable {
     if (phase instanceof TaskPhase.Snapshotting) {
       snapshotProgress.initialAborted();
     }
-    closeReaders();
-    ready.clear();
+    snapshots.close();
+    streams.reset();
     phase = new TaskPhase.Planning(false);
     retryAt = System.nanoTime();
   }
@@ -183,12 +210,11 @@ final class StartedSource implements AutoCloseable {
       return withNotifications(records);
     } catch (DefraException e) {
       metrics.streaming().failed();
-      if (streams.isEmpty()
+      if (!streams.isOpen()
           && e.code().category().isRetryable()) { // otherwise the feed reader reports the state
         metrics.streaming().disconnected();
       }
-      if (e.code() == ErrorCode.FEED_GONE
-          && (failover == null ? isRestored() : failover.isFeedReplaced())) {
+      if (e.code() == ErrorCode.FEED_GONE && planner.isFeedReplaced()) {
         planAgain();
       } else if (e.code() == ErrorCode.FEED_GONE && settings.snapshotMode().isRepeated()) {
         LOG.warn("The next feed entries have expired ({}): taking a new snapshot", e.getMessage());
@@ -199,15 +225,6 @@ final class StartedSource implements AutoCloseable {
         throw new ConnectException(explained(e), e);
       }
       return List.of();
-    }
-  }
-
-  /** Returns whether a restored node has replaced the node that the task was reading. */
-  private boolean isRestored() throws InterruptedException {
-    try {
-      return RestoredFeed.parse(client.changesInfo()).continues(feed.id());
-    } catch (DefraException unavailable) {
-      return false;
     }
   }
 
@@ -224,26 +241,15 @@ final class StartedSource implements AutoCloseable {
       SourceRecord last = records.get(records.size() - 1);
       notified = notifications.drain(last.sourcePartition(), last.sourceOffset());
     } else {
-      Map.Entry<SourcePartition, SourceOffset.Streaming> any = anyPosition();
+      Map.Entry<SourcePartition, SourceOffset.Streaming> any = streams.anyPosition();
       if (any != null) {
         notified = notifications.drain(any.getKey().toPartition(), any.getValue().toMap());
       }
     }
     List<SourceRecord> all = new ArrayList<>(records);
     all.addAll(notified);
-    endBatch(notified);
+    transactions.endBatch(notified);
     return all;
-  }
-
-  private Map.@Nullable Entry<SourcePartition, SourceOffset.Streaming> anyPosition() {
-    for (ShardStream stream : streams) {
-      return stream.offsets().entrySet().iterator().next();
-    }
-    return ready.isEmpty() ? null : ready.entrySet().iterator().next();
-  }
-
-  private void noteIncremental(SourcePartition sourcePartition, @Nullable String position) {
-    streams.forEach(stream -> stream.noteIncremental(sourcePartition, position));
   }
 
   private static String explained(DefraException e) {
@@ -265,30 +271,30 @@ final class StartedSource implements AutoCloseable {
     if (phase instanceof TaskPhase.Planning planning) {
       List<SourceRecord> begun = plan(planning.isReadAgain());
       backoff.succeeded();
-      openStreams();
+      streams.open();
       if (!begun.isEmpty()) {
-        endBatch(begun);
+        transactions.endBatch(begun);
         return begun;
       }
     }
-    if (feedRetention.isDue()) {
-      List<SourceRecord> idle = renewLease();
+    if (reporter.isDue()) {
+      List<SourceRecord> idle = reporter.report(planner.feed(), streams);
       if (!idle.isEmpty()) {
-        endBatch(idle);
+        transactions.endBatch(idle);
         return idle;
       }
     }
     boolean isSnapshotPaused =
         phase instanceof TaskPhase.Snapshotting paused
-            && !streams.isEmpty()
+            && streams.isOpen()
             && paused.resumeAt() - System.nanoTime() > 0;
     if (phase instanceof TaskPhase.Streaming || isSnapshotPaused) {
-      return pollStreams(settings.pollWait());
+      return streams.poll(settings.pollWait());
     }
-    if (streams.isEmpty()) {
+    if (!streams.isOpen()) {
       return pollFirstSnapshots();
     }
-    List<SourceRecord> records = pollStreams(Duration.ZERO);
+    List<SourceRecord> records = streams.poll(Duration.ZERO);
     try {
       records.addAll(pollSnapshot(records.isEmpty() ? SNAPSHOT_WAIT_MAX : Duration.ZERO));
     } catch (DefraException e) {
@@ -301,47 +307,13 @@ final class StartedSource implements AutoCloseable {
     return records;
   }
 
-  /**
-   * Reports the committed offsets. If the node waits for them, returns heartbeats for the positions
-   * that no event has carried.
-   */
-  private List<SourceRecord> renewLease() throws InterruptedException {
-    Map<SourcePartition, SourceOffset> committed = offsets.of(offsets.read(), feed);
-    Map<SourcePartition, SourceOffset.Streaming> positions = new HashMap<>(ready);
-    streams.forEach(stream -> positions.putAll(stream.offsets()));
-    ObjectNode report = delivery.report(feed.id(), committed);
-    streams.stream()
-        .max(Comparator.comparingLong(ShardStream::readSeq))
-        .ifPresent(
-            stream -> report.put("readSeq", stream.readSeq()).put("readTime", stream.readTime()));
-    long position =
-        positions.values().stream()
-            .mapToLong(SourceOffset.Streaming::seq)
-            .min()
-            .orElse(feed.newest());
-    boolean isAwaited = feedRetention.renew(feed.id(), committed.values(), position, report);
-    if (failover != null) {
-      failover.releaseOthers(readerName);
-    }
-    List<SourceRecord> records = new ArrayList<>();
-    positions.forEach(
-        (partition, at) -> {
-          if (isAwaited
-              && !at.equals(committed.get(partition))
-              && !delivery.isSent(partition, at)) {
-            records.add(heartbeats.record(partition, at));
-          }
-        });
-    return records;
-  }
-
   /** Reads snapshots while nothing is streamed. */
   private List<SourceRecord> pollFirstSnapshots() throws InterruptedException {
     try {
       return pollSnapshot(settings.pollWait());
     } catch (DefraException e) {
       boolean isOtherReady =
-          !ready.isEmpty() && settings.snapshotMode() != SnapshotMode.INITIAL_ONLY;
+          streams.hasWaiting() && settings.snapshotMode() != SnapshotMode.INITIAL_ONLY;
       if (!Backoff.isRetryable(e) || !isOtherReady) {
         throw e;
       }
@@ -357,57 +329,39 @@ final class StartedSource implements AutoCloseable {
   private void pauseSnapshots(DefraException e) {
     metrics.streaming().failed();
     phase = new TaskPhase.Snapshotting(System.nanoTime() + backoff.failed(e).toNanos());
-    if (ready.size() > streams.stream().mapToInt(each -> each.offsets().size()).sum()) {
-      openStreams();
+    if (streams.hasWaiting()) {
+      streams.open();
     }
   }
 
-  /**
-   * Plans where each partition begins. This is repeated if the node becomes unavailable. Returns
-   * records that store the beginnings that no other record would store.
-   */
+  /** Enters the phase that the planner decides on. Returns records that store first offsets. */
   private List<SourceRecord> plan(boolean isReadAgain) throws InterruptedException {
     snapshots.close();
-    ready.clear();
-    // Read before the node's feed state, because another task may still advance the offsets.
-    Map<SourcePartition, SourceOffset> all = offsets.read();
-    Map<SourcePartition, SourceOffset> latest = failover == null ? all : failover.latest(all);
-    Map<SourcePartition, SourceOffset> translated =
-        failover == null ? all : chooseHub(failover, latest);
-    long timeSeq = timeSeq(all);
-    JsonNode info = client.changesInfo();
-    feed = ResumePlan.Feed.parse(info).withTimeSeq(timeSeq);
-    if (failover == null) {
-      translated =
-          RestoredFeed.parse(info)
-              .translate(
-                  all, delivery.lastSent(sourcePartitions), settings.snapshotMode().isRepeated());
+    streams.reset();
+    ResumePlanner.Decision decision = planner.plan(isReadAgain);
+    mapper.setFeedPartial(planner.feed().isPartial());
+    if (decision instanceof ResumePlanner.Resume resume) {
+      resume(resume.plan());
+      return recordsOf(resume.unstored());
     }
-    mapper.setFeedPartial(feed.isPartial());
-    if (failover != null && failover.isFeedReplaced()) {
-      throw new DefraException(ErrorCode.UNAVAILABLE, "the hub has restarted while it was chosen");
-    }
-    Map<SourcePartition, SourceOffset> stored = offsets.of(translated, all, feed);
-    metrics.streaming().connected();
-    List<SourceRecord> switched =
-        failover == null || isReadAgain ? List.of() : storeTranslated(stored, latest, all);
-    if (!switched.isEmpty()) {
-      return switched;
-    }
-    var plan = new ResumePlan(settings, sourcePartitions, stored, feed, isReadAgain);
-    if (!isReadAgain) {
-      FeedContinuityCheck.requireSame(client, feed, stored.values());
-    }
-    if (isReadAgain || plan.isRestored()) {
-      delivery.distrust(stored.values());
-    }
-    ready.putAll(plan.streamed());
-    for (Map.Entry<SourcePartition, SourceOffset.Snapshotting> sourcePartition :
-        plan.unread().entrySet()) {
-      addSnapshot(sourcePartition.getKey(), sourcePartition.getValue());
-    }
+    Map<SourcePartition, SourceOffset> moved = ((ResumePlanner.Switch) decision).offsets();
+    LOG.info(
+        "Continuing in feed {} once Connect has stored the offsets {}", planner.feed().id(), moved);
+    phase = new TaskPhase.Switching(moved);
+    return recordsOf(moved);
+  }
+
+  private List<SourceRecord> recordsOf(Map<SourcePartition, SourceOffset> unstored) {
+    List<SourceRecord> records = new ArrayList<>();
+    unstored.forEach((partition, offset) -> records.add(heartbeats.record(partition, offset)));
+    return records;
+  }
+
+  private void resume(ResumePlan plan) {
+    plan.streamed().forEach(streams::add);
+    plan.unread().forEach(this::addSnapshot);
     if (snapshots.isEmpty()) {
-      snapshotProgress.initialSkipped(feed.id());
+      snapshotProgress.initialSkipped(planner.feed().id());
     }
     plan.streamed()
         .forEach(
@@ -421,64 +375,11 @@ final class StartedSource implements AutoCloseable {
         snapshots.isEmpty()
             ? new TaskPhase.Streaming()
             : new TaskPhase.SnapshotsDue(System.nanoTime() + settings.start().delay().toNanos());
-    List<SourceRecord> begun = new ArrayList<>();
-    plan.begun()
-        .forEach(
-            (sourcePartition, offset) -> begun.add(heartbeats.record(sourcePartition, offset)));
-    plan.streamed()
-        .forEach(
-            (sourcePartition, offset) -> {
-              boolean isOfOtherShards =
-                  stored.containsKey(sourcePartition) && !all.containsKey(sourcePartition);
-              if (isOfOtherShards && !plan.begun().containsKey(sourcePartition)) {
-                begun.add(heartbeats.record(sourcePartition, offset));
-              }
-            });
-    return begun;
-  }
-
-  /** Directs all requests to the chosen hub, and returns the offsets in its feed. */
-  private Map<SourcePartition, SourceOffset> chooseHub(
-      HubFailover hubs, Map<SourcePartition, SourceOffset> latest) throws InterruptedException {
-    HubFailover.Choice choice = hubs.choose(latest);
-    client = choice.client();
-    incremental.continueOn(client);
-    feedRetention = new FeedRetention(readerName, client, System::nanoTime);
-    return choice.offsets();
-  }
-
-  /** Returns records that store the offsets that are new in this feed, and waits for them. */
-  private List<SourceRecord> storeTranslated(
-      Map<SourcePartition, SourceOffset> resumed,
-      Map<SourcePartition, SourceOffset> latest,
-      Map<SourcePartition, SourceOffset> stored) {
-    Map<SourcePartition, SourceOffset> moved = new HashMap<>(resumed);
-    moved
-        .entrySet()
-        .removeIf(
-            each -> {
-              SourceOffset before = latest.get(each.getKey());
-              return !isOfFeed(each.getValue())
-                  || (before != null
-                      && isOfFeed(before)
-                      && isOfFeed(stored.getOrDefault(each.getKey(), before)));
-            });
-    List<SourceRecord> records = new ArrayList<>();
-    moved.forEach((partition, offset) -> records.add(heartbeats.record(partition, offset)));
-    if (!moved.isEmpty()) {
-      LOG.info("Continuing in feed {} once Connect has stored the offsets {}", feed.id(), moved);
-      phase = new TaskPhase.Switching(moved);
-    }
-    return records;
-  }
-
-  private boolean isOfFeed(SourceOffset offset) {
-    return offset.feedId().equals(feed.id());
   }
 
   private void addSnapshot(SourcePartition sourcePartition, SourceOffset.Snapshotting from) {
     EventMapper own = mappers.get();
-    own.setFeedPartial(feed.isPartial());
+    own.setFeedPartial(planner.feed().isPartial());
     String matching =
         settings.start().narrow(settings.filter().matching(), sourcePartition.collection());
     snapshots.add(
@@ -489,30 +390,14 @@ final class StartedSource implements AutoCloseable {
     }
   }
 
-  /** Searches the configured time only while a partition has no offset, as old entries expire. */
-  private long timeSeq(Map<SourcePartition, SourceOffset> stored) throws InterruptedException {
-    Instant time = settings.start().sinceTime();
-    if (time == null) {
-      return 0;
-    }
-    List<String> unread =
-        settings.collections().stream()
-            .filter(
-                name ->
-                    stored.keySet().stream().filter(it -> it.collection().equals(name)).count()
-                        < settings.shards())
-            .toList();
-    return unread.isEmpty() ? 0 : new StartTime(client, unread, time).position();
-  }
-
   /** Plans again, as if nothing had been read. */
   private void snapshotAgain() {
     if (phase instanceof TaskPhase.Snapshotting) {
       snapshotProgress.initialAborted();
     }
-    incremental.stop(sourcePartitions, this::noteIncremental);
-    closeReaders();
-    ready.clear();
+    incremental.stop(sourcePartitions, streams::noteIncremental);
+    snapshots.close();
+    streams.reset();
     phase = new TaskPhase.Planning(true);
   }
 
@@ -522,7 +407,7 @@ final class StartedSource implements AutoCloseable {
         return List.of();
       }
       phase = new TaskPhase.Snapshotting(System.nanoTime());
-      snapshotProgress.initialStarted(feed.id(), snapshots.sourcePartitions());
+      snapshotProgress.initialStarted(planner.feed().id(), snapshots.sourcePartitions());
     }
     InitialSnapshots.Batch batch = snapshots.poll(wait);
     if (batch == null) {
@@ -535,13 +420,13 @@ final class StartedSource implements AutoCloseable {
     metrics.snapshot().batchRead();
     SourceOffset.Streaming end = batch.end();
     if (end != null) {
-      ready.put(sourcePartition, end);
+      streams.add(sourcePartition, end);
       snapshotProgress.initialDone(sourcePartition, snapshots.isEmpty());
     }
-    endBatch(batch.records());
+    transactions.endBatch(batch.records());
     if (snapshots.isEmpty()) {
       phase = new TaskPhase.Streaming();
-      openStreams();
+      streams.open();
     }
     return batch.records();
   }
@@ -567,136 +452,14 @@ final class StartedSource implements AutoCloseable {
     }
   }
 
-  private void openStreams() {
-    if (settings.snapshotMode() == SnapshotMode.INITIAL_ONLY) {
-      return;
-    }
-    streams.forEach(stream -> ready.putAll(stream.offsets()));
-    closeStreams();
-    Map<Integer, Map<SourcePartition, SourceOffset.Streaming>> byShard = new HashMap<>();
-    ready.forEach(
-        (sourcePartition, offset) ->
-            byShard
-                .computeIfAbsent(sourcePartition.shard(), shard -> new HashMap<>())
-                .put(sourcePartition, offset));
-    byShard
-        .values()
-        .forEach(
-            from ->
-                streams.add(
-                    new ShardStream(
-                        settings,
-                        client,
-                        mapper,
-                        rows,
-                        auxiliaryEvents,
-                        metrics,
-                        pageArrivalSignal,
-                        from,
-                        this::endTransaction)));
-  }
-
-  private List<SourceRecord> pollStreams(Duration wait) throws InterruptedException {
-    List<SourceRecord> records = new ArrayList<>();
-    streams.forEach(stream -> stream.setFrequentProgress(incremental.isUnderWay()));
-    long arrived = pageArrivalSignal.count();
-    try {
-      takeArrived(records);
-      if (records.isEmpty() && !wait.isZero()) {
-        pageArrivalSignal.awaitAfter(arrived, wait);
-        takeArrived(records);
-      }
-      signalProcessor.process();
-    } catch (DefraException e) {
-      if (records.isEmpty() || !Backoff.isRetryable(e)) {
-        throw e; // otherwise send what was read first
-      }
-    }
-    incremental.observe(records);
-    pollIncremental(records);
-    List<SourceRecord> heartbeatRecords =
-        new ArrayList<>(); // also for quiet collections beside busy ones
-    streams.forEach(stream -> heartbeatRecords.addAll(heartbeats.due(stream.offsets())));
-    endBatch(heartbeatRecords);
-    records.addAll(heartbeatRecords);
-    return records;
-  }
-
-  /** Adds records of incremental snapshots. A failure pauses only these. */
-  private void pollIncremental(List<SourceRecord> records) throws InterruptedException {
-    if (incrementalAgainAt - System.nanoTime() > 0) {
-      return;
-    }
-    try {
-      for (ShardStream stream : streams) {
-        List<SourceRecord> again = incremental.poll(stream.offsets(), this::noteIncremental);
-        endBatch(again);
-        records.addAll(again);
-      }
-      incrementalBackoff.succeeded();
-    } catch (DefraException e) {
-      if (!Backoff.isRetryable(e)) {
-        throw e;
-      }
-      metrics.streaming().failed();
-      incrementalAgainAt = System.nanoTime() + incrementalBackoff.failed(e).toNanos();
-    }
-  }
-
-  /**
-   * Adds all waiting pages. Small ones are combined, because each poll costs a Kafka transaction.
-   */
-  /** Takes one page of each shard, or several small pages. */
-  private void takeArrived(List<SourceRecord> records) {
-    for (ShardStream stream : streams) {
-      int enough = records.size() + settings.batchSize() / 2;
-      int pages = stream.waiting();
-      do {
-        records.addAll(stream.poll());
-      } while (--pages > 0 && records.size() < enough);
-    }
-  }
-
-  /**
-   * Ends a Kafka transaction. With {@code transaction.boundary=connector} it contains one
-   * transaction of the node.
-   */
-  private void endTransaction(SourceRecord last) {
-    @Nullable TransactionContext transactions = context.transactionContext();
-    if (transactions != null) {
-      transactions.commitTransaction(last);
-    }
-  }
-
-  /**
-   * Ends a Kafka transaction for all records of a poll that belong to no transaction of the node.
-   */
-  private void endBatch(List<SourceRecord> records) {
-    @Nullable TransactionContext transactions = context.transactionContext();
-    if (transactions != null && !records.isEmpty()) {
-      transactions.commitTransaction();
-    }
-  }
-
   @Override
   public void close() {
     if (failover != null) {
       failover.close();
     }
-    signalProcessor.close();
-    closeReaders();
+    snapshots.close();
+    streams.close();
     notifications.close();
     metrics.close();
-  }
-
-  private void closeReaders() {
-    snapshots.close();
-    closeStreams();
-  }
-
-  private void closeStreams() {
-    streams.forEach(ShardStream::close);
-    streams.clear();
-    metrics.queue().forget();
   }
 }

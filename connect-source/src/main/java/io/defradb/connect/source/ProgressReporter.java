@@ -1,0 +1,81 @@
+package io.defradb.connect.source;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.defradb.client.DefraClient;
+import io.defradb.connect.source.offset.SourceOffset;
+import io.defradb.connect.source.offset.SourcePartition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports a task's committed offsets and deliveries to the node, so that the node keeps the feed
+ * entries that the task still needs. For the task's thread.
+ */
+final class ProgressReporter {
+  private final String readerName;
+  private final StoredOffsets offsets;
+  private final DeliveryProgress delivery;
+  private final Heartbeats heartbeats;
+  private final @Nullable HubFailover failover;
+  private FeedRetention feedRetention;
+
+  ProgressReporter(
+      String readerName,
+      DefraClient client,
+      StoredOffsets offsets,
+      DeliveryProgress delivery,
+      Heartbeats heartbeats,
+      @Nullable HubFailover failover) {
+    this.readerName = readerName;
+    this.offsets = offsets;
+    this.delivery = delivery;
+    this.heartbeats = heartbeats;
+    this.failover = failover;
+    this.feedRetention = new FeedRetention(readerName, client, System::nanoTime);
+  }
+
+  /** Sends the next reports to another hub. */
+  void continueOn(DefraClient client) {
+    feedRetention = new FeedRetention(readerName, client, System::nanoTime);
+  }
+
+  boolean isDue() {
+    return feedRetention.isDue();
+  }
+
+  /**
+   * Reports the committed offsets. If the node waits for them, returns heartbeats for the positions
+   * that no event has carried.
+   */
+  List<SourceRecord> report(ResumePlan.Feed feed, FeedStreams streams) throws InterruptedException {
+    Map<SourcePartition, SourceOffset> committed = offsets.of(offsets.read(), feed);
+    Map<SourcePartition, SourceOffset.Streaming> positions = streams.positions();
+    ObjectNode report = delivery.report(feed.id(), committed);
+    streams
+        .furthest()
+        .ifPresent(
+            stream -> report.put("readSeq", stream.readSeq()).put("readTime", stream.readTime()));
+    long position =
+        positions.values().stream()
+            .mapToLong(SourceOffset.Streaming::seq)
+            .min()
+            .orElse(feed.newest());
+    boolean isAwaited = feedRetention.renew(feed.id(), committed.values(), position, report);
+    if (failover != null) {
+      failover.releaseOthers(readerName);
+    }
+    List<SourceRecord> records = new ArrayList<>();
+    positions.forEach(
+        (partition, at) -> {
+          if (isAwaited
+              && !at.equals(committed.get(partition))
+              && !delivery.isSent(partition, at)) {
+            records.add(heartbeats.record(partition, at));
+          }
+        });
+    return records;
+  }
+}
