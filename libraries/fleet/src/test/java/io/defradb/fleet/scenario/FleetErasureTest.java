@@ -14,11 +14,9 @@ import io.defradb.fleet.testing.SimulatedMember;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Erases documents in a simulated fleet. */
-@Tag("slow")
 class FleetErasureTest {
   private static final String YAML =
       """

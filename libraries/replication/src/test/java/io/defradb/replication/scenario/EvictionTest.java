@@ -21,11 +21,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Documents leave a node only after a confirmation, and stay away until they are requested. */
-@Tag("slow")
 class EvictionTest extends RetentionNodes {
   @Test
   void givenReplicationInBothDirections_whenEvicted_thenNothingIsDeletedOrFetchedBack() {
