@@ -11,14 +11,16 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the login or one operation of a WebSocket as a request to the GraphQL endpoint, and passes
- * its results on. Runs on the event loop, except for the methods of its two interfaces.
+ * its results on. The request waits until {@link #start}. It then gets one response, or a stream of
+ * {@link SocketResults}. Runs on the event loop, except for {@link #answer} and {@link #stream}.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // listeners cannot fail
-final class SocketRequest implements RequestExecution.Receiver, StreamPump.Output {
+final class SocketRequest implements RequestExecution.Receiver {
   /** The reason why a stream has ended. */
   enum End {
     COMPLETE,
@@ -48,13 +50,20 @@ final class SocketRequest implements RequestExecution.Receiver, StreamPump.Outpu
   private final SocketWriter socket;
   private final Channel channel;
   private final Listener listener;
+
+  /** The request without its body, for the log and for its share of memory. */
   private final ReceivedRequest summary;
+
+  /** The whole request, until it starts or is stopped. */
   private @Nullable ReceivedRequest unstarted;
+
+  /** Set from the start until a single response has arrived. A stream keeps it. */
   private @Nullable RequestExecution execution;
+
+  /** Set once a stream has begun. */
   private @Nullable StreamPump pump;
+
   private boolean isStopped;
-  private volatile End end = End.INTERRUPTED;
-  private volatile @Nullable ByteBuf failure;
 
   SocketRequest(
       String id,
@@ -135,32 +144,25 @@ final class SocketRequest implements RequestExecution.Receiver, StreamPump.Outpu
     channel.eventLoop().execute(() -> begin(stream, apiDeployment, afterwards));
   }
 
+  /**
+   * Starts to stream the results of a subscription. {@code afterwards} runs when they have ended.
+   */
   private void begin(Response.Streamed stream, ApiDeployment apiDeployment, Runnable afterwards) {
     server.stats().addStreams(1);
-    var started =
-        new StreamPump(
-            server,
-            channel,
-            stream.source(),
-            this,
-            unexpected -> {
-              end = End.INTERNAL_ERROR;
-              server.log().failed("stream", summary.method(), summary.path(), unexpected);
-            },
-            ended -> {
-              apiDeployment.remove(ended);
-              afterwards.run();
-              server.stats().addStreams(-1);
-              server
-                  .log()
-                  .answered(
-                      summary.method(),
-                      summary.path(),
-                      200,
-                      ended.sentBytes(),
-                      summary.startNanos());
-              channel.eventLoop().execute(this::finish);
-            });
+    var results = new SocketResults(id, socket, () -> !isStopped);
+    Consumer<Throwable> onFailure =
+        unexpected -> {
+          results.failInternally();
+          server.log().failed("stream", summary.method(), summary.path(), unexpected);
+        };
+    Consumer<StreamPump> onEnd =
+        ended -> {
+          apiDeployment.remove(ended);
+          afterwards.run();
+          logEnd(ended.sentBytes());
+          channel.eventLoop().execute(() -> finish(results));
+        };
+    var started = new StreamPump(server, channel, stream.source(), results, onFailure, onEnd);
     pump = started;
     apiDeployment.add(started);
     if (isStopped) {
@@ -171,41 +173,18 @@ final class SocketRequest implements RequestExecution.Receiver, StreamPump.Outpu
     }
   }
 
-  private void finish() {
+  private void logEnd(long sentBytes) {
+    server.stats().addStreams(-1);
+    server.log().answered(summary.method(), summary.path(), 200, sentBytes, summary.startNanos());
+  }
+
+  /** Reports the end of a stream. Only the execution knows why a stream was truncated. */
+  private void finish(SocketResults results) {
     summary.memory().release();
     if (!isStopped) {
-      boolean isCancelled = end == End.LOGIN_ENDED && execution != null && execution.isCancelled();
-      listener.ended(this, isCancelled ? End.CANCELLED : end, failure);
-    }
-  }
-
-  @Override
-  public void write(ByteBuffer bytes) {
-    ByteBuf lines = Unpooled.wrappedBuffer(bytes);
-    for (int length = lines.bytesBefore((byte) '\n');
-        length >= 0;
-        length = lines.bytesBefore((byte) '\n')) {
-      ByteBuf result = lines.readRetainedSlice(length);
-      lines.skipBytes(1);
-      if (ServerMessages.isFailure(result)) {
-        failure = result;
-      } else {
-        socket.sendIf(ServerMessages.next(id, result), () -> !isStopped);
-      }
-    }
-    lines.release();
-    channel.flush();
-  }
-
-  @Override
-  public void complete() {
-    end = End.COMPLETE;
-  }
-
-  @Override
-  public void truncate() {
-    if (end != End.INTERNAL_ERROR) {
-      end = End.LOGIN_ENDED; // or cancelled: only these truncate a subscription
+      boolean isCancelled =
+          results.end() == End.LOGIN_ENDED && execution != null && execution.isCancelled();
+      listener.ended(this, isCancelled ? End.CANCELLED : results.end(), results.failure());
     }
   }
 }

@@ -1,27 +1,19 @@
 package io.defradb.objects;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.defradb.document.Value;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.objects.mapping.ClassMapping;
 import io.defradb.objects.mapping.TypeText;
-import io.defradb.objects.spi.Row;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
-import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,8 +22,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MappedTypesTest {
   record Address(String town) {}
 
-  record Kinds(@Id String id, boolean flag, long whole, float small, double large, byte[] bytes, Instant time,
-      LocalDate day, BigDecimal price, Optional<String> note, List<String> tags, Address address, @Counter int visits,
+  record Kinds(
+      @Id String id,
+      boolean flag,
+      long whole,
+      float small,
+      double large,
+      byte[] bytes,
+      Instant time,
+      LocalDate day,
+      BigDecimal price,
+      Optional<String> note,
+      List<String> tags,
+      Address address,
+      @Counter int visits,
       @Indexed(unique = true) String email) {}
 
   @CollectionName("Item")
@@ -79,7 +83,8 @@ class MappedTypesTest {
   void givenANewClassWithoutId_whenItIsOpened_thenItsTypeHasAGeneratedField() {
     store.open(Address.class);
 
-    assertThat(store.schemaChanges).containsExactly("type Address { town: String generatedId: String @generated }");
+    assertThat(store.schemaChanges)
+        .containsExactly("type Address { town: String generatedId: String @generated }");
   }
 
   @Test
@@ -93,19 +98,23 @@ class MappedTypesTest {
   void givenANewPropertyAndIndex_whenTheClassIsOpened_thenOnlyTheyAreAdded() {
     store.open(Extended.class);
 
-    assertThat(store.schemaChanges).containsExactly("index name", "extend type Item @key(fields: [\"code\"]) { kg: Int }");
+    assertThat(store.schemaChanges)
+        .containsExactly("index name", "extend type Item @key(fields: [\"code\"]) { kg: Int }");
   }
 
   @Test
   void givenAPropertyOfAnotherKind_whenTheClassIsOpened_thenItIsRejectedWithoutAChange() {
-    assertThatThrownBy(() -> store.open(Retyped.class)).hasMessageContaining("does not fit its field");
+    assertThatThrownBy(() -> store.open(Retyped.class))
+        .hasMessageContaining("does not fit its field");
     assertThat(store.schemaChanges).isEmpty();
   }
 
   @ParameterizedTest
-  @ValueSource(classes = {Empty.class, Reserved.class, TextCounter.class, HiddenId.class, Misnamed.class})
+  @ValueSource(
+      classes = {Empty.class, Reserved.class, TextCounter.class, HiddenId.class, Misnamed.class})
   void givenAClassThatCannotBeReadBack_whenItIsMapped_thenItIsRejected(Class<?> type) {
     assertThatThrownBy(() -> ClassMapping.of(type))
-        .isInstanceOfSatisfying(DefraException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_SCHEMA));
+        .isInstanceOfSatisfying(
+            DefraException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_SCHEMA));
   }
 }

@@ -1,21 +1,15 @@
 package io.defradb.objects;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.annotation.JsonProperty;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.objects.mapping.ClassMapping;
-import io.defradb.objects.mapping.TypeText;
 import io.defradb.objects.spi.Row;
 import java.math.BigDecimal;
 import java.time.Instant;
-import java.time.LocalDate;
-import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,12 +22,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the values that objects get in documents. */
 class MappedValuesTest {
-  enum Colour { RED }
+  enum Colour {
+    RED
+  }
 
   record Part(String name, long count) {}
 
-  record Sample(long whole, float small, double large, Instant time, BigDecimal price, UUID uuid, Colour colour,
-      Optional<String> note, List<Part> parts, Map<String, Long> counts) {}
+  record Sample(
+      long whole,
+      float small,
+      double large,
+      Instant time,
+      BigDecimal price,
+      UUID uuid,
+      Colour colour,
+      Optional<String> note,
+      List<Part> parts,
+      Map<String, Long> counts) {}
 
   record Tagged(Set<String> tags) {}
 
@@ -48,9 +53,18 @@ class MappedValuesTest {
 
   @Test
   void givenBoundaryValues_whenTheyAreEncodedAndDecoded_thenTheObjectIsEqual() {
-    var sample = new Sample(Long.MAX_VALUE, 0.1f, Double.MIN_VALUE, Instant.parse("2026-01-01T00:00:00.123456789Z"),
-        new BigDecimal("12345678901234567890.10"), new UUID(1, 2), Colour.RED, Optional.of("ü"),
-        List.of(new Part("bolt", Long.MIN_VALUE)), Map.of("odd", (1L << 53) + 1));
+    var sample =
+        new Sample(
+            Long.MAX_VALUE,
+            0.1f,
+            Double.MIN_VALUE,
+            Instant.parse("2026-01-01T00:00:00.123456789Z"),
+            new BigDecimal("12345678901234567890.10"),
+            new UUID(1, 2),
+            Colour.RED,
+            Optional.of("ü"),
+            List.of(new Part("bolt", Long.MIN_VALUE)),
+            Map.of("odd", (1L << 53) + 1));
 
     assertThat(stored(Sample.class, sample)).isEqualTo(sample);
   }
@@ -73,13 +87,15 @@ class MappedValuesTest {
   void givenANumberBeyondItsProperty_whenItIsDecoded_thenItIsRejectedAndNotTruncated() {
     var row = new Row("id", Map.of("number", new Value.Int(1L << 40)));
 
-    assertThatThrownBy(() -> ClassMapping.of(Narrow.class).decode(row)).hasMessageContaining("does not fit its class");
+    assertThatThrownBy(() -> ClassMapping.of(Narrow.class).decode(row))
+        .hasMessageContaining("does not fit its class");
   }
 
   @ParameterizedTest
   @ValueSource(doubles = {Double.NaN, Double.POSITIVE_INFINITY})
   void givenANumberThatNoFieldHolds_whenItIsEncoded_thenItIsRejected(double value) {
     assertThatThrownBy(() -> ClassMapping.of(Measured.class).encode(new Measured(value)))
-        .isInstanceOfSatisfying(DefraException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_VALUE));
+        .isInstanceOfSatisfying(
+            DefraException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_VALUE));
   }
 }

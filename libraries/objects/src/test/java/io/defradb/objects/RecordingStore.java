@@ -77,7 +77,8 @@ final class RecordingStore implements DocumentStore {
   }
 
   @Override
-  public Optional<Row> find(String collection, Map<String, Value> key, Map<String, FieldKind> fields) {
+  public Optional<Row> find(
+      String collection, Map<String, Value> key, Map<String, FieldKind> fields) {
     return Optional.ofNullable(found);
   }
 

@@ -9,27 +9,10 @@ import static io.defradb.objects.Filters.startsWith;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.annotation.JsonProperty;
-import io.defradb.document.Value;
-import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
-import io.defradb.objects.mapping.ClassMapping;
-import io.defradb.objects.mapping.TypeText;
-import io.defradb.objects.spi.Row;
-import java.math.BigDecimal;
-import java.time.Instant;
-import java.time.LocalDate;
 import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks which parts of a query go to the database, and which run in Java. */
 class TypedQueriesTest {
@@ -47,8 +30,12 @@ class TypedQueriesTest {
     users.where(gt(User::age, 17)).where(not(in(User::name, List.of("Ann", "\"} x")))).list();
 
     assertThat(store.filters)
-        .containsExactly(Map.of("_and", List.of(Map.of("age", Map.of("_gt", 17L)),
-            Map.of("_not", Map.of("name", Map.of("_in", List.of("Ann", "\"} x")))))));
+        .containsExactly(
+            Map.of(
+                "_and",
+                List.of(
+                    Map.of("age", Map.of("_gt", 17L)),
+                    Map.of("_not", Map.of("name", Map.of("_in", List.of("Ann", "\"} x")))))));
     assertThat(store.requests.get(0)).doesNotContain("Ann");
   }
 
@@ -57,7 +44,12 @@ class TypedQueriesTest {
     users.where(eq(User::age, 0)).list();
 
     assertThat(store.filters)
-        .containsExactly(Map.of("_or", List.of(Map.of("age", Map.of("_eq", 0L)), Map.of("age", Collections.singletonMap("_eq", null)))));
+        .containsExactly(
+            Map.of(
+                "_or",
+                List.of(
+                    Map.of("age", Map.of("_eq", 0L)),
+                    Map.of("age", Collections.singletonMap("_eq", null)))));
   }
 
   @Test
@@ -71,14 +63,18 @@ class TypedQueriesTest {
   void givenOnlyConditionsOfTheDatabase_whenAPageIsListed_thenTheDatabaseSortsAndPages() {
     users.orderBy(User::name).offset(4).limit(2).list();
 
-    assertThat(store.requests).singleElement().asString().contains("order:", "offset: 4", "limit: 2");
+    assertThat(store.requests)
+        .singleElement()
+        .asString()
+        .contains("order:", "offset: 4", "limit: 2");
   }
 
   @Test
   void givenAConditionInJava_whenAPageIsListed_thenItIsPagedAfterThatCondition() {
     store.rows = List.of(row("Al"), row("Ann"), row("Bo"), row("Bob"), row("Eve"));
 
-    List<User> page = users.where(matching(user -> user.name().length() == 3)).offset(1).limit(1).list();
+    List<User> page =
+        users.where(matching(user -> user.name().length() == 3)).offset(1).limit(1).list();
 
     assertThat(page).containsExactly(new User("Bob", 0));
     assertThat(store.requests).singleElement().asString().doesNotContain("offset", "limit");
@@ -106,6 +102,7 @@ class TypedQueriesTest {
   void givenAConditionInJava_whenItSelectsDocumentsToSync_thenItIsRejected() {
     assertThat(users.where(eq(User::name, "Ann")).selection())
         .isEqualTo(new Query.Selection("User", "{\"name\":{\"_eq\":\"Ann\"}}"));
-    assertThatThrownBy(() -> users.where(matching(user -> true)).selection()).hasMessageContaining("a synced query cannot have");
+    assertThatThrownBy(() -> users.where(matching(user -> true)).selection())
+        .hasMessageContaining("a synced query cannot have");
   }
 }

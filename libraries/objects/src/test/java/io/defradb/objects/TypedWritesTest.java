@@ -1,30 +1,15 @@
 package io.defradb.objects;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.annotation.JsonProperty;
 import io.defradb.document.Value;
-import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.objects.mapping.ClassMapping;
-import io.defradb.objects.mapping.TypeText;
 import io.defradb.objects.spi.Row;
-import java.math.BigDecimal;
-import java.time.Instant;
-import java.time.LocalDate;
-import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the changes that typed collections write. */
 class TypedWritesTest {
@@ -67,7 +52,8 @@ class TypedWritesTest {
   void givenAnOutdatedCounter_whenItIsSaved_thenItIsRejected() {
     store(new Page("/", "Home", 40));
 
-    assertThatThrownBy(() -> pages.save(new Page("/", "Home", 39))).hasMessageContaining("would overwrite the increments");
+    assertThatThrownBy(() -> pages.save(new Page("/", "Home", 39)))
+        .hasMessageContaining("would overwrite the increments");
     assertThat(store.writes).isEmpty();
   }
 

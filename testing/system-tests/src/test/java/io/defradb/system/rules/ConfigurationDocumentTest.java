@@ -58,10 +58,11 @@ class ConfigurationDocumentTest {
                 + " connector\n\nThe connector's own settings. Kafka Connect adds others, such as"
                 + " `tasks.max` and `errors.tolerance`.\n");
     if (name.equals("sink")) {
- text.append("\nOptional settings that begin with `admin.` [recognize a new topic](sink.md#recognizing-a-new-topic).\n");
- }
- for (String group : def.groups()) {
- List<ConfigDef.ConfigKey> keys =
+      text.append(
+          "\nOptional settings that begin with `admin.` [recognize a new topic](sink.md#recognizing-a-new-topic).\n");
+    }
+    for (String group : def.groups()) {
+      List<ConfigDef.ConfigKey> keys =
           def.configKeys().values().stream()
               .filter(key -> group.equals(key.group))
               .sorted(Comparator.comparingInt(key -> key.orderInGroup))
