@@ -128,8 +128,8 @@
     <!-- Build -->
     <!-- Matters of taste: what they warn of is meant. -->
     <errorprone.style>-Xep:ArrayRecordComponent:OFF -Xep:BadImport:OFF -Xep:CanonicalDuration:OFF -Xep:EnumOrdinal:OFF -Xep:IdentityHashMapUsage:OFF -Xep:JavaUtilDate:OFF -Xep:NonApiType:OFF -Xep:OperatorPrecedence:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:StringConcatToTextBlock:OFF -Xep:StringSplitter:OFF</errorprone.style>
-    <!-- Checks that only warn by default, but whose findings are nearly always bugs. -->
-    <errorprone.errors>-Xep:AssertionFailureIgnored:WARN -Xep:CatchAndPrintStackTrace:WARN -Xep:DefaultCharset:WARN -Xep:DoubleCheckedLocking:WARN -Xep:EqualsIncompatibleType:WARN -Xep:FallThrough:WARN -Xep:IntLongMath:WARN -Xep:JavaTimeDefaultTimeZone:WARN -Xep:LockNotBeforeTry:WARN -Xep:MissingCasesInEnumSwitch:WARN -Xep:MissingFail:WARN -Xep:ModifiedButNotUsed:WARN -Xep:ModifyCollectionInEnhancedForLoop:WARN -Xep:NarrowCalculation:WARN -Xep:NarrowingCompoundAssignment:WARN -Xep:NonAtomicVolatileUpdate:WARN -Xep:ObjectToString:WARN -Xep:StreamResourceLeak:WARN -Xep:StringCaseLocaleUsage:WARN -Xep:SynchronizeOnNonFinalField:WARN -Xep:WaitNotInLoop:WARN</errorprone.errors>
+    <!-- Checks that only warn by default, but whose findings in main code are nearly always bugs. -->
+    <errorprone.errors>-Xep:CatchAndPrintStackTrace:ERROR -Xep:DefaultCharset:ERROR -Xep:DoubleCheckedLocking:ERROR -Xep:EqualsIncompatibleType:ERROR -Xep:FallThrough:ERROR -Xep:JavaTimeDefaultTimeZone:ERROR -Xep:LockNotBeforeTry:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:ModifiedButNotUsed:ERROR -Xep:ModifyCollectionInEnhancedForLoop:ERROR -Xep:NarrowCalculation:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:ObjectToString:ERROR -Xep:StreamResourceLeak:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:WaitNotInLoop:ERROR</errorprone.errors>
     <!-- Checks that only warn are costly and fail no build, so only the profile long runs them. -->
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
     <errorprone.version>2.42.0</errorprone.version>
@@ -976,7 +976,7 @@
                     <arg>-Xlint:all,-processing,-serial,-classfile,-options,-try</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
-                    <arg>-Xplugin:ErrorProne ${errorprone.warnings} ${errorprone.errors} ${errorprone.style} -Xep:NullAway:OFF</arg>
+                    <arg>-Xplugin:ErrorProne ${errorprone.warnings} ${errorprone.style} -Xep:NullAway:OFF</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
