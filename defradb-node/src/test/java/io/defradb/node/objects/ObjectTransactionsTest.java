@@ -7,6 +7,11 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.defradb.client.DefraClient;
 import io.defradb.embedded.EmbeddedDatabase;
+import io.defradb.embedded.ObjectStoreTests;
+import java.nio.file.Path;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 import io.defradb.objects.Id;
 import io.defradb.objects.TypedCollection;
 import io.defradb.objects.Watch;
@@ -24,7 +29,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Uses collections and other APIs inside a transaction that were opened outside it. */
+@ParameterizedClass(name = "remote: {0}")
+@ValueSource(booleans = {false, true})
 class ObjectTransactionsTest extends ObjectStoreTests {
+  @Parameter boolean isRemote;
+
   private static final Account ANN = new Account("ann", 100);
   private static final Account BOB = new Account("bob", 1);
 
@@ -213,5 +222,10 @@ class ObjectTransactionsTest extends ObjectStoreTests {
                       throw new IllegalStateException("cancelled");
                     }))
         .hasMessage("cancelled");
+  }
+
+  @Override
+  protected Backend open(Path root) {
+    return isRemote ? RemoteBackend.start(root) : super.open(root);
   }
 }

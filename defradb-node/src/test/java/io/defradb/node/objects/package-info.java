@@ -1,4 +1,4 @@
-/** Tests typed collections through the client and the embedded database. */
+/** Tests typed collections through the client. */
 @NullMarked
 package io.defradb.node.objects;
 

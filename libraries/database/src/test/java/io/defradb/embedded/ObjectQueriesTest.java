@@ -1,4 +1,4 @@
-package io.defradb.node.objects;
+package io.defradb.embedded;
 
 import static io.defradb.objects.Filters.contains;
 import static io.defradb.objects.Filters.containsText;
@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 
 /** Compares random queries with streams over the same objects. */
 @Tag("seeded")
-class ObjectQueriesTest extends ObjectStoreTests {
+public class ObjectQueriesTest extends ObjectStoreTests {
   private static final List<String> WORDS = List.of("", "a", "a%", "%", "[%%]", "a[", "ab", "b\"}");
   private static final List<BigDecimal> COSTS =
       List.of(new BigDecimal("8.75"), new BigDecimal("62.5"), new BigDecimal("62.50"));

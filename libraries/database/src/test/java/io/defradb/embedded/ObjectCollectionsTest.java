@@ -1,4 +1,4 @@
-package io.defradb.node.objects;
+package io.defradb.embedded;
 
 import static io.defradb.objects.Filters.eq;
 import static io.defradb.objects.Filters.gt;
@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class ObjectCollectionsTest extends ObjectStoreTests {
+public class ObjectCollectionsTest extends ObjectStoreTests {
   record Item(@Id String sku, String name, @Counter long stock) {}
 
   @CollectionName("Item")

@@ -1,4 +1,4 @@
-package io.defradb.node.objects;
+package io.defradb.embedded;
 
 import static io.defradb.objects.Filters.eq;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -41,7 +41,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-class ObjectValuesTest extends ObjectStoreTests {
+public class ObjectValuesTest extends ObjectStoreTests {
   record Sku(@JsonValue String code) {}
 
   record Inner(
