@@ -8,14 +8,11 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.defradb.client.DefraClient;
 import io.defradb.embedded.EmbeddedDatabase;
 import io.defradb.embedded.ObjectStoreTests;
-import java.nio.file.Path;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
 import io.defradb.objects.Id;
 import io.defradb.objects.TypedCollection;
 import io.defradb.objects.Watch;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -27,6 +24,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uses collections and other APIs inside a transaction that were opened outside it. */
 @ParameterizedClass(name = "remote: {0}")

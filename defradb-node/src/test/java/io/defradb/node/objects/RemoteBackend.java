@@ -11,7 +11,8 @@ import java.util.Map;
 record RemoteBackend(DefraNode node, DefraClient store) implements ObjectStoreTests.Backend {
   static RemoteBackend start(Path root) {
     DefraNode node = DefraNode.start(TestNodes.inMemory(root));
-    return new RemoteBackend(node, DefraClient.connect("http://127.0.0.1:" + node.httpAddress().getPort()));
+    return new RemoteBackend(
+        node, DefraClient.connect("http://127.0.0.1:" + node.httpAddress().getPort()));
   }
 
   @Override

@@ -59,11 +59,11 @@ public abstract class ObjectStoreTests {
     backend.close();
   }
 
-  protected   void addSchema(String sdl) throws InterruptedException {
+  protected void addSchema(String sdl) throws InterruptedException {
     backend.addSchema(sdl);
   }
 
-  protected   String graphql(String request) throws InterruptedException {
+  protected String graphql(String request) throws InterruptedException {
     return backend.graphql(request).toString();
   }
 }
