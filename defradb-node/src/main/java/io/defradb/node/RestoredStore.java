@@ -98,14 +98,19 @@ public final class RestoredStore implements AutoCloseable {
     }
   }
 
-  /** Returns the number of documents that are not deleted, by collection. */
+  /**
+   * Returns the number of stored documents that are not deleted, by collection. It runs no
+   * migration, because a backup lacks the modules of lenses.
+   */
   public SortedMap<String, Long> documents() {
     SortedMap<String, Long> counts = new TreeMap<>();
     try (Transaction transaction = database().begin(true)) {
       DocumentReader documents = transaction.documents(Principal.NODE);
       transaction.catalog().active().stream()
           .filter(collection -> !collection.isView())
-          .forEach(collection -> counts.put(collection.name(), documents.count(collection, false)));
+          .forEach(
+              collection ->
+                  counts.put(collection.name(), documents.countStored(collection, false)));
     }
     return counts;
   }

@@ -33,6 +33,9 @@ public interface DocumentReader {
   /** Returns the number of documents, without decoding values. */
   long count(CollectionVersion collection, boolean isDeletedShown);
 
+  /** Returns the number of documents before migrations, whose lenses can remove some. */
+  long countStored(CollectionVersion collection, boolean isDeletedShown);
+
   /**
    * Returns the documents whose first indexed fields equal {@code values}, in index order. Indexes
    * do not contain deleted documents.

@@ -254,6 +254,11 @@ public final class FakeStore
   }
 
   @Override
+  public long countStored(CollectionVersion collection, boolean isDeletedShown) {
+    return count(collection, isDeletedShown);
+  }
+
+  @Override
   public long count(CollectionVersion collection, boolean isDeletedShown) {
     return documentsOf(collection).values().stream()
         .filter(it -> isDeletedShown || !it.isDeleted())

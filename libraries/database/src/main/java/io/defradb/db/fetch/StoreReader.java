@@ -163,9 +163,13 @@ public final class StoreReader implements DocumentReader {
 
   @Override
   public long count(CollectionVersion collection, boolean isDeletedShown) {
-    if (migrations.areFor(collection)) {
-      return countSeen(collection, isDeletedShown);
-    }
+    return migrations.areFor(collection)
+        ? countSeen(collection, isDeletedShown)
+        : countStored(collection, isDeletedShown);
+  }
+
+  @Override
+  public long countStored(CollectionVersion collection, boolean isDeletedShown) {
     int shortId = catalog.shortId(collection.collectionId());
     return collection.policy() == null
         ? countAll(shortId, isDeletedShown)

@@ -46,6 +46,12 @@ record RoleCheckedReader(DocumentReader reader, CollectionRights rights) impleme
   }
 
   @Override
+  public long countStored(CollectionVersion collection, boolean isDeletedShown) {
+    rights.requireRead(collection.name());
+    return reader.countStored(collection, isDeletedShown);
+  }
+
+  @Override
   public DocumentCursor byIndex(
       CollectionVersion collection, IndexDescription index, List<Value> values) {
     rights.requireRead(collection.name());
