@@ -2,14 +2,13 @@ package io.defradb.node.release;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.defradb.crypto.KeyType;
-import io.defradb.identity.Identity;
 import io.defradb.lens.LensModules;
 import io.defradb.node.testing.Person;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -59,7 +58,12 @@ record SampleStore(String host) {
 
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Map<String, Person> PEOPLE =
-      Map.of("nobody", Person.NOBODY, "ann", person("11"), "bob", person("22"));
+      Map.of("nobody", Person.NOBODY, "ann", Staff.ANN, "bob", Staff.BOB);
+
+  /** A peer that never responds, because its private key does not exist. */
+  private static final String ABSENT_PEER =
+      "{\"ID\":\"12D3KooWEGYUbYX8cKYeXZxH3gYjzXHkkWQYZ3yfGZrfuUWsrCvX\","
+          + "\"Addrs\":[\"/ip4/127.0.0.1/tcp/25199\"]}";
 
   /** Stores contain the paths of modules, so this path is the same on every machine. */
   private static final Path MODULES = Path.of("/tmp/defradb-test-lenses");
@@ -93,10 +97,6 @@ record SampleStore(String host) {
       type User {name: String @index}
       """;
 
-  private static Person person(String digits) {
-    return new Person(Identity.parse(KeyType.SECP256K1, digits.repeat(32)));
-  }
-
   /** Creates the module that the samples refer to, unless it exists. */
   static String lens(String arguments) throws IOException {
     Files.createDirectories(MODULES);
@@ -117,7 +117,19 @@ record SampleStore(String host) {
         : send(who, "GET", request.substring("GET ".length()), "");
   }
 
-  void fill(String replicatorAddress) throws IOException, InterruptedException {
+  /** Fills a store of format 2, and returns the requests that read all of it. */
+  List<String> fillFormat2() throws IOException, InterruptedException {
+    new SampleRetention(this).fill();
+    var requests = new ArrayList<>(READS);
+    requests.addAll(SampleRetention.READS);
+    String since = "/changes?since=" + newestSeq() + "&"; // earlier entries are gone
+    requests.replaceAll(request -> request.replace("/changes?", since));
+    fill();
+    return requests;
+  }
+
+  /** Fills a store of any format, and returns the requests that read all of it. */
+  List<String> fill() throws IOException, InterruptedException {
     send("nobody", "POST", "/api/v0/schema", SDL);
     fillBooks();
     fillVersions();
@@ -135,9 +147,10 @@ record SampleStore(String host) {
         "nobody",
         "POST",
         "/api/v0/p2p/replicators",
-        "{\"Info\":" + replicatorAddress + ",\"Collections\":[\"Ledger\"]}");
+        "{\"Info\":" + ABSENT_PEER + ",\"Collections\":[\"Ledger\"],\"Trusted\":false}");
     send("nobody", "POST", "/api/v0/p2p/collections", "[\"Author\"]");
     register("reader", 3);
+    return READS;
   }
 
   private void fillBooks() throws IOException, InterruptedException {

@@ -2,9 +2,6 @@ package io.defradb.node.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.db.verify.Finding;
 import io.defradb.node.DefraNode;
 import io.defradb.node.NodeConfig;
@@ -16,30 +13,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
-import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Stores written by earlier versions can be read completely and written to. {@link
- * SampleStoreMaker} creates them, with the requests and their responses at that time.
+ * SampleStoreMaker} and {@link ReleaseSamplesMaker} create them, with the requests and their
+ * responses at that time.
  */
 class StoredVersionsTest {
-  private static final Path FOLDER = Path.of("src/test/resources/stores");
-  private static final ObjectMapper JSON = new ObjectMapper();
-
-  /** A feed gets a new ID after a kill and a reboot. */
-  private static final Pattern FEED_ID = Pattern.compile("\"feedId\":\"[0-9a-f]+\"");
-
   @TempDir Path root;
 
   static List<String> samples() throws IOException {
-    try (Stream<Path> files = Files.list(FOLDER)) {
+    try (Stream<Path> files = Files.list(SampleFiles.STORES)) {
       return files
           .map(file -> file.getFileName().toString())
           .filter(name -> name.endsWith(".zip"))
@@ -53,13 +41,13 @@ class StoredVersionsTest {
   @MethodSource("samples")
   void givenAStoreOfAnEarlierVersion_whenOpened_thenItIsReadWholeAndWrittenTo(String name)
       throws Exception {
-    unpack(FOLDER.resolve(name + ".zip"));
+    SampleFiles.unpack(SampleFiles.STORES.resolve(name + ".zip"), root);
     SampleStore.lens("{}");
     NodeConfig config = config(!name.endsWith("-plain"));
     assertThat(Findings.ofStopped(config)).isEmpty();
     try (DefraNode node = DefraNode.start(config)) {
       var store = new SampleStore("127.0.0.1:" + node.httpAddress().getPort());
-      checkReads(store, Files.readAllLines(FOLDER.resolve(name + ".txt")));
+      new RecordedReads(SampleFiles.STORES.resolve(name + ".txt")).check(store);
       checkWrites(store);
       if (!name.startsWith("1-")) {
         new SampleRetention(store).check();
@@ -77,7 +65,7 @@ class StoredVersionsTest {
   @MethodSource("samples")
   void givenAStoreOfAnEarlierVersion_whenRebuilt_thenItsResponsesAreUnchanged(String name)
       throws Exception {
-    unpack(FOLDER.resolve(name + ".zip"));
+    SampleFiles.unpack(SampleFiles.STORES.resolve(name + ".zip"), root);
     SampleStore.lens("{}");
     NodeConfig config = config(!name.endsWith("-plain"));
     var forced = new StoreRepair.Options(List.of(), null, false, true);
@@ -89,27 +77,9 @@ class StoredVersionsTest {
     assertThat(result).isEqualTo(StoreRepair.Result.REPAIRED);
     try (DefraNode node = DefraNode.start(config)) {
       var store = new SampleStore("127.0.0.1:" + node.httpAddress().getPort());
-      checkReads(store, Files.readAllLines(FOLDER.resolve(name + ".txt")));
+      new RecordedReads(SampleFiles.STORES.resolve(name + ".txt")).check(store);
       checkWrites(store);
     }
-  }
-
-  private static void checkReads(SampleStore store, List<String> recorded) throws Exception {
-    var all = new SoftAssertions();
-    for (int i = 0; i < recorded.size(); i += 2) {
-      all.assertThat(comparable(store.read(recorded.get(i))))
-          .as(recorded.get(i))
-          .isEqualTo(comparable(recorded.get(i + 1)));
-    }
-    all.assertAll();
-  }
-
-  /** Removes the time of a replicator's last attempt to reach its peer. */
-  private static JsonNode comparable(String response) throws IOException {
-    JsonNode json = JSON.readTree(FEED_ID.matcher(response).replaceAll("\"feedId\":\"\""));
-    json.findParents("LastStatusChange")
-        .forEach(replicator -> ((ObjectNode) replicator).remove("LastStatusChange"));
-    return json;
   }
 
   private static void checkWrites(SampleStore store) throws Exception {
@@ -159,15 +129,5 @@ class StoredVersionsTest {
         sealed.transactionRetriesMax(),
         sealed.isDevelopment(),
         null);
-  }
-
-  private void unpack(Path zip) throws IOException {
-    try (var in = new ZipInputStream(Files.newInputStream(zip))) {
-      for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
-        Path file = root.resolve(entry.getName());
-        Files.createDirectories(file.getParent());
-        Files.copy(in, file);
-      }
-    }
   }
 }
