@@ -40,11 +40,11 @@ record RunningStore(
     KeyRotation.Status status = keyRotation().status();
     String state =
         !status.isOldKeyNeeded() ? "done" : status.isCompacting() ? "compacting" : "encrypting";
-    String obstacle =
-        status.isOldKeyNeeded() && status.obstacle().isEmpty()
-            ? engine.get().reclaimer().obstacle() // it runs first on the same thread
-            : status.obstacle();
-    return new Rotation(state, status.isOldKeyNeeded(), status.values(), obstacle);
+    String blockingReason =
+        status.isOldKeyNeeded() && status.blockingReason().isEmpty()
+            ? engine.get().reclaimer().blockingReason() // it runs first on the same thread
+            : status.blockingReason();
+    return new Rotation(state, status.isOldKeyNeeded(), status.values(), blockingReason);
   }
 
   @Override

@@ -54,11 +54,11 @@ final class EncryptionCommands {
   }
 
   private static String progress(JsonNode status) {
-    String obstacle = ControlCharacters.escape(status.path("obstacle").asText());
+    String blockingReason = ControlCharacters.escape(status.path("obstacle").asText());
     return status.path("state").asText()
         + ": "
         + status.path("values").asLong()
         + " values"
-        + (obstacle.isEmpty() ? "" : "; the node will try again: " + obstacle);
+        + (blockingReason.isEmpty() ? "" : "; the node will try again: " + blockingReason);
   }
 }

@@ -170,10 +170,10 @@ final class ColumnSurvey {
           "begins with " + guess.unit() + ", which could be a unit or a second header",
           "remove that row, or give --null with a text that means no value");
     }
-    if (guess.obstacle() != null) {
+    if (guess.firstMismatch() != null) {
       notes.print(
           "%s is a String because of %s; --types or --null changes that."
-              .formatted(name, guess.obstacle()));
+              .formatted(name, guess.firstMismatch()));
     }
     if (guess.couldBeDays()) {
       notes.print(

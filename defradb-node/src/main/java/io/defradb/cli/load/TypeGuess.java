@@ -192,7 +192,7 @@ final class TypeGuess {
   }
 
   /** Returns the value that makes a column of mostly numbers or dates a String, if there is one. */
-  @Nullable Sample obstacle() {
+  @Nullable Sample firstMismatch() {
     if (!type().equals("String") || typedCount + symbolCount < textCount - symbolCount) {
       return null;
     }

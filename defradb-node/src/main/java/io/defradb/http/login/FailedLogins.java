@@ -15,9 +15,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Limits the wrong tokens and keys from each address. A subject that has logged in from an address
- * has a limit of its own there, so that one client behind a proxy cannot lock the others out. Safe
- * for use by many threads.
+ * Limits the failed logins per minute and address. A subject that has logged in from an address has
+ * a limit of its own there, so that one client behind a proxy cannot lock the others out. Safe for
+ * use by many threads.
  */
 final class FailedLogins {
   private static final int PER_MINUTE_MAX = 20;
@@ -31,7 +31,10 @@ final class FailedLogins {
     this.failures = new MinuteCounts(clock);
   }
 
-  /** Runs the check of a token, unless too many have failed. An expired token is no guess. */
+  /**
+   * Verifies a token, unless its caller has had too many failed attempts. Expired tokens do not
+   * count as failed attempts.
+   */
   Login check(InetAddress address, String token, Supplier<Login> check) {
     String source = MinuteCounts.keyOf(address);
     String caller = source + " " + subject(token);
@@ -51,7 +54,7 @@ final class FailedLogins {
     }
   }
 
-  /** Returns whom a token claims to be from, without verifying it. */
+  /** Returns the subject that a token names, without verifying it. */
   private static String subject(String token) {
     String keyId = ApiKey.idOf(token);
     if (keyId != null) {

@@ -14,14 +14,14 @@ import org.slf4j.LoggerFactory;
 /**
  * A document before and after a change, in the types of its events.
  *
- * @param misfits the types of the values that were left out because they do not fit, by names such
- *     as {@code after.born}
+ * @param mismatches the types of the values that were left out because they do not fit, by names
+ *     such as {@code after.born}
  */
 record EventImages(
     EventSchemas types,
     @Nullable Struct before,
     @Nullable Struct after,
-    Map<String, LogicalType> misfits) {
+    Map<String, LogicalType> mismatches) {
   private static final Logger LOG = LoggerFactory.getLogger(EventImages.class);
 
   /** Returns the images. Throws ConnectException for a value that may not be left out. */
@@ -35,35 +35,37 @@ record EventImages(
     }
     EventImages images =
         convert(schemas.typed(entry.schemaVersionId(), typing), before, entry.after());
-    if (!images.misfits.isEmpty()) {
+    if (!images.mismatches.isEmpty()) {
       images = convert(schemas.retyped(entry.schemaVersionId(), typing), before, entry.after());
-      images.reportMisfits(entry, typing);
+      images.reportMismatches(entry, typing);
     }
     return images;
   }
 
   private static EventImages convert(
       TypedRows rows, @Nullable Struct before, @Nullable Struct after) {
-    Map<String, LogicalType> misfits = new TreeMap<>();
+    Map<String, LogicalType> mismatches = new TreeMap<>();
     return new EventImages(
         rows.schemas(),
-        rows.convert(before, (field, type) -> misfits.put("before." + field, type)),
-        rows.convert(after, (field, type) -> misfits.put("after." + field, type)),
-        misfits);
+        rows.convert(before, (field, type) -> mismatches.put("before." + field, type)),
+        rows.convert(after, (field, type) -> mismatches.put("after." + field, type)),
+        mismatches);
   }
 
-  private void reportMisfits(Change<?> entry, LogicalTyping typing) {
-    if (misfits.isEmpty()) {
+  private void reportMismatches(Change<?> entry, LogicalTyping typing) {
+    if (mismatches.isEmpty()) {
       return;
     }
     String problem =
         "Values of %s in %s (CID %s) do not fit their logical types: %s."
-            .formatted(entry.docId(), entry.collection(), entry.cid(), misfits);
+            .formatted(entry.docId(), entry.collection(), entry.cid(), mismatches);
     boolean isInKey =
         types.keyFields().stream()
             .anyMatch(
-                key -> misfits.containsKey("before." + key) || misfits.containsKey("after." + key));
-    if (isInKey || !typing.isMisfitOmitted()) {
+                key ->
+                    mismatches.containsKey("before." + key)
+                        || mismatches.containsKey("after." + key));
+    if (isInKey || !typing.omitsInvalidValues()) {
       throw new ConnectException(
           problem
               + " Widen the types with extend type"

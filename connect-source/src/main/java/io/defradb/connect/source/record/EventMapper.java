@@ -250,9 +250,9 @@ public final class EventMapper {
 
   private static SourceRecord claimed(
       SourceRecord record, ClaimCheck.Fitted fitted, EventImages images) {
-    if (!fitted.leftOut().isEmpty() || !images.misfits().isEmpty()) {
+    if (!fitted.leftOut().isEmpty() || !images.mismatches().isEmpty()) {
       Set<String> leftOut = new TreeSet<>(fitted.leftOut());
-      leftOut.addAll(images.misfits().keySet());
+      leftOut.addAll(images.mismatches().keySet());
       record.headers().addString(ClaimCheck.HEADER, String.join(",", leftOut));
     }
     return record;

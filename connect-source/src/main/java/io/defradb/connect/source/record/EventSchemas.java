@@ -196,7 +196,7 @@ public record EventSchemas(
       case FLOAT64 -> Schema.OPTIONAL_FLOAT64_SCHEMA;
       case FLOAT32 -> Schema.OPTIONAL_FLOAT32_SCHEMA;
       case DATE_TIME ->
-          eventFormat.areTimesOfConnect()
+          eventFormat.usesConnectTimeTypes()
               ? Timestamp.builder().optional().build()
               : SchemaBuilder.string().name(ZONED_TIMESTAMP).version(1).optional().build();
       case JSON -> json();

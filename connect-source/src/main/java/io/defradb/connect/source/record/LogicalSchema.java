@@ -36,8 +36,8 @@ record LogicalSchema(Schema schema, Function<Object, Object> convert) {
 
   /** Returns the schema of a field, or of the elements of a list, which name no column. */
   static LogicalSchema of(
-      LogicalType type, boolean areTimesOfConnect, boolean isElement, boolean isOptional) {
-    Draft draft = areTimesOfConnect ? ofConnect(type) : ofDebezium(type);
+      LogicalType type, boolean usesConnectTimeTypes, boolean isElement, boolean isOptional) {
+    Draft draft = usesConnectTimeTypes ? ofConnect(type) : ofDebezium(type);
     SchemaBuilder schema = isOptional ? draft.schema().optional() : draft.schema();
     LogicalType.Base base = type.base();
     if (!isElement && schema.type() != Schema.Type.STRUCT) { // Avro defines a struct only once

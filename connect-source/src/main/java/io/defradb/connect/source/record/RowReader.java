@@ -127,7 +127,7 @@ public final class RowReader implements ImageReader<Struct> {
   }
 
   private Object time(String text, EventSchemas types, String field) {
-    if (!schemas.eventFormat().areTimesOfConnect()) {
+    if (!schemas.eventFormat().usesConnectTimeTypes()) {
       return text;
     }
     Instant time = DateTimes.instant(text);

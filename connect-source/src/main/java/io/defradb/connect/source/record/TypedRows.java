@@ -40,7 +40,7 @@ final class TypedRows {
           }
           boolean isList = column.kind().element() != null;
           boolean isOptional = !isList || column.kind().hasNillableElements();
-          var logical = LogicalSchema.of(type, typing.areTimesOfConnect(), isList, isOptional);
+          var logical = LogicalSchema.of(type, typing.usesConnectTimeTypes(), isList, isOptional);
           columns.put(name, new Column(type, logical));
           fields.put(
               name,
@@ -56,9 +56,9 @@ final class TypedRows {
   /**
    * Converts a row.
    *
-   * @param misfits receives each field whose value does not fit its type, and is left null
+   * @param mismatches receives each field whose value does not fit its type, and is left null
    */
-  @Nullable Struct convert(@Nullable Struct row, BiConsumer<String, LogicalType> misfits) {
+  @Nullable Struct convert(@Nullable Struct row, BiConsumer<String, LogicalType> mismatches) {
     if (row == null) {
       return null;
     }
@@ -71,7 +71,7 @@ final class TypedRows {
       } else if (column.type().accepts(stored(column.type(), value))) {
         typed.put(field, converted(column.logical(), value));
       } else {
-        misfits.accept(field.name(), column.type());
+        mismatches.accept(field.name(), column.type());
       }
     }
     return typed;

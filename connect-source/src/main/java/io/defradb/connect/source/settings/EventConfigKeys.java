@@ -27,7 +27,7 @@ final class EventConfigKeys {
   static final String OVERSIZE = "event.oversize.handling.mode";
   static final String OVERSIZE_BYTES = "event.oversize.threshold.bytes";
   private static final String LOGICAL_TYPES = "logical.types.enabled";
-  private static final String MISFITS = "event.converting.failure.handling.mode";
+  private static final String CONVERSION_FAILURES = "event.converting.failure.handling.mode";
   private static final String EVENTS = "Events";
 
   private EventConfigKeys() {}
@@ -183,7 +183,7 @@ final class EventConfigKeys {
         Width.SHORT,
         "Logical types");
     def.define(
-        MISFITS,
+        CONVERSION_FAILURES,
         Type.STRING,
         "fail",
         AllowedValues.of("fail", "warn"),
@@ -213,7 +213,7 @@ final class EventConfigKeys {
 
   static EventFormat eventFormat(AbstractConfig config) {
     boolean isTyped = config.getBoolean(LOGICAL_TYPES);
-    boolean areTimesOfConnect = config.getString(TIMES).equalsIgnoreCase("connect");
+    boolean usesConnectTimeTypes = config.getString(TIMES).equalsIgnoreCase("connect");
     String binary =
         isTyped && !config.originals().containsKey(BINARY) ? "bytes" : config.getString(BINARY);
     return new EventFormat(
@@ -223,7 +223,7 @@ final class EventConfigKeys {
           case "base64-url-safe" -> EventFormat.Binary.BASE64_URL_SAFE;
           default -> EventFormat.Binary.HEX;
         },
-        areTimesOfConnect && !isTyped,
+        usesConnectTimeTypes && !isTyped,
         config.getString(NAMES).equalsIgnoreCase("avro"),
         config.getBoolean(HEADERS),
         new EventFormat.Oversize(
@@ -238,7 +238,8 @@ final class EventConfigKeys {
             }),
         isTyped
             ? new LogicalTyping(
-                areTimesOfConnect, config.getString(MISFITS).equalsIgnoreCase("warn"))
+                usesConnectTimeTypes,
+                config.getString(CONVERSION_FAILURES).equalsIgnoreCase("warn"))
             : null);
   }
 }

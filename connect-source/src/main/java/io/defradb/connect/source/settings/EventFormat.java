@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * binary values and the handling of oversized events. Immutable.
  *
  * @param binary encoding of Blob values
- * @param areTimesOfConnect whether a DateTime is sent as Connect's Timestamp instead of its text
+ * @param usesConnectTimeTypes whether a DateTime is sent as Connect's Timestamp instead of its text
  * @param areNamesOfAvro whether schema names only contain characters that Avro allows
  * @param oversize handling of oversized events
  * @param areHeadersExtended whether each record identifies its sender
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record EventFormat(
     Binary binary,
-    boolean areTimesOfConnect,
+    boolean usesConnectTimeTypes,
     boolean areNamesOfAvro,
     boolean areHeadersExtended,
     Oversize oversize,

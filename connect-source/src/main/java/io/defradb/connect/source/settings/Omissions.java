@@ -78,7 +78,7 @@ public final class Omissions {
       return "event.oversize.handling.mode=claim";
     }
     LogicalTyping typing = EventConfigKeys.eventFormat(config).logicalTyping();
-    if (typing != null && typing.isMisfitOmitted()) {
+    if (typing != null && typing.omitsInvalidValues()) {
       return "event.converting.failure.handling.mode=warn";
     }
     // Blocks may be encrypted, and earlier commits of a document may be missing.

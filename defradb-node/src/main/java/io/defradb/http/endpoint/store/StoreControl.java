@@ -10,9 +10,9 @@ public interface StoreControl {
    *
    * @param state {@code encrypting}, {@code compacting} or {@code done}
    * @param values encrypted again since the rotation or the node started
-   * @param obstacle why the last attempt has failed; empty if it has not
+   * @param blockingReason why the last attempt has failed; empty if it has not
    */
-  record Rotation(String state, boolean isOldKeyNeeded, long values, String obstacle) {}
+  record Rotation(String state, boolean isOldKeyNeeded, long values, String blockingReason) {}
 
   /** Begins a key rotation, unless one is unfinished. Throws UNSUPPORTED without encryption. */
   void rotateKey();

@@ -89,6 +89,6 @@ public final class StoreEndpoints {
         .bool(rotation.isOldKeyNeeded())
         .name("values")
         .number(rotation.values());
-    return Response.json(json.name("obstacle").string(rotation.obstacle()).endObject());
+    return Response.json(json.name("obstacle").string(rotation.blockingReason()).endObject());
   }
 }

@@ -189,9 +189,12 @@ public final class Erasures {
   }
 
   private StatusReader reader(Transaction transaction) {
-    String lasting = reclaimer.lastingObstacle();
+    String lasting = reclaimer.permanentBlockingReason();
     return new StatusReader(
-        transaction, peers, feed.consumers(), lasting.isEmpty() ? reclaimer.obstacle() : lasting);
+        transaction,
+        peers,
+        feed.consumers(),
+        lasting.isEmpty() ? reclaimer.blockingReason() : lasting);
   }
 
   public Peers peers() {

@@ -107,7 +107,7 @@ public final class OrderProcessor {
   void advance() {
     for (String id : waiting(ORDERS_AT_ONCE)) {
       apply(id);
-      if (reclaimer.lastingObstacle().isEmpty()) {
+      if (reclaimer.permanentBlockingReason().isEmpty()) {
         confirm(id);
       }
     }

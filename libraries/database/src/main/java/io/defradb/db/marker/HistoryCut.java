@@ -16,8 +16,8 @@ import java.util.TreeMap;
  * Describes the commits that were removed from the history of a document. Each removed block has a
  * fingerprint, or is within the horizon and below the frontier.
  *
- * @param firstSeq the first log entry that was removed, which tells this cut from a later cut of
- *     the same document
+ * @param firstSeq the first log entry that was removed, which distinguishes this cut from a later
+ *     cut of the same document
  * @param horizon the greatest height of a block without a fingerprint, by field name; the empty
  *     name is the document's own chain
  * @param frontier commits whose whole history a keeper has promised to keep

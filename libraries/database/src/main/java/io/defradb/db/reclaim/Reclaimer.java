@@ -45,7 +45,7 @@ public final class Reclaimer {
   private final OrderMaintainer orders;
   private final DroppedCollections dropped;
   private final Runnable check;
-  private volatile String obstacle = "";
+  private volatile String blockingReason = "";
   private volatile @Nullable Consumer<Transaction> viewRefresh;
   private long lastGarbage;
   private int quietCalls;
@@ -112,7 +112,7 @@ public final class Reclaimer {
   }
 
   /** Returns why the store's folder may have erased values that no run removes; empty if none. */
-  public String lastingObstacle() {
+  public String permanentBlockingReason() {
     return store
         .damagedCopy()
         .map(
@@ -129,8 +129,8 @@ public final class Reclaimer {
   }
 
   /** Returns why the last call of {@link #run} has failed; empty if it has not. */
-  public String obstacle() {
-    return obstacle;
+  public String blockingReason() {
+    return blockingReason;
   }
 
   /** Does all work that is due, which can take minutes. Call it about once per second. */
@@ -142,9 +142,9 @@ public final class Reclaimer {
       if (isWorthCompacting()) {
         compact();
       }
-      obstacle = "";
+      blockingReason = "";
     } catch (DefraException failure) {
-      obstacle = failure.getMessage();
+      blockingReason = failure.getMessage();
       throw failure;
     }
   }

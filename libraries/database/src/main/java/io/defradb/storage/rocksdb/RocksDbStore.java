@@ -222,9 +222,9 @@ public final class RocksDbStore implements KeyValueStore {
         instance -> {
           long stamp = agreement.readLock();
           try {
-            DefraException obstacle = recovery.obstacle();
-            if (obstacle != null) {
-              throw obstacle;
+            DefraException writeFailure = recovery.writeFailure();
+            if (writeFailure != null) {
+              throw writeFailure;
             }
             change.run(instance);
           } finally {
@@ -277,7 +277,7 @@ public final class RocksDbStore implements KeyValueStore {
   @Override
   public Optional<DefraException> failure() {
     return Optional.ofNullable(opener.failures().damage())
-        .or(() -> Optional.ofNullable(recovery.obstacle()))
+        .or(() -> Optional.ofNullable(recovery.writeFailure()))
         .or(() -> Optional.ofNullable(space.shortage(0)))
         .or(() -> Optional.ofNullable(opener.failures().recent()));
   }
@@ -291,7 +291,7 @@ public final class RocksDbStore implements KeyValueStore {
   @Override
   public void close() {
     try {
-      if (recovery.obstacle() == null && recovery.read(RocksDbInstance::isWorthFlushing)) {
+      if (recovery.writeFailure() == null && recovery.read(RocksDbInstance::isWorthFlushing)) {
         flush();
       }
     } catch (DefraException e) {

@@ -48,9 +48,9 @@ final class StoreRecovery {
   private volatile @Nullable AcknowledgedWrites acknowledged;
 
   /** The reason for which writes are rejected; null while they are accepted. */
-  private volatile @Nullable DefraException obstacle;
+  private volatile @Nullable DefraException writeFailure;
 
-  /** Set if only a new process can remove the obstacle. */
+  /** Set if only a new process can accept writes again. */
   private volatile boolean isFinal;
 
   /** The writable instance that failed last. It locks the directory until it is freed. */
@@ -93,7 +93,7 @@ final class StoreRecovery {
       }
     }
     this.current = reader.isFreed() ? openReadOnly() : reader;
-    this.obstacle = full;
+    this.writeFailure = full;
     LOG.atWarn()
         .addKeyValue("Error", full.getMessage())
         .log("The disk is full, the store is read-only until there is space");
@@ -145,8 +145,8 @@ final class StoreRecovery {
     return Objects.requireNonNull(acknowledged);
   }
 
-  @Nullable DefraException obstacle() {
-    return obstacle;
+  @Nullable DefraException writeFailure() {
+    return writeFailure;
   }
 
   /** Runs a read on the current instance, and again if that was replaced meanwhile. */
@@ -166,10 +166,10 @@ final class StoreRecovery {
 
   /** Runs a change on the writable instance, or throws why there is none. */
   void change(RocksDbStore.Change change) {
-    if (obstacle != null) {
+    if (writeFailure != null) {
       recover();
     }
-    DefraException reason = obstacle;
+    DefraException reason = writeFailure;
     if (reason != null) {
       throw new DefraException(reason.code(), reason.text(), reason.context(), reason.getCause());
     }
@@ -180,7 +180,7 @@ final class StoreRecovery {
     } catch (RocksDBException e) {
       DefraException failure = opener.failures().note(e);
       if (RocksDbErrors.isIoError(e) && !isFinal) {
-        obstacle = failure;
+        writeFailure = failure;
       }
       throw failure;
     } catch (IOException e) {
@@ -195,7 +195,7 @@ final class StoreRecovery {
     try {
       change(instance -> instance.write(instance.encode(batch), Durability.SYNC));
     } catch (DefraException e) {
-      if (obstacle == null) {
+      if (writeFailure == null) {
         throw e;
       }
       deferred.add(batch);
@@ -207,13 +207,13 @@ final class StoreRecovery {
     if (isFinal) {
       return;
     }
-    if (obstacle == null) {
+    if (writeFailure == null) {
       findBackgroundError();
     } else if (System.nanoTime() - nextAttemptNanos >= 0) {
       try {
         resume();
       } catch (DefraException e) {
-        obstacle = e;
+        writeFailure = e;
         nextAttemptNanos = System.nanoTime() + RETRY_PAUSE.toNanos();
       }
     }
@@ -238,11 +238,11 @@ final class StoreRecovery {
     }
     DefraException shortage = space.shortage(0);
     if (shortage != null) {
-      obstacle = shortage;
+      writeFailure = shortage;
     } else if (failed == null || failed.isFreed()) {
       replaceWith(openWritable(false));
       opener.failures().forgetRecent();
-      obstacle = null;
+      writeFailure = null;
       LOG.info("The store accepts writes again");
     }
   }
@@ -260,7 +260,7 @@ final class StoreRecovery {
       reader.close();
       isFinal = true;
       String text = "store failed, and its files differ from its state in memory: restart it";
-      obstacle = new DefraException(ErrorCode.STORAGE_FAILED, text);
+      writeFailure = new DefraException(ErrorCode.STORAGE_FAILED, text);
       LOG.error("The store cannot recover from a failed write, restart the process");
       return false;
     }
@@ -278,7 +278,7 @@ final class StoreRecovery {
   /** Rejects all further reads and writes. Call it during a change. */
   void stop(DefraException reason) {
     isFinal = true;
-    obstacle = reason;
+    writeFailure = reason;
     current.close();
   }
 

@@ -36,7 +36,7 @@ public final class KeyRotation {
   private final List<ColumnFamily> columns;
   private volatile int column;
   private volatile long values;
-  private volatile String obstacle = "";
+  private volatile String blockingReason = "";
   private byte[] from = {};
 
   /**
@@ -47,10 +47,10 @@ public final class KeyRotation {
    * @param isCompacting whether all values are encrypted again, and only the files are being
    *     rewritten
    * @param values encrypted again by this process
-   * @param obstacle why the last attempt has failed; empty if it has not
+   * @param blockingReason why the last attempt has failed; empty if it has not
    */
   public record Status(
-      boolean isOldKeyNeeded, boolean isCompacting, long values, String obstacle) {}
+      boolean isOldKeyNeeded, boolean isCompacting, long values, String blockingReason) {}
 
   /** Prepares the rotations of a store with these column families. */
   public KeyRotation(SealedStore store, List<ColumnFamily> columns) {
@@ -94,7 +94,7 @@ public final class KeyRotation {
 
   public Status status() {
     boolean isNeeded = store.keys().former() != null;
-    return new Status(isNeeded, isNeeded && column == columns.size(), values, obstacle);
+    return new Status(isNeeded, isNeeded && column == columns.size(), values, blockingReason);
   }
 
   /**
@@ -114,9 +114,9 @@ public final class KeyRotation {
         store.scrub();
         finish();
       }
-      obstacle = "";
+      blockingReason = "";
     } catch (DefraException failure) {
-      obstacle = failure.getMessage();
+      blockingReason = failure.getMessage();
       throw failure;
     }
   }
@@ -157,7 +157,7 @@ public final class KeyRotation {
           return keys.withoutFormer();
         });
     column = 0;
-    obstacle = "";
+    blockingReason = "";
     LOG.info("The store no longer needs its former encryption key");
   }
 }

@@ -196,10 +196,10 @@ class RocksDbStoreTest extends KeyValueStoreContract {
   void givenAFlushThatCannotCreateItsFile_whenTheCauseEnds_thenTheStoreWritesAgainAndReadsAlways()
       throws IOException {
     store.write(new WriteBatch().put(SCAN, bytes("a"), bytes("1")), Durability.OS);
-    var obstacles = new ArrayList<Path>();
+    var blockers = new ArrayList<Path>();
     for (int i = 0; i < 50; i++) {
       Path table = directory.resolve("data/%06d.sst".formatted(i));
-      obstacles.add(Files.createFile(Files.createDirectory(table).resolve("file")));
+      blockers.add(Files.createFile(Files.createDirectory(table).resolve("file")));
     }
     try (Snapshot older = store.snapshot()) {
       assertThatThrownBy(store::flush).hasMessageStartingWith("store failed");
@@ -209,9 +209,9 @@ class RocksDbStoreTest extends KeyValueStoreContract {
       assertThat(keys(SCAN, KeyRange.ALL, false)).containsExactly("a");
       assertThat(older.get(SCAN, bytes("a"))).isEqualTo(bytes("1"));
     }
-    for (Path obstacle : obstacles) {
-      Files.delete(obstacle);
-      Files.delete(obstacle.getParent());
+    for (Path blocker : blockers) {
+      Files.delete(blocker);
+      Files.delete(blocker.getParent());
     }
 
     await()
