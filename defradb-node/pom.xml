@@ -155,6 +155,12 @@
     </dependency>
     <dependency>
       <groupId>io.defradb</groupId>
+      <artifactId>defradb-replication</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.defradb</groupId>
       <artifactId>defradb-sourcehub</artifactId>
       <type>test-jar</type>
       <scope>test</scope>

@@ -265,7 +265,7 @@ public final class DefraNode implements AutoCloseable {
     }
   }
 
-  private @Nullable PeerServices peers() {
+  @Nullable PeerServices peers() {
     NetworkServices services = network;
     return services == null ? null : services.peers();
   }

@@ -6,6 +6,7 @@ import io.defradb.fleet.rollout.Rollout;
 import io.defradb.fleet.service.FleetServices;
 import io.defradb.fleet.service.LocalNode;
 import io.defradb.replication.service.PeerServices;
+import io.defradb.replication.service.ServedDatabase;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.concurrent.CompletionStage;
@@ -34,14 +35,14 @@ record NetworkServices(PeerServices peers, FleetServices fleet) implements AutoC
         new PeerServices(
             PeerSettings.network(config.net()),
             PeerSettings.replication(config.net(), keys.identity()),
-            fleet.sharing(),
+            fleet::rules,
             peerKey,
-            database.database(),
-            events,
+            new ServedDatabase(
+                database.database(), events, database.retention(), database.erasures()),
             InstantSource.system(),
             random);
     try {
-      peers.links().serve(database.retention(), database.erasures());
+
       fleet.attach(peers.links(), new Rollout(database.database()));
     } catch (RuntimeException | Error failure) {
       peers.close();

@@ -16,12 +16,14 @@ import io.defradb.libp2p.testing.LoopbackCertificate;
 import io.defradb.node.testing.TestNodes;
 import io.defradb.replication.PeerInfo;
 import io.defradb.replication.service.PeerNetwork;
+import io.defradb.replication.testing.ProtocolRows;
 import io.defradb.testing.FreePorts;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -58,6 +60,33 @@ class PeerNetworkTest {
         key,
         random,
         InstantSource.system());
+  }
+
+  @Test
+  void givenARealNode_whenAPeerConnects_thenItServesExactlyTheProtocolsOfTheAccessMatrix()
+      throws Exception {
+    Set<String> announced = ProtocolRows.tested();
+    announced.removeIf(name -> !name.startsWith("/")); // calls and topics
+    announced.addAll(ProtocolRows.OF_LIBP2P);
+
+    try (DefraNode node = DefraNode.start(TestNodes.networked(root, List.of()));
+        PeerNetwork peer = network(List.of())) {
+      peer.listen();
+      Connection connection =
+          peer.host()
+              .connect(info(node))
+              .toCompletableFuture()
+              .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+
+      await()
+          .atMost(PATIENCE)
+          .untilAsserted(
+              () ->
+                  assertThat(connection.protocols())
+                      .containsExactlyInAnyOrderElementsOf(announced));
+      assertThat(ProtocolRows.described(node.peers().links().protocols().protocols()))
+          .isEqualTo(ProtocolRows.tested());
+    }
   }
 
   @Test

@@ -14,7 +14,7 @@ import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.embedded.sync.SyncStatus;
 import io.defradb.embedded.sync.SyncStatus.State;
 import io.defradb.node.testing.SyncHub;
-import io.defradb.replication.pull.PullRequest;
+import io.defradb.replication.gate.changes.PullRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

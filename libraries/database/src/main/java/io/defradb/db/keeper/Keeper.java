@@ -113,6 +113,10 @@ public record Keeper(Database database, KeyValueStore store, Feed feed) {
       boolean isOwnConnector,
       boolean lacksAnyKey) {
     Verdict of(Claim claim) {
+      if (claim.heads().isEmpty()) {
+        return Verdict.MISSING;
+      }
+
       DocumentMarkers markers = transaction.markers().of(collection.collectionId(), claim.docId());
       Tip tip = transaction.commits().tip(collection, claim.docId()).orElse(null);
       if (tip == null) {

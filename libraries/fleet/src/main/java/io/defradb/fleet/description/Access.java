@@ -1,6 +1,6 @@
 package io.defradb.fleet.description;
 
-import io.defradb.replication.Sharing.Pacing;
+import io.defradb.replication.FlowSettings.Pacing;
 import java.util.Optional;
 
 /**

@@ -2,8 +2,8 @@ package io.defradb.fleet.description;
 
 import io.defradb.error.DefraException;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.FlowSettings.Pacing;
 import io.defradb.replication.Sharing;
-import io.defradb.replication.Sharing.Pacing;
 import io.defradb.text.Quotation;
 import java.util.Collections;
 import java.util.LinkedHashSet;

@@ -11,7 +11,7 @@ import io.defradb.json.JsonTrees;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
-import io.defradb.replication.Sharing.Pacing;
+import io.defradb.replication.FlowSettings.Pacing;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.json.CollectionVersionCodec;
 import java.io.ByteArrayInputStream;

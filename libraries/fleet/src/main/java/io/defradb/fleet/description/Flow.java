@@ -1,6 +1,6 @@
 package io.defradb.fleet.description;
 
-import io.defradb.replication.Sharing.Pacing;
+import io.defradb.replication.FlowSettings.Pacing;
 
 /** The documents of one collection that travel in one direction for the members of one role. */
 public record Flow(

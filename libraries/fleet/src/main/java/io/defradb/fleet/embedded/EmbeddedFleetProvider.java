@@ -46,12 +46,11 @@ public final class EmbeddedFleetProvider implements FleetProvider {
     }
     var services =
         new DeviceServices(
-            database.database(),
-            database.events(),
+            database,
             peerKey,
             new PeerPolicy(database.identity(), true, settings.hasKeyExchange()),
-            fleet.sharing());
-    services.links().serve(database.retention(), database.erasures());
+            fleet::rules);
+
     try {
       fleet.attach(services.links(), new Rollout(database.database()));
       var changes = new Signal();

@@ -12,9 +12,9 @@ import io.defradb.multiformats.Cid;
 import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.follow.SyncRecords;
-import io.defradb.replication.pull.CheckResult;
+import io.defradb.replication.gate.changes.CheckResult;
+import io.defradb.replication.gate.changes.PullRequest;
 import io.defradb.replication.pull.PullClient;
-import io.defradb.replication.pull.PullRequest;
 import io.defradb.replication.replicator.PushProgress;
 import io.defradb.replication.scope.Scopes;
 import io.defradb.replication.service.LinkServices;
@@ -56,7 +56,7 @@ final class DeliveryCheck {
       LinkServices services, TaskScope scope, Connection connection, Runnable onComplete) {
     this.services = services;
     this.records = new SyncRecords(services.database());
-    this.scopes = new Scopes(Sharing.ALL, services.filters()::compile);
+    this.scopes = new Scopes(services.filters()::compile);
     this.scope = scope;
     this.client = new PullClient(connection);
     this.hub = connection.remotePeer();

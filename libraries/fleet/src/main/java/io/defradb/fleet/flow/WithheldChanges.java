@@ -7,7 +7,6 @@ import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.LoggedCollection;
-import io.defradb.replication.Sharing;
 import io.defradb.replication.follow.SyncRecords;
 import io.defradb.replication.replicator.PushProgress;
 import io.defradb.replication.scope.Scope;
@@ -30,7 +29,7 @@ record WithheldChanges(LinkServices services, SyncRecords records) {
 
   /** Returns a sentence for each collection with such documents. */
   List<String> describe(FlowPlan next) {
-    var scopes = new Scopes(Sharing.ALL, services.filters()::compile);
+    var scopes = new Scopes(services.filters()::compile);
     List<String> notes = new ArrayList<>();
     try (Transaction transaction = services.database().begin(true)) {
       for (PeerId hub : HubRecord.hubs(records)) {

@@ -14,20 +14,25 @@ import io.defradb.libp2p.host.ConnectionGate;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.host.RateLimiter;
-import io.defradb.libp2p.host.Stream;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.autonat.AddressCheckService;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.logging.Loggers;
+import io.defradb.multiformats.Bytes;
+import io.defradb.replication.gate.Check;
+import io.defradb.replication.rpc.Protocol;
+import io.defradb.replication.rpc.ProtocolServer;
 import io.defradb.replication.rpc.SingleMessages;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +43,10 @@ import org.slf4j.Logger;
  * they cease to be members. Thread-safe and non-blocking.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // each failure ends in a verdict or a time limit
-public final class Admission implements ConnectionGate, ConnectionListener {
+public final class Admission
+    implements ConnectionGate,
+        ConnectionListener,
+        ProtocolServer.OfRequests<Admission.Attempt, Fields> {
   public static final String PROTOCOL = "/defradb-jvm/fleet/hello/1.0.0";
 
   private static final Logger LOG = Loggers.get("fleet");
@@ -63,6 +71,12 @@ public final class Admission implements ConnectionGate, ConnectionListener {
 
   private record Join(JoinToken token, @Nullable Identity identity) {}
 
+  /** The only hello of an inbound connection. It is admitted unless {@code rejection} is set. */
+  record Attempt(
+      Connection connection,
+      CompletableFuture<Void> verdict,
+      AtomicReference<DefraException> rejection) {}
+
   /** Creates the gate. {@code instance} is a random number that identifies this process. */
   public Admission(Membership membership, Enrolment enrolment, long instance) {
     this.membership = membership;
@@ -74,7 +88,7 @@ public final class Admission implements ConnectionGate, ConnectionListener {
   /** Starts to check the host's new connections. */
   public void guard() {
     Host host = membership.host();
-    host.handle(List.of(PROTOCOL), this::serve);
+
     host.listen(this);
     host.guard(this);
   }
@@ -198,38 +212,61 @@ public final class Admission implements ConnectionGate, ConnectionListener {
     return verdict.whenComplete((admitted, failure) -> late.cancel());
   }
 
-  /** Responds to the hello of a connection. A peer gets one attempt per connection. */
-  private void serve(Stream stream) {
-    Connection connection = stream.connection();
-    CompletableFuture<Void> verdict = expected.remove(connection);
-    if (verdict == null) {
-      stream.reset();
-      return;
-    }
-    stream
-        .readToEnd(MESSAGE_BYTES_MAX, TIMEOUT)
-        .thenApplyAsync(
-            hello -> handshake.respond(connection, Fields.decode(hello)), membership.workers())
-        .whenComplete(
-            (response, failure) -> {
-              if (failure == null) {
-                send(stream, response);
-                verdict.complete(null);
-              } else if (cause(failure) instanceof DefraException error
-                  && error.code() == ErrorCode.FORBIDDEN) {
-                count(connection, error.getMessage());
-                send(stream, handshake.rejection(connection.remotePeer(), error));
-                connection.loop().schedule(LINGER, () -> verdict.completeExceptionally(error));
-              } else {
-                count(connection, String.valueOf(cause(failure).getMessage()));
-                verdict.completeExceptionally(failure);
-              }
-            });
+  @Override
+  public Protocol<Attempt, Fields> protocol() {
+    return new Protocol<>(
+        Protocol.Transport.MESSAGE,
+        PROTOCOL,
+        new Protocol.Limits(MESSAGE_BYTES_MAX, TIMEOUT, 1024, 4),
+        Fields::decode,
+        new Check<>(
+            "first request",
+            (gate, peer, connection) -> begin(Objects.requireNonNull(connection))));
   }
 
-  private static void send(Stream stream, Fields response) {
-    stream.write(response.encode());
-    stream.closeWrite();
+  private Attempt begin(Connection connection) {
+    CompletableFuture<Void> verdict = expected.remove(connection);
+    if (verdict == null) {
+      throw MemberCheck.rejection("a peer has one attempt per connection");
+    }
+    return new Attempt(connection, verdict, new AtomicReference<>());
+  }
+
+  @Override
+  public CompletionStage<Bytes> respond(Attempt attempt, Fields hello) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            return handshake.respond(attempt.connection, hello).encode();
+          } catch (DefraException error) {
+            if (error.code() != ErrorCode.FORBIDDEN) {
+              throw error;
+            }
+            attempt.rejection.set(error);
+            return handshake.rejection(attempt.connection.remotePeer(), error).encode();
+          }
+        },
+        membership.workers());
+  }
+
+  @Override
+  public void sent(Attempt attempt, Bytes response, CompletionStage<Void> taken) {
+    DefraException reason = attempt.rejection.get();
+    if (reason == null) {
+      attempt.verdict.complete(null);
+    } else {
+      attempt
+          .connection
+          .loop()
+          .schedule(LINGER, () -> attempt.verdict.completeExceptionally(reason));
+      count(attempt.connection, reason.getMessage());
+    }
+  }
+
+  @Override
+  public void failed(Attempt attempt, Throwable failure) {
+    count(attempt.connection, String.valueOf(cause(failure).getMessage()));
+    attempt.verdict.completeExceptionally(failure);
   }
 
   @Override

@@ -1,14 +1,18 @@
 package io.defradb.fleet.peer;
 
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.signed.Fields;
 import io.defradb.fleet.state.FleetState;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.host.FairShareLimiter;
-import io.defradb.libp2p.host.Stream;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.gate.Check;
+import io.defradb.replication.rpc.Protocol;
+import io.defradb.replication.rpc.ProtocolServer;
 import io.defradb.replication.rpc.SingleMessages;
 import io.defradb.schedule.Backoff;
 import io.defradb.schedule.Outcome;
@@ -16,6 +20,8 @@ import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Task;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
@@ -25,14 +31,14 @@ import java.util.function.BooleanSupplier;
  * differs. Nothing is sent while nothing changes. Thread-safe and non-blocking.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures reset the stream
-public final class RecordExchange implements ConnectionListener {
+public final class RecordExchange
+    implements ConnectionListener, ProtocolServer.OfRequests<Session, Fields> {
   public static final String PROTOCOL = "/defradb-jvm/fleet/records/1.0.0";
 
   private static final Backoff BACKOFF = Backoff.of(Duration.ofSeconds(5));
-  private static final int REQUEST_BYTES_MAX = 256 << 10;
+
   private static final int RESPONSE_BYTES_MAX = 12 << 20;
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
-  private static final int REQUESTS_MAX = 1024;
 
   /** The limit of responses that wait for slow peers. */
   private static final int UNSENT_KILOBYTES_MAX = 32 << 10;
@@ -40,19 +46,13 @@ public final class RecordExchange implements ConnectionListener {
   private final Membership membership;
   private final Scheduler scheduler;
   private final RecordMessages messages;
-  private final FairShareLimiter<PeerId> requests = new FairShareLimiter<>(REQUESTS_MAX, 2);
+
   private final FairShareLimiter<PeerId> unsent = new FairShareLimiter<>(UNSENT_KILOBYTES_MAX, 8);
 
   public RecordExchange(Membership membership, Scheduler scheduler) {
     this.scheduler = scheduler;
     this.membership = membership;
     this.messages = new RecordMessages(membership);
-  }
-
-  /** Registers the protocol with the host. */
-  public void start() {
-    membership.host().handle(List.of(PROTOCOL), this::serve);
-    membership.host().listen(this);
   }
 
   @Override
@@ -139,38 +139,40 @@ public final class RecordExchange implements ConnectionListener {
             membership.workers());
   }
 
-  private void serve(Stream stream) {
-    Session session = membership.sessions().of(stream.connection()).orElse(null);
-    if (session == null || !requests.tryAcquire(session.peer())) {
-      stream.reset();
-      return;
-    }
-    stream
-        .readToEnd(REQUEST_BYTES_MAX, TIMEOUT)
-        .thenApplyAsync(
-            request -> messages.respond(session, Fields.decode(request)).encode(),
-            membership.workers())
-        .whenComplete(
-            (response, failure) -> {
-              requests.release(session.peer());
-              if (failure == null) {
-                send(stream, response);
-                update(session);
-                updateHubs();
-              } else {
-                stream.reset();
-              }
-            });
+  @Override
+  public Protocol<Session, Fields> protocol() {
+    return new Protocol<>(
+        Protocol.Transport.MESSAGE,
+        PROTOCOL,
+        new Protocol.Limits(256 << 10, TIMEOUT, 1024, 2),
+        Fields::decode,
+        new Check<>(
+            "member",
+            (gate, peer, connection) ->
+                Optional.ofNullable(connection).flatMap(membership.sessions()::of).orElseThrow()));
   }
 
-  private void send(Stream stream, Bytes response) {
-    int kilobytes = 1 + (response.length() >> 10);
-    PeerId peer = stream.remotePeer();
-    if (unsent.tryAcquire(peer, kilobytes)) {
-      stream.write(response).whenComplete((taken, failure) -> unsent.release(peer, kilobytes));
-      stream.closeWrite();
-    } else {
-      stream.reset();
-    }
+  @Override
+  public CompletionStage<Bytes> respond(Session session, Fields request) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          Bytes response = messages.respond(session, request).encode();
+          if (!unsent.tryAcquire(session.peer(), kilobytes(response))) {
+            throw new DefraException(ErrorCode.BUSY, "too many responses wait for slow peers");
+          }
+          return response;
+        },
+        membership.workers());
+  }
+
+  @Override
+  public void sent(Session session, Bytes response, CompletionStage<Void> taken) {
+    taken.whenComplete((done, failure) -> unsent.release(session.peer(), kilobytes(response)));
+    update(session);
+    updateHubs();
+  }
+
+  private static int kilobytes(Bytes response) {
+    return 1 + (response.length() >> 10);
   }
 }

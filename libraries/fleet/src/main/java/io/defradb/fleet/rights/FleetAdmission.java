@@ -15,11 +15,10 @@ record FleetAdmission(FleetSharing sharing, FleetRecords records, MemberDirector
     implements Admission {
   @Override
   public boolean receives(PeerId peer, CollectionVersion collection) {
-    return !sharing.isEnforced()
-        || sharing
-            .pair(peer)
-            .filter(pair -> pair.isDescribed(collection) && receives(pair, collection))
-            .isPresent();
+    return sharing
+        .pair(peer)
+        .filter(pair -> pair.isDescribed(collection) && receives(pair, collection))
+        .isPresent();
   }
 
   @Override
@@ -29,7 +28,7 @@ record FleetAdmission(FleetSharing sharing, FleetRecords records, MemberDirector
 
   @Override
   public boolean checksSigners(PeerId peer) {
-    return sharing.isEnforced();
+    return true;
   }
 
   private static boolean receives(Pair pair, CollectionVersion collection) {
@@ -68,11 +67,10 @@ record FleetAdmission(FleetSharing sharing, FleetRecords records, MemberDirector
 
   @Override
   public boolean filtersWrites(PeerId peer) {
-    return sharing.isEnforced()
-        && sharing
-            .pair(peer)
-            .map(pair -> pair.description().hasFilters() && !pair.isHub(pair.peer()))
-            .orElse(true);
+    return sharing
+        .pair(peer)
+        .map(pair -> pair.description().hasFilters() && !pair.isHub(pair.peer()))
+        .orElse(true);
   }
 
   /** Returns the signer's filter, or the peer's if the signer is not a known member. */

@@ -6,21 +6,24 @@ import io.defradb.fleet.signed.Member;
 import io.defradb.fleet.state.FleetRecords;
 import io.defradb.fleet.state.FleetState;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.FlowSettings;
+import io.defradb.replication.FlowSettings.Pacing;
 import io.defradb.replication.Sharing;
-import io.defradb.replication.Sharing.Pacing;
-import io.defradb.replication.gate.Admission;
+import io.defradb.replication.gate.FleetRules;
+import io.defradb.replication.gate.Members;
+import io.defradb.replication.gate.PeerRules;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Derives what is exchanged with each peer from the fleet's description. Outside a fleet, it shares
- * everything. Collections that the description does not name stay on their node.
+ * Derives what is exchanged with each peer from the fleet's description. Collections that the
+ * description does not name stay on their node.
  */
-public final class FleetSharing implements Sharing {
+public final class FleetSharing implements Sharing, FlowSettings, Members {
   private final FleetRecords records;
   private final MemberDirectory directory;
-  private final Admission admission;
+  private final PeerRules rules;
   private volatile boolean isJoining;
 
   /** This node and a peer of the same hub group, under one description. */
@@ -43,7 +46,7 @@ public final class FleetSharing implements Sharing {
   public FleetSharing(FleetRecords records, MemberDirectory directory) {
     this.records = records;
     this.directory = directory;
-    this.admission = new FleetAdmission(this, records, directory);
+    this.rules = new FleetRules(this, new FleetAdmission(this, records, directory), this, this);
   }
 
   /** Shares nothing from now on until the fleet's description has arrived. */
@@ -51,9 +54,9 @@ public final class FleetSharing implements Sharing {
     isJoining = true;
   }
 
-  @Override
-  public boolean isEnforced() {
-    return isJoining || records.state().isPresent();
+  /** Returns the rules of the fleet, or the open ones while the node belongs to none. */
+  public PeerRules rules() {
+    return isJoining || records.state().isPresent() ? rules : PeerRules.OPEN;
   }
 
   Optional<Pair> pair(PeerId id) {
@@ -75,9 +78,7 @@ public final class FleetSharing implements Sharing {
 
   @Override
   public Optional<String> sentFilter(PeerId peer, CollectionVersion collection) {
-    if (!isEnforced()) {
-      return Optional.of(UNFILTERED);
-    }
+
     return pair(peer)
         .filter(pair -> pair.isDescribed(collection))
         .flatMap(pair -> sentFilter(pair, collection));
@@ -116,11 +117,6 @@ public final class FleetSharing implements Sharing {
   }
 
   @Override
-  public Admission admission() {
-    return admission;
-  }
-
-  @Override
   public boolean sharesRights(PeerId peer) {
     return pair(peer).filter(pair -> pair.state.listed(peer).isEmpty()).isPresent();
   }
@@ -136,16 +132,13 @@ public final class FleetSharing implements Sharing {
   }
 
   @Override
-  public List<Sharing.FleetNode> members() {
+  public List<FleetNode> members() {
     return records.state().stream()
         .flatMap(
             state ->
                 directory
                     .all(state)
-                    .map(
-                        it ->
-                            new Sharing.FleetNode(
-                                it.peer(), it.name(), state.isRevoked(it.peer()))))
+                    .map(it -> new FleetNode(it.peer(), it.name(), state.isRevoked(it.peer()))))
         .toList();
   }
 
@@ -184,6 +177,16 @@ public final class FleetSharing implements Sharing {
     return pair.isHub(pair.self)
         ? pair.access(pair.peer, collection).downPacing()
         : pair.access(pair.self, collection).upPacing();
+  }
+
+  @Override
+  public boolean offersOnce() {
+    return true;
+  }
+
+  @Override
+  public boolean subscribesUsed() {
+    return true;
   }
 
   @Override

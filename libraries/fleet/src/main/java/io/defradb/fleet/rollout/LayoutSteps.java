@@ -6,7 +6,7 @@ import io.defradb.fleet.description.Hub;
 import io.defradb.fleet.description.Layout;
 import io.defradb.fleet.description.ListedPeer;
 import io.defradb.fleet.description.RetentionRule;
-import io.defradb.replication.Sharing.Pacing;
+import io.defradb.replication.FlowSettings.Pacing;
 import io.defradb.text.Quotation;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

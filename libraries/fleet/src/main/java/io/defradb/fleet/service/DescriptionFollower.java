@@ -125,12 +125,8 @@ final class DescriptionFollower {
       } finally { // the flows change even if the schema cannot
         newNotes.addAll(flows.describeWithheld(FlowPlans.of(state)));
       }
-      links
-          .retention()
-          .map(retention -> new MemberRetention(retention, store))
-          .ifPresent(
-              retention ->
-                  state.member().ifPresent(self -> retention.apply(state, self, description)));
+      var retention = new MemberRetention(links.retention(), store);
+      state.member().ifPresent(self -> retention.apply(state, self, description));
       List<String> notes = progress.notes;
       if (progress.number != description.number()) {
         notes = List.copyOf(newNotes);

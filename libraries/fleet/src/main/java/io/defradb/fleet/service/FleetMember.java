@@ -95,7 +95,9 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
   /** Closes the node to strangers. Idempotent. */
   void activate() {
     if (isActive.compareAndSet(false, true)) {
-      exchange.start();
+      links.protocols().serve(exchange);
+      links.protocols().serve(admission);
+      links.host().listen(exchange);
       admission.guard();
       links.host().listen(this);
       admission.recheck();

@@ -18,7 +18,7 @@ import io.defradb.fleet.state.FleetRecords;
 import io.defradb.fleet.state.FleetState;
 import io.defradb.fleet.state.FleetStore;
 import io.defradb.logging.Loggers;
-import io.defradb.replication.Sharing;
+import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.service.LinkServices;
 import java.time.Duration;
 import java.util.Map;
@@ -36,7 +36,7 @@ import org.slf4j.Logger;
  * Makes a node or an embedded database a member of a fleet. Use it in this order:
  *
  * <ol>
- *   <li>Create the replication services with {@link #sharing}.
+ *   <li>Create the replication services with {@link #rules}.
  *   <li>Call {@link #attach}, and {@link #join} if there is a token, before they listen.
  *   <li>Call {@link #start} when they listen.
  *   <li>Close this object before them.
@@ -68,8 +68,9 @@ public final class FleetServices implements AutoCloseable {
     sharing = new FleetSharing(records, directory);
   }
 
-  public Sharing sharing() {
-    return sharing;
+  /** Returns the rules that apply to peers now. */
+  public PeerRules rules() {
+    return sharing.rules();
   }
 
   /** Connects the fleet to the replication services. A member rejects strangers from now on. */

@@ -1,7 +1,6 @@
 package io.defradb.fleet.service;
 
 import io.defradb.db.merge.Rejections;
-import io.defradb.db.retention.Retention;
 import io.defradb.db.retention.RetentionSummary;
 import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.fleet.MemberReport;
@@ -66,7 +65,7 @@ final class Reporter {
     FlowStatus status = flows.status();
     List<String> problems = new ArrayList<>(ownProblems(state));
     status.problems().forEach(problem -> problems.add(withHubName(state, problem).toString()));
-    for (RetentionSummary summary : links.retention().map(Retention::summaries).orElse(List.of())) {
+    for (RetentionSummary summary : links.retention().summaries()) {
       Stream.of(summary.fullCause(), summary.alarm())
           .filter(problem -> !problem.isEmpty())
           .forEach(problem -> problems.add(summary.collection() + ": " + problem));

@@ -4,7 +4,7 @@ import io.defradb.fleet.description.FilterTemplate;
 import io.defradb.fleet.description.Flow;
 import io.defradb.fleet.description.Hub;
 import io.defradb.fleet.description.Role;
-import io.defradb.replication.Sharing.Pacing;
+import io.defradb.replication.FlowSettings.Pacing;
 import io.defradb.schema.draft.CollectionDraft;
 import java.util.Collection;
 import java.util.HashMap;

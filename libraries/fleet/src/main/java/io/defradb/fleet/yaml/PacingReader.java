@@ -1,6 +1,6 @@
 package io.defradb.fleet.yaml;
 
-import io.defradb.replication.Sharing.Pacing;
+import io.defradb.replication.FlowSettings.Pacing;
 import io.defradb.text.Quotation;
 import java.util.Locale;
 import java.util.Map;

@@ -9,7 +9,7 @@ import io.defradb.document.Value;
 import io.defradb.fleet.description.Access;
 import io.defradb.fleet.description.Description;
 import io.defradb.libp2p.address.Multiaddr;
-import io.defradb.replication.Sharing.Pacing;
+import io.defradb.replication.FlowSettings.Pacing;
 import io.defradb.schema.CollectionVersion;
 import java.io.IOException;
 import java.nio.file.Files;

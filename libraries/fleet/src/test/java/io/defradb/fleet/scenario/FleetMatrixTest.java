@@ -2,14 +2,22 @@ package io.defradb.fleet.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.document.DocId;
 import io.defradb.fleet.MemberStatus.State;
+import io.defradb.fleet.peer.Admission;
+import io.defradb.fleet.peer.RecordExchange;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
+import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.testing.KeeperCalls;
+import io.defradb.replication.testing.PeerCalls;
 import io.defradb.replication.testing.PeerPair;
+import io.defradb.replication.testing.PeerProbe;
 import io.defradb.replication.testing.PeerWay;
+import io.defradb.replication.testing.ProtocolRows;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -17,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -157,6 +166,76 @@ class FleetMatrixTest {
     assertThat(pair.home.replica().raw(commit) != null).isEqualTo(row == Row.MEMBER);
     assertThat(notes(pair.home).contains("secret")).isEqualTo(row == Row.MEMBER);
     assertThat(pair.home.pendingCommits()).isEmpty();
+  }
+
+  @Test
+  void givenTheDescriptorsOfAHub_thenEachIsInTheMatrix() {
+    Set<String> tested = ProtocolRows.tested();
+    tested.add(RecordExchange.PROTOCOL); // see below
+    tested.add(Admission.PROTOCOL); // every row begins with it
+
+    assertThat(ProtocolRows.described(fleet.hub.protocols())).isEqualTo(tested);
+    assertThat(fleet.hub.host().protocols())
+        .containsExactlyInAnyOrderElementsOf(
+            Stream.concat(
+                    ProtocolRows.OF_LIBP2P.stream(),
+                    tested.stream().filter(name -> name.startsWith("/")))
+                .toList());
+  }
+
+  static List<Arguments> rows() {
+    return matrix().stream()
+        .map(Arguments::get)
+        .filter(row -> row[0] == PeerWay.FETCH)
+        .map(row -> Arguments.of(row[1], row[2]))
+        .toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource("rows")
+  void givenANote_whenAPeerAsksByEachProtocol_thenOnlyMembersGetResponsesAndOnlyReadersTheNote(
+      Row row, boolean isAtHub) {
+    Pair pair = pair(row, isAtHub);
+    DocId docId = write(pair.home, "secret", EncryptionChoice.NONE);
+    boolean isMember = row == Row.MEMBER || row == Row.WRONG_ROLE;
+    PeerProbe.Result silent = isMember ? PeerProbe.Result.SILENT : PeerProbe.Result.REJECTED;
+
+    for (PeerProbe probe : PeerProbe.values()) {
+      PeerProbe.Result expected =
+          switch (probe) {
+            case PULL, KEEPER -> row == Row.MEMBER ? PeerProbe.Result.REVEALED : silent;
+            case WATCH -> PeerProbe.Result.REJECTED;
+            case RIGHTS,
+                FIELD_KEYS,
+                ERASURE,
+                PROBLEMS,
+                SENT_COMMITS,
+                FIELD_KEY_NOTICE,
+                IDENTITY,
+                SCHEMA,
+                INSTANCE ->
+                silent;
+          };
+      assertThat(probe.ask(fleet.network, pair.peer, pair.home, docId))
+          .as(probe.name())
+          .isEqualTo(expected);
+    }
+    var keeper = new KeeperCalls(fleet.network, pair.peer, pair.home);
+    keeper.confirms(docId, List.of(PeerPair.tip(pair.home)), true);
+    assertThat(keeper.isPinned(docId)).isEqualTo(row == Row.MEMBER);
+    if (isAtHub) {
+      pair.home.erasures().order("Note", List.of(docId.text()), Principal.NODE, false);
+      assertThat(PeerProbe.ERASURE.ask(fleet.network, pair.peer, pair.home, docId))
+          .isEqualTo(isMember ? PeerProbe.Result.REVEALED : silent);
+    }
+    if (!isMember) {
+      assertThat(
+              PeerCalls.message(
+                  fleet.network, pair.peer, pair.home, RecordExchange.PROTOCOL, Bytes.hex("a0")))
+          .isEmpty();
+      assertThat(sentByHome.toString(StandardCharsets.ISO_8859_1))
+          .doesNotContain("siren"); // a role of the description
+    }
   }
 
   @Test

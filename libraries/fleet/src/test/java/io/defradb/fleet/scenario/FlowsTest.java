@@ -19,6 +19,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.security.plain.PlainSecurity;
 import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
+import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.headexchange.HeadExchange;
 import io.defradb.replication.service.PeerNetwork;
 import io.defradb.replication.service.PeerPolicy;
@@ -26,6 +27,7 @@ import io.defradb.replication.service.PeerServices;
 import io.defradb.replication.service.ReplicationSettings;
 import io.defradb.replication.testing.SimulatedDisk;
 import io.defradb.replication.testing.SimulatedProcess;
+import io.defradb.replication.testing.SimulatedRetention;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
@@ -90,9 +92,9 @@ class FlowsTest {
               process.workers(),
               new ReplicationSettings(
                   null, List.of(Duration.ofMinutes(30)), new PeerPolicy(null, false, false)),
+              () -> PeerRules.OPEN,
               key,
-              replica.database(),
-              replica.events(),
+              new SimulatedRetention(process, replica, clock, new Random(1)).served,
               clock,
               random);
       host.removeHandler(HeadExchange.PROTOCOL); // it would hide a loss

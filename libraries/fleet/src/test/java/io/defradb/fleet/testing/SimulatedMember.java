@@ -10,7 +10,7 @@ import io.defradb.fleet.service.FleetServices;
 import io.defradb.fleet.service.LocalNode;
 import io.defradb.identity.Identity;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
-import io.defradb.replication.Sharing;
+import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.service.PeerServices;
 import io.defradb.replication.testing.ProtectedNotes;
 import io.defradb.replication.testing.SimulatedNode;
@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated node that can found or join a fleet. It signs its commits. */
@@ -36,15 +37,15 @@ public final class SimulatedMember extends SimulatedNode {
   }
 
   @Override
-  protected Sharing createSharing(Replica replica, PrivateKey key, Identity identity) {
+  protected Supplier<PeerRules> createRules(Replica replica, PrivateKey key, Identity identity) {
     fleet =
         fleetKeys == null
             ? null
             : new FleetServices(
                 replica.database(), new LocalNode(key, identity, true, fleetKeys, () -> -1));
     return fleet == null || isIgnoringRights
-        ? super.createSharing(replica, key, identity)
-        : fleet.sharing();
+        ? super.createRules(replica, key, identity)
+        : fleet::rules;
   }
 
   @Override

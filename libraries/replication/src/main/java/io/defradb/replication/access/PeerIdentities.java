@@ -15,10 +15,12 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.Problem;
+import io.defradb.replication.gate.Check;
 import io.defradb.replication.pushlog.CborFields;
+import io.defradb.replication.rpc.Protocol;
+import io.defradb.replication.rpc.ProtocolServer;
 import io.defradb.replication.rpc.RpcClient;
 import io.defradb.replication.rpc.RpcException;
-import io.defradb.replication.rpc.RpcHandler;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -38,7 +40,8 @@ import org.slf4j.Logger;
  * node. A result is cached for one hour or until the peer disconnects, a failure only for a few
  * seconds. Thread-safe and non-blocking.
  */
-public final class PeerIdentities implements ConnectionListener {
+public final class PeerIdentities
+    implements ConnectionListener, ProtocolServer.OfRequests<PeerId, String> {
   public static final String METHOD = "GetIdentity";
 
   private static final Logger LOG = Loggers.get("net");
@@ -91,15 +94,8 @@ public final class PeerIdentities implements ConnectionListener {
   }
 
   /**
-   * Returns the peer's identity, or the anonymous one if the peer does not prove any. Never fails.
-   */
-  public CompletionStage<Principal> of(PeerId peer) {
-    return prove(peer).exceptionally(unavailable -> Principal.ANONYMOUS);
-  }
-
-  /**
-   * Returns the peer's identity like {@link #of}, but fails if the peer cannot be asked now, so
-   * that decisions that depend on it can be postponed.
+   * Returns the peer's identity, or the anonymous one if it proves none. Fails if the peer cannot
+   * be asked now, so that decisions that depend on it can be postponed.
    */
   public CompletionStage<Principal> prove(PeerId peer) {
     var pending = new CompletableFuture<Principal>();
@@ -218,21 +214,17 @@ public final class PeerIdentities implements ConnectionListener {
     }
   }
 
-  /**
-   * Returns the handler that proves this node's identity. It issues a token only for the caller
-   * itself; with a token for another peer, the caller could impersonate this node there.
-   */
-  public RpcHandler handler() {
-    return (caller, request) -> {
-      try {
-        return CompletableFuture.completedFuture(answer(caller, request));
-      } catch (RuntimeException refused) {
-        return CompletableFuture.failedFuture(refused);
-      }
-    };
+  @Override
+  public Protocol<PeerId, String> protocol() {
+    return new Protocol<>(
+        Protocol.Transport.CALL,
+        METHOD,
+        Protocol.Limits.SHARED,
+        PeerIdentities::audience,
+        Check.NONE);
   }
 
-  private Bytes answer(PeerId caller, Bytes request) {
+  private static String audience(Bytes request) {
     var fields = new CborFields(request);
     String audience = "";
     while (fields.hasNext()) {
@@ -242,6 +234,15 @@ public final class PeerIdentities implements ConnectionListener {
         fields.skip();
       }
     }
+    return audience;
+  }
+
+  /**
+   * Proves this node's identity. It issues a token only for the caller itself; with a token for
+   * another peer, the caller could impersonate this node there.
+   */
+  @Override
+  public CompletionStage<Bytes> respond(PeerId caller, String audience) {
     if (!audience.equals(caller.toString())) {
       throw new DefraException(
           ErrorCode.PEER_FAULT, "tokens are issued for the caller only", "PeerID", audience);
@@ -255,6 +256,6 @@ public final class PeerIdentities implements ConnectionListener {
       String token = BearerTokens.mint(identity, audience, Instant.EPOCH, untilExpiry);
       reply.bytes(Bytes.utf8(token));
     }
-    return Bytes.wrap(reply.toBytes());
+    return CompletableFuture.completedFuture(Bytes.wrap(reply.toBytes()));
   }
 }

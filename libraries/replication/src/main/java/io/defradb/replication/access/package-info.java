@@ -1,8 +1,6 @@
 /**
- * Access control among peers: their identities ({@link
- * io.defradb.replication.access.PeerIdentities}) and the blocks they may read ({@link
- * io.defradb.replication.access.AccessCheckedBlocks}). The decisions themselves are made by {@code
- * acp}.
+ * Proves the identities of nodes to each other, see {@link
+ * io.defradb.replication.access.PeerIdentities}.
  */
 @NullMarked
 package io.defradb.replication.access;

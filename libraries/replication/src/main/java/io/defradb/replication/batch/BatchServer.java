@@ -1,22 +1,32 @@
 package io.defradb.replication.batch;
 
-import io.defradb.libp2p.host.Host;
+import io.defradb.db.log.ByteSource;
 import io.defradb.libp2p.host.Stream;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.gate.Check;
 import io.defradb.replication.pushlog.CommitBundle;
 import io.defradb.replication.pushlog.Receipt;
+import io.defradb.replication.rpc.Protocol;
+import io.defradb.replication.rpc.ProtocolServer;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /** Receives the batches that peers push. Thread-safe and non-blocking. */
-public final class BatchServer {
+public final class BatchServer implements ProtocolServer.OfStreams<PeerId, ByteSource> {
   public static final String PROTOCOL = "/defradb-jvm/push-batch/1.0.0";
 
   /** A peer needs one stream. Those of its dead connections stay open for a while. */
-  private static final int STREAMS_OF_PEER_MAX = 8;
+  static final Protocol<PeerId, ByteSource> DESCRIPTOR =
+      new Protocol<>(
+          Protocol.Transport.STREAM,
+          PROTOCOL,
+          new Protocol.Limits(BatchMessages.BYTES_MAX, 0, 8),
+          message -> new ByteSource(message.unsafeArray()),
+          Check.ADMISSION);
 
   private final BatchQueue queue;
   private final Map<PeerId, Integer> open = new ConcurrentHashMap<>();
@@ -28,10 +38,8 @@ public final class BatchServer {
     CompletionStage<List<Receipt>> receive(PeerId from, List<CommitBundle> bundles);
   }
 
-  /** Registers the protocol with the host; create it before the host listens. */
-  public BatchServer(Host host, Intake intake, Executor workers) {
+  public BatchServer(Intake intake, Executor workers) {
     this.queue = new BatchQueue(intake, workers);
-    host.handle(List.of(PROTOCOL), this::serve);
   }
 
   /** Returns the number of batches that were rejected because too many were waiting. */
@@ -44,17 +52,17 @@ public final class BatchServer {
     return open.containsKey(peer);
   }
 
-  private void release(PeerId peer) {
-    open.computeIfPresent(peer, (any, count) -> count == 1 ? null : count - 1);
+  @Override
+  public Protocol<PeerId, ByteSource> protocol() {
+    return DESCRIPTOR;
   }
 
-  private void serve(Stream stream) {
-    PeerId peer = stream.remotePeer();
-    if (open.merge(peer, 1, Integer::sum) <= STREAMS_OF_PEER_MAX) {
-      stream.read(new ReceivingStream(stream, queue, () -> release(peer)));
-    } else {
-      release(peer);
-      stream.reset();
-    }
+  @Override
+  public CompletionStage<?> serve(PeerId peer, Stream stream) {
+    var ended = new CompletableFuture<Void>();
+    open.merge(peer, 1, Integer::sum);
+    stream.read(new ReceivingStream(stream, queue, () -> ended.complete(null)));
+    return ended.thenRun(
+        () -> open.computeIfPresent(peer, (any, count) -> count == 1 ? null : count - 1));
   }
 }

@@ -1,6 +1,5 @@
 package io.defradb.replication.batch;
 
-import io.defradb.db.log.ByteSource;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.MessageReader;
@@ -34,7 +33,7 @@ final class ReceivingStream extends MessageReader {
   private boolean isOver;
 
   ReceivingStream(Stream stream, BatchQueue queue, Runnable onEnd) {
-    super(stream, BatchMessages.BYTES_MAX);
+    super(stream, BatchServer.DESCRIPTOR.limits().requestBytesMax());
     this.stream = stream;
     this.queue = queue;
     this.source = new BatchQueue.Source(stream.remotePeer());
@@ -51,7 +50,7 @@ final class ReceivingStream extends MessageReader {
       if (unanswered.size() >= BatchMessages.OPEN_MAX) {
         throw new DefraException(ErrorCode.PEER_FAULT, "too many unanswered batches");
       }
-      Packet packet = Packet.read(new ByteSource(message.unsafeArray()), symbols);
+      Packet packet = Packet.read(BatchServer.DESCRIPTOR.decode(message), symbols);
       response = queue.add(source, packet, message.length());
     } catch (DefraException malformed) {
       close();

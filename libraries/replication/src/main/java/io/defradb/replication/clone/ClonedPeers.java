@@ -5,11 +5,13 @@ import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.host.RateLimiter;
-import io.defradb.libp2p.host.Stream;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.Problem;
+import io.defradb.replication.gate.Check;
+import io.defradb.replication.rpc.Protocol;
+import io.defradb.replication.rpc.ProtocolServer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.random.RandomGenerator;
@@ -30,7 +34,8 @@ import org.slf4j.Logger;
  * old connection of a restarted node returns none. Thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a connection that does not respond proves nothing
-public final class ClonedPeers implements ConnectionListener {
+public final class ClonedPeers
+    implements ConnectionListener, ProtocolServer.OfRequests<PeerId, Bytes> {
   public static final String PROTOCOL = "/defradb-jvm/instance/1.0.0";
 
   private static final String TEXT =
@@ -61,12 +66,12 @@ public final class ClonedPeers implements ConnectionListener {
     this.warnings = new RateLimiter<>(WARNING_PERIOD, 1, WARNINGS_MAX, host.loop().nanoTime());
   }
 
-  /** Registers the protocol with a host that does not listen yet. */
+  /** Watches the connections of a host that does not listen yet. */
   public static ClonedPeers watch(Host host, RandomGenerator random) {
     byte[] id = new byte[ID_BYTES];
     random.nextBytes(id);
     var clonedPeers = new ClonedPeers(host, Bytes.wrap(id));
-    host.handle(List.of(PROTOCOL), clonedPeers::respond);
+
     host.listen(clonedPeers);
     return clonedPeers;
   }
@@ -81,10 +86,19 @@ public final class ClonedPeers implements ConnectionListener {
     return found.sum();
   }
 
-  private void respond(Stream stream) {
-    stream.readToEnd(0, LIMIT);
-    stream.write(ownId);
-    stream.closeWrite();
+  @Override
+  public Protocol<PeerId, Bytes> protocol() {
+    return new Protocol<>(
+        Protocol.Transport.MESSAGE,
+        PROTOCOL,
+        new Protocol.Limits(0, LIMIT, 1024, 4),
+        empty -> empty,
+        Check.NONE);
+  }
+
+  @Override
+  public CompletionStage<Bytes> respond(PeerId caller, Bytes request) {
+    return CompletableFuture.completedFuture(ownId);
   }
 
   @Override

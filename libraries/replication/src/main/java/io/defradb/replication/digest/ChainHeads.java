@@ -26,4 +26,10 @@ public record ChainHeads(DocId docId, List<Cid> heads) {
   public boolean isCollection() {
     return docId.equals(COLLECTION);
   }
+
+  /** Rounds a DocID down to its first 32 bits, so that a position does not name a document. */
+  public static DocId roundDown(DocId docId) {
+    int length = "bae-00000000".length();
+    return new DocId(docId.text().substring(0, length) + COLLECTION.text().substring(length));
+  }
 }

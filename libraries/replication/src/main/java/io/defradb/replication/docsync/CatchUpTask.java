@@ -173,7 +173,7 @@ final class CatchUpTask {
    */
   private boolean isShared(Transaction transaction, PushLog log) {
     DocId docId = log.docId();
-    return docId == null || services.subscribers.scopes().isShared(transaction, peer, docId);
+    return docId == null || services.subscribers.isShared(transaction, peer, docId);
   }
 
   /** Returns the changes to which the peer subscribes, by itself or as part of a collection. */

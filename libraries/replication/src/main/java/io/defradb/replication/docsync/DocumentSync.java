@@ -5,19 +5,18 @@ import io.defradb.db.Database;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.host.ProgressTimeout;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.libp2p.protocol.gossipsub.TopicMessage;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.FetchedDocument;
 import io.defradb.replication.pushlog.HeadFetcher;
+import io.defradb.replication.rpc.ProtocolServer;
 import io.defradb.replication.topic.RequestReplyTopics;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -34,7 +33,7 @@ public final class DocumentSync {
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
 
   private final Database database;
-  private final HeadSource heads;
+
   private final RequestReplyTopics topics;
   private final PeerId self;
   private final EventLoop loop;
@@ -44,9 +43,8 @@ public final class DocumentSync {
   private final Executor workers;
 
   /**
-   * Creates the service; {@link #join} starts it.
+   * Creates the service; its {@link #server} must be served before a {@link #sync}.
    *
-   * @param heads returns the heads to send to peers
    * @param loop the host's event loop
    * @param sinceProgress returns the time since data last moved to or from a connected peer
    * @param ownersFetcher fetches documents on behalf of their owner
@@ -54,7 +52,6 @@ public final class DocumentSync {
    */
   public DocumentSync(
       Database database,
-      HeadSource heads,
       RequestReplyTopics topics,
       PeerId self,
       EventLoop loop,
@@ -63,7 +60,7 @@ public final class DocumentSync {
       HeadFetcher ownersFetcher,
       Executor workers) {
     this.database = database;
-    this.heads = heads;
+
     this.topics = topics;
     this.self = self;
     this.loop = loop;
@@ -73,16 +70,8 @@ public final class DocumentSync {
     this.workers = workers;
   }
 
-  /** Starts responding to requests. Required before {@link #sync}, too. */
-  public void join() {
-    topics.join(TOPIC, this::respond);
-  }
-
-  /** Creates the response for the sender of a message, who may not be its author. */
-  private CompletionStage<Bytes> respond(TopicMessage message) {
-    return CompletableFuture.supplyAsync(() -> SyncRequest.decode(message.data()), workers)
-        .thenCompose(request -> heads.read(message.sender(), request.docIds()))
-        .thenApply(found -> new SyncReply(found, self.toString()).encode());
+  public ProtocolServer.OfRequests<?, ?> server() {
+    return new HeadServer(self);
   }
 
   /**

@@ -9,21 +9,21 @@ import io.defradb.db.erasure.Erasures;
 import io.defradb.db.erasure.PeerRecords;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
-import io.defradb.libp2p.host.FairShareLimiter;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
-import io.defradb.replication.Sharing;
+import io.defradb.replication.gate.ErasureRules;
+import io.defradb.replication.gate.Views;
+import io.defradb.replication.gate.reader.JournalReader;
 import io.defradb.replication.replicator.Replicators;
+import io.defradb.replication.rpc.ProtocolServer;
 import io.defradb.replication.rpc.RpcServer;
-import io.defradb.replication.rpc.SingleMessages;
 import io.defradb.schedule.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.PeerTasks;
 import io.defradb.schedule.Scheduler;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,13 +35,12 @@ import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 /**
- * Serves the erasure protocol. A node with orders sends a notice when a peer connects and when its
- * journals grow, and the peer then reads the journals. Without orders it sends nothing.
+ * Exchanges orders to erase documents. A node with orders sends a notice when a peer connects and
+ * when its journals grow, and the peer then reads the journals. Without orders it sends nothing.
  * Thread-safe.
  */
 public final class ErasureExchange implements ErasurePeers, ConnectionListener, AutoCloseable {
-  private static final int REQUESTS_MAX = 256;
-  private static final int FAIR_REQUESTS = 2;
+
   private static final Backoff BACKOFF =
       Backoff.doubling(Duration.ofSeconds(2), Duration.ofMinutes(30));
 
@@ -49,7 +48,7 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
   private final Signer key;
   private final Database database;
   private final Erasures erasures;
-  private final Sharing sharing;
+  private final Views views;
   private final Replicators replicators;
   private final Executor workers;
   private final JournalFollower follower;
@@ -66,38 +65,30 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
       Signer key,
       Database database,
       Erasures erasures,
-      Sharing sharing,
+      Views views,
       Replicators replicators,
       Scheduler scheduler) {
     this.host = host;
     this.key = key;
     this.database = database;
     this.erasures = erasures;
-    this.sharing = sharing;
+    this.views = views;
     this.replicators = replicators;
     this.workers = scheduler.workers();
-    follower = new JournalFollower(host, key, database, erasures.processor(), sharing, workers);
+    follower = new JournalFollower(host, key, database, erasures.processor(), views, workers);
     notices =
         new PeerTasks(scheduler, "Announcing erasures", BACKOFF, host::isConnected, this::announce);
     reads = new PeerTasks(scheduler, "Reading erasures", BACKOFF, host::isConnected, this::read);
     dials = new PeerTasks(scheduler, "Dialling for erasures", BACKOFF, this::isDialled, this::dial);
   }
 
-  /** Registers the protocol with the host. Call it before the host listens. */
+  public ProtocolServer.OfRequests<?, ?> server() {
+    return new ErasureServer(
+        key, (peer, request) -> CompletableFuture.runAsync(() -> receive(peer, request), workers));
+  }
+
+  /** Starts to follow peers and the journals. Call it before the host listens. */
   public void start() {
-    var limiter = new FairShareLimiter<PeerId>(REQUESTS_MAX, FAIR_REQUESTS);
-    host.handle(
-        List.of(ErasureRequest.PROTOCOL),
-        stream ->
-            SingleMessages.serve(
-                stream,
-                limiter,
-                ErasureRequest.BYTES_MAX,
-                ErasureRequest.TIMEOUT,
-                message ->
-                    CompletableFuture.supplyAsync(
-                        () -> respond(stream.remotePeer(), ErasureRequest.decode(message)),
-                        workers)));
     host.listen(this);
     erasures.connect(this);
   }
@@ -111,33 +102,22 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
   }
 
   private List<PeerId> sourcesOfOrders(Transaction transaction) {
-    Stream<PeerId> peers =
-        sharing.isEnforced()
-            ? sharing.members().stream()
-                .filter(member -> !member.isRevoked() && sharing.isHub(member.peer()))
-                .map(Sharing.FleetNode::peer)
-            : nodes(transaction).stream()
-                .filter(node -> node.obstacle().isEmpty())
-                .map(node -> PeerId.parse(node.peerId()));
-    return peers.filter(peer -> !peer.equals(host.id())).toList();
+    return nodes(transaction).stream()
+        .filter(rules()::isSourceOfOrders)
+        .map(node -> PeerId.parse(node.peerId()))
+        .toList();
   }
 
-  private Bytes respond(PeerId peer, ErasureRequest request) {
-    if (request.isNotice()) {
-      if (!request.position().equals(follower.position(peer))) {
-        reads.request(peer);
-      }
-      return Bytes.EMPTY;
-    }
-    follower.addReceipts(peer, request.receipts());
-    try (Transaction transaction = database.begin(true)) {
-      return pages(transaction, peer).read(request.position()).encode();
+  private void receive(PeerId peer, ErasureRequest request) {
+    if (!request.isNotice()) {
+      follower.addReceipts(peer, request.receipts());
+    } else if (!request.position().equals(follower.position(peer))) {
+      reads.request(peer);
     }
   }
 
-  private PageBuilder pages(Transaction transaction, PeerId peer) {
-    return new PageBuilder(
-        new ErasureRecords(transaction.local()), !sharing.isEnforced() || sharing.isHub(peer), key);
+  private ErasureRules rules() {
+    return views.rules().erasure();
   }
 
   private CompletionStage<Outcome> read(PeerId peer) {
@@ -151,12 +131,12 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
     Bytes end;
     try (Transaction transaction = database.begin(true)) {
       isNews =
-          !sharing.isEnforced()
+          rules().strangersMax() > 0
               && new PeerRecords(transaction.local()).isNews(peer.toString(), isCapable);
       end =
           new ErasureRecords(transaction.local()).orders().isEmpty()
               ? null
-              : pages(transaction, peer).end();
+              : new JournalReader(views.of(transaction, peer), key).end();
     }
     if (isNews) {
       erasures
@@ -209,9 +189,7 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
   @Override
   public void journalChanged() {
     capablePeers().forEach(notices::request);
-    if (!sharing.isEnforced()) { // the members of a fleet keep their connections by themselves
-      replicators.peers().forEach(dials::request);
-    }
+    rules().dialled(replicators.peers()).forEach(dials::request);
   }
 
   private boolean isDialled(PeerId peer) {
@@ -240,36 +218,17 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
 
   @Override
   public String issuingObstacle(Transaction transaction) {
-    return sharing.isEnforced() && !sharing.isHub(host.id())
-        ? "in a fleet only a hub can order an erasure: run the command there"
-        : "";
+    return rules().issuingObstacle(host.id());
   }
 
   @Override
   public List<Node> nodes(Transaction transaction) {
-    if (sharing.isEnforced()) {
-      return sharing.members().stream()
-          .filter(member -> !member.peer().equals(host.id()))
-          .map(member -> new Node(member.peer().toString(), member.name(), obstacle(member)))
-          .toList();
-    }
-    Map<String, Boolean> known = new PeerRecords(transaction.local()).known();
-    replicators.awaitedPeers(transaction).forEach(peer -> known.putIfAbsent(peer.toString(), true));
-    List<Node> nodes = new ArrayList<>();
-    known.forEach((peer, isCapable) -> nodes.add(Node.of(peer, isCapable)));
-    return nodes;
-  }
-
-  private String obstacle(Sharing.FleetNode member) {
-    if (!sharing.isHub(host.id())) {
-      return "only hubs collect receipts: run the command there";
-    }
-    if (member.isRevoked()) {
-      return "it is revoked, and keeps its copy";
-    }
-    return host.peers().protocols(member.peer()).isEmpty() || isCapable(member.peer())
-        ? ""
-        : Node.NOT_CAPABLE;
+    return rules()
+        .nodes(
+            new PeerRecords(transaction.local()),
+            host.id(),
+            replicators.awaitedPeers(transaction),
+            peer -> !host.peers().protocols(peer).isEmpty() && !isCapable(peer));
   }
 
   @Override

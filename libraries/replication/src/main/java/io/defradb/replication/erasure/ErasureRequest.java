@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 record ErasureRequest(boolean isNotice, Bytes position, List<Signed> receipts) {
   static final String PROTOCOL = "/defradb-jvm/erasure/1.0.0";
   static final int BYTES_MAX = 1 << 20;
-  static final int POSITION_MAX = 64;
+
   static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** Sends the request, and returns the response. Fails with the errors of streams. */

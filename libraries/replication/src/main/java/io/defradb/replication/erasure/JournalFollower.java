@@ -10,17 +10,23 @@ import io.defradb.db.erasure.OrderProcessor;
 import io.defradb.db.erasure.PeerRecords;
 import io.defradb.db.erasure.Receipt;
 import io.defradb.db.erasure.Signed;
+import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.document.DocId;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
-import io.defradb.replication.Sharing;
+import io.defradb.replication.gate.ErasureRules;
+import io.defradb.replication.gate.Views;
+import io.defradb.replication.gate.reader.JournalPage;
+import io.defradb.replication.gate.reader.Signatures;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 
 /**
@@ -33,7 +39,7 @@ record JournalFollower(
     Signer key,
     Database database,
     OrderProcessor processor,
-    Sharing sharing,
+    Views views,
     Executor workers) {
   private static final Logger LOG = Loggers.get("net");
   private static final int PAGES_MAX = 2_000;
@@ -54,13 +60,33 @@ record JournalFollower(
     List<Signed> accepted = new ArrayList<>();
     for (Signed receipt : receipts) {
       PeerId signer = Signatures.RECEIPT.verify(receipt);
-      if (!signer.equals(host.id())
-          && (!sharing.isEnforced()
-              || (sharing.isHub(host.id()) && (signer.equals(peer) || sharing.isHub(peer))))) {
+      if (!signer.equals(host.id()) && rules().acceptsReceipt(host.id(), peer, signer)) {
         accepted.add(receipt);
       }
     }
-    processor.addReceipts(accepted, sharing.isEnforced() ? 0 : PeerRecords.KNOWN_MAX);
+    processor.addReceipts(accepted, rules().strangersMax());
+  }
+
+  private ErasureRules rules() {
+    return views.rules().erasure();
+  }
+
+  /** Returns the positions of the documents, among {@code candidates}, that a node may erase. */
+  private BitSet erasable(
+      Transaction transaction, PeerId node, ErasureOrder order, BitSet candidates) {
+    var allowed = new BitSet();
+    if (transaction
+        .catalog()
+        .activeById(order.collectionId())
+        .flatMap(RetentionPolicy::unsupported)
+        .isEmpty()) {
+      Predicate<DocId> mayErase =
+          node.equals(host.id())
+              ? any -> true
+              : views.of(transaction, node).mayErase(order.collectionId());
+      candidates.stream().filter(i -> mayErase.test(order.docIds().get(i))).forEach(allowed::set);
+    }
+    return allowed;
   }
 
   /** One pass over a peer's journals. Its steps follow each other. */
@@ -101,7 +127,7 @@ record JournalFollower(
       processor.write(
           transaction -> {
             var records = new PeerRecords(transaction.local());
-            if (sharing.isEnforced() || records.isKnown(peer.toString())) {
+            if (rules().storesPosition(records, peer)) {
               records.setPosition(peer.toString(), position);
             }
             return true;
@@ -124,11 +150,11 @@ record JournalFollower(
         if (open.isEmpty()) {
           return;
         }
-        var authority = new OrderAuthority(transaction, sharing, host.id(), order);
-        accepted.or(authority.of(signer, open));
+
+        accepted.or(erasable(transaction, signer, order, open));
         if (!peer.equals(signer)) {
           open.and(offered.accepted());
-          accepted.or(authority.of(peer, open));
+          accepted.or(erasable(transaction, peer, order, open));
         }
         receipt = processor.receipt(transaction, order, accepted);
       }
@@ -137,8 +163,8 @@ record JournalFollower(
       } else {
         processor.accept(new AcceptedOrder(offered.signed(), accepted));
       }
-      // A member may not know the hub yet that has signed an order.
-      if (isSettled && (sharing.isEnforced() ? receipt.unaccepted() : receipt.kept()) > 0) {
+
+      if (isSettled && rules().countUnsettled(receipt) > 0) {
         isSettled = false;
         LOG.atWarn()
             .addKeyValue("Order", order.id())

@@ -14,7 +14,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.fieldkey.KeyMessages.SentKey;
-import io.defradb.replication.rights.FieldRights;
+import io.defradb.schema.CollectionVersion;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -68,7 +68,7 @@ record DeliveredKeys(KeyContext context, PeerId sender, Map<DocId, List<SentKey>
 
   private CompletableFuture<Void> add(String collectionId, List<MergeRequest> requests) {
     return context
-        .read(collectionId, rights -> needed(rights, requests))
+        .read(collectionId, (transaction, collection) -> needed(transaction, collection, requests))
         .thenCompose(needed -> new KeyClient(context).request(sender, collectionId, needed))
         .thenAcceptAsync(
             sent -> {
@@ -79,8 +79,9 @@ record DeliveredKeys(KeyContext context, PeerId sender, Map<DocId, List<SentKey>
   }
 
   /** Lists the keys of the unapplied commits, whose blocks were just fetched or are pending. */
-  private static List<Cid> needed(FieldRights rights, List<MergeRequest> requests) {
-    BlockMerger merger = rights.transaction().merger();
+  private static List<Cid> needed(
+      Transaction transaction, CollectionVersion collection, List<MergeRequest> requests) {
+    BlockMerger merger = transaction.merger();
     List<Cid> needed = new ArrayList<>();
     Set<Cid> seen = new HashSet<>();
     for (MergeRequest request : requests) {
@@ -89,7 +90,7 @@ record DeliveredKeys(KeyContext context, PeerId sender, Map<DocId, List<SentKey>
         Cid cid = open.remove();
         Block block =
             seen.add(cid) && !merger.isApplied(cid)
-                ? block(rights.transaction(), merger, request, cid)
+                ? block(transaction, merger, request, cid)
                 : null;
         if (block != null && SealedBlocks.isSealed(block)) {
           needed.add(Objects.requireNonNull(block.encryption()));
@@ -98,8 +99,7 @@ record DeliveredKeys(KeyContext context, PeerId sender, Map<DocId, List<SentKey>
           block.links().stream()
               .filter(
                   link ->
-                      block.delta() instanceof Delta.Collection
-                          || rights.collection().isSecret(link.name()))
+                      block.delta() instanceof Delta.Collection || collection.isSecret(link.name()))
               .forEach(link -> open.add(link.cid()));
         }
       }
@@ -124,9 +124,7 @@ record DeliveredKeys(KeyContext context, PeerId sender, Map<DocId, List<SentKey>
   SenderRights storingAfter(SenderRights rights) {
     return rights.andThen(
         (transaction, collection, docId) ->
-            KeyClient.keep(
-                context.rights(transaction, collection),
-                sender,
-                keys.getOrDefault(docId, List.of())));
+            new KeyClient(context)
+                .keep(transaction, collection, sender, keys.getOrDefault(docId, List.of())));
   }
 }

@@ -7,7 +7,8 @@ import io.defradb.db.merge.RightsSource;
 import io.defradb.db.merge.SenderRights;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.multiformats.Bytes;
+import io.defradb.replication.gate.PeerRights;
+import io.defradb.replication.rpc.ProtocolServer;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -48,31 +49,22 @@ public final class FieldKeyExchange implements RightsSource, AutoCloseable {
     }
   }
 
-  /** Handles a {@link #REQUEST}. */
-  public CompletionStage<Bytes> respond(PeerId peer, Bytes message) {
-    return decode(message).thenCompose(request -> new KeyServer(context).respond(peer, request));
+  /** Returns the servers of {@link #REQUEST} and {@link #NOTICE}. */
+  public List<ProtocolServer.OfRequests<?, ?>> servers() {
+    return List.of(new KeyServer(this::activateFor), new KeyServer.Notices(this::fetch));
   }
 
-  /** Handles a {@link #NOTICE}. */
-  public CompletionStage<Bytes> receiveNotice(PeerId peer, Bytes message) {
-    return decode(message)
+  private CompletionStage<?> fetch(PeerId peer, KeyMessages.Listing notice) {
+    List<DocId> docIds = notice.items().stream().map(item -> new DocId(item.toUtf8())).toList();
+    return activateFor(notice)
         .thenCompose(
-            notice ->
+            done ->
                 new KeyClient(context)
-                    .fetchDocuments(
-                        List.of(peer),
-                        notice.collectionId(),
-                        notice.items().stream().map(item -> new DocId(item.toUtf8())).toList()))
-        .thenApply(hasArrived -> Bytes.EMPTY);
+                    .fetchDocuments(List.of(peer), notice.collectionId(), docIds));
   }
 
-  private CompletableFuture<KeyMessages.Listing> decode(Bytes message) {
-    return context.read(
-        transaction -> {
-          var listing = KeyMessages.Listing.decode(message);
-          activateFor(transaction, listing.collectionId());
-          return listing;
-        });
+  private CompletionStage<?> activateFor(KeyMessages.Listing listing) {
+    return context.read(transaction -> activateFor(transaction, listing.collectionId()));
   }
 
   @Override
@@ -115,7 +107,7 @@ public final class FieldKeyExchange implements RightsSource, AutoCloseable {
 
   /** Starts the background tasks if a collection has field policies, and returns whether it has. */
   private boolean activateFor(Transaction transaction, String collectionId) {
-    if (KeyContext.collection(transaction, collectionId).isEmpty()) {
+    if (PeerRights.withFieldPolicies(transaction, collectionId).isEmpty()) {
       return false;
     }
     synchronized (this) {

@@ -14,7 +14,7 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.fieldkey.KeyMessages.Listing;
 import io.defradb.replication.fieldkey.KeyMessages.SentKey;
-import io.defradb.replication.rights.FieldRights;
+import io.defradb.replication.gate.PeerAccess;
 import io.defradb.replication.rpc.RpcException;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
@@ -76,17 +76,20 @@ record KeyClient(KeyContext context) {
   }
 
   /** Stores the new keys that this node accepts from a peer, and returns their documents. */
-  static Set<DocId> keep(FieldRights rights, PeerId sender, List<SentKey> keys) {
-    FieldKeys stored = FieldKeys.of(rights.transaction(), rights.collection());
+  Set<DocId> keep(
+      Transaction transaction, CollectionVersion collection, PeerId sender, List<SentKey> keys) {
+    FieldKeys stored = FieldKeys.of(transaction, collection);
     List<EncryptionBlock> accepted =
         keys.stream()
             .filter(
                 key ->
                     stored.find(key.cid()).isEmpty()
-                        && rights.accept(sender, key.block().docId(), key.provenance()))
+                        && context
+                            .rights(transaction, sender, collection)
+                            .acceptKey(key.block().docId(), key.provenance()))
             .map(SentKey::block)
             .toList();
-    rights.transaction().merger().keepFieldKeys(rights.collection(), accepted);
+    transaction.merger().keepFieldKeys(collection, accepted);
     return accepted.stream().map(EncryptionBlock::docId).collect(Collectors.toSet());
   }
 
@@ -96,8 +99,8 @@ record KeyClient(KeyContext context) {
     return context
         .read(
             collectionId,
-            rights -> {
-              FieldKeys keys = FieldKeys.of(rights.transaction(), rights.collection());
+            (transaction, collection) -> {
+              FieldKeys keys = FieldKeys.of(transaction, collection);
               return docIds.stream()
                   .flatMap(docId -> keys.missing(docId, DOCUMENT_KEYS_MAX).stream())
                   .limit(DOCUMENT_KEYS_MAX)
@@ -123,7 +126,7 @@ record KeyClient(KeyContext context) {
   private CompletableFuture<Boolean> fetch(
       PeerId peer, String collectionId, List<FieldKeys.Missing> missing) {
     return context
-        .read(collectionId, rights -> wanted(rights, missing))
+        .read(collectionId, (transaction, collection) -> wanted(transaction, collection, missing))
         .thenCompose(keys -> request(peer, collectionId, keys))
         .thenApplyAsync(
             keys -> !keys.isEmpty() && store(peer, collectionId, keys), context.workers())
@@ -137,13 +140,14 @@ record KeyClient(KeyContext context) {
             });
   }
 
-  private List<Cid> wanted(FieldRights rights, List<FieldKeys.Missing> missing) {
-    FieldKeys keys = FieldKeys.of(rights.transaction(), rights.collection());
+  private List<Cid> wanted(
+      Transaction transaction, CollectionVersion collection, List<FieldKeys.Missing> missing) {
+    FieldKeys keys = FieldKeys.of(transaction, collection);
     return missing.stream()
         .filter(
             it ->
                 keys.find(it.key()).isEmpty()
-                    && rights.mayRequest(context.did(), it.docId(), it.field()))
+                    && context.mayRequest(transaction, collection, it.docId(), it.field()))
         .map(FieldKeys.Missing::key)
         .toList();
   }
@@ -166,7 +170,7 @@ record KeyClient(KeyContext context) {
 
   private boolean store(PeerId peer, String collectionId, List<SentKey> keys) {
     Set<DocId> opened = ConflictRetry.OWN.run(() -> storeOnce(peer, collectionId, keys));
-    var unused = new KeyServer(context).announce(collectionId, opened);
+    var unused = announce(context.peers(), collectionId, opened);
     return !opened.isEmpty();
   }
 
@@ -181,9 +185,47 @@ record KeyClient(KeyContext context) {
                       transaction.commits().tip(collection, key.block().docId()).isPresent()
                           || isEvicted(transaction, collectionId, key))
               .toList();
-      Set<DocId> opened = keep(context.rights(transaction, collection), peer, known);
+      Set<DocId> opened = keep(transaction, collection, peer, known);
       transaction.commit();
       return opened;
     }
+  }
+
+  /** Tells each peer for which of the documents it can request keys. Never fails. */
+  CompletableFuture<Void> announce(
+      List<PeerId> peers, String collectionId, Collection<DocId> docIds) {
+    return CompletableFuture.allOf(
+        peers.stream()
+            .filter(any -> !docIds.isEmpty())
+            .map(peer -> announce(context.gate().access(peer), collectionId, docIds))
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  private CompletableFuture<Bytes> announce(
+      PeerAccess peer, String collectionId, Collection<DocId> docIds) {
+    return peer.proveUnlessMember()
+        .thenCompose(
+            identity ->
+                peer.readAs(
+                    identity,
+                    view ->
+                        view.fieldRights(collectionId).stream()
+                            .flatMap(rights -> docIds.stream().filter(rights::mayReadSecret))
+                            .limit(KeyMessages.ITEMS_MAX)
+                            .map(docId -> Bytes.utf8(docId.text()))
+                            .toList()))
+        .thenCompose(
+            items ->
+                items.isEmpty()
+                    ? CompletableFuture.completedFuture(Bytes.EMPTY)
+                    : context
+                        .client()
+                        .callWithin(
+                            peer.peer(),
+                            FieldKeyExchange.NOTICE,
+                            new Listing(collectionId, items).encode(),
+                            TIMEOUT))
+        .exceptionally(unreachable -> Bytes.EMPTY) // the peer also searches by itself
+        .toCompletableFuture();
   }
 }

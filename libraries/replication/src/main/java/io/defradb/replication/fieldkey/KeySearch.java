@@ -53,7 +53,8 @@ final class KeySearch implements ConnectionListener, AutoCloseable {
   List<PeerId> nextPeers() {
     List<PeerId> peers = new ArrayList<>(context.peers());
     Collections.rotate(peers, turn.getAndIncrement());
-    peers.sort(Comparator.comparing(peer -> !context.scopes().sharing().isAuthority(peer)));
+    peers.sort(
+        Comparator.comparing(peer -> !context.gate().views().rules().members().isAuthority(peer)));
     return peers.stream().limit(PEERS_MAX).toList();
   }
 

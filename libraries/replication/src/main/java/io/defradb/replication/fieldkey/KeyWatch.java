@@ -9,7 +9,10 @@ import io.defradb.db.log.Origin;
 import io.defradb.db.secret.FieldKeys;
 import io.defradb.document.DocId;
 import io.defradb.event.EventBus;
+import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.gate.Members;
+import io.defradb.replication.gate.PeerRights;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,7 +80,7 @@ final class KeyWatch implements AutoCloseable {
           break;
         }
         readSeq = entry.seq();
-        KeyContext.collection(transaction, entry.schemaVersionId())
+        PeerRights.withFieldPolicies(transaction, entry.schemaVersionId())
             .ifPresent(
                 collection ->
                     add(
@@ -124,9 +127,10 @@ final class KeyWatch implements AutoCloseable {
           if (!work.granted.isEmpty()) {
             running.add(client.fetchDocuments(search.nextPeers(), collectionId, work.granted));
           }
-          if (!context.scopes().isEnforced()) { // members of a fleet receive the rights themselves
-            running.add(new KeyServer(context).announce(collectionId, work.granted));
-          }
+          Members members = context.gate().views().rules().members(); // they receive the rights
+          List<PeerId> others =
+              context.peers().stream().filter(peer -> !members.sharesRights(peer)).toList();
+          running.add(client.announce(others, collectionId, work.granted));
         });
     return CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new));
   }

@@ -1,7 +1,7 @@
 package io.defradb.replication.follow;
 
 import io.defradb.replication.Sharing;
-import io.defradb.replication.pull.PullRequest;
+import io.defradb.replication.gate.changes.PullRequest;
 import io.defradb.schema.CollectionVersion;
 
 /**

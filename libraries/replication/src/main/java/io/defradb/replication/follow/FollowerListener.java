@@ -1,7 +1,7 @@
 package io.defradb.replication.follow;
 
 import io.defradb.embedded.sync.SyncProblem;
-import io.defradb.replication.pull.PullPage;
+import io.defradb.replication.gate.changes.PullPage;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -4,7 +4,7 @@ import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.replication.digest.ChainHeads;
-import io.defradb.replication.pull.PullRequest;
+import io.defradb.replication.gate.changes.PullRequest;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.defradb.replication.gate;
 
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.Sharing;
 import io.defradb.schema.CollectionVersion;
 import java.util.Optional;
 
@@ -10,8 +11,6 @@ import java.util.Optional;
  * addition. The decisions can change while the node runs. Thread-safe and non-blocking.
  */
 public interface Admission {
-  /** The filter that all documents match. */
-  String UNFILTERED = "{}";
 
   /** Accepts every collection from every peer. */
   Admission OPEN = (peer, collection) -> true;
@@ -55,6 +54,6 @@ public interface Admission {
    * @param signer the DID of the verified signature; empty if the commit is not signed
    */
   default Optional<String> writtenFilter(PeerId peer, CollectionVersion collection, String signer) {
-    return Optional.of(UNFILTERED);
+    return Optional.of(Sharing.UNFILTERED);
   }
 }

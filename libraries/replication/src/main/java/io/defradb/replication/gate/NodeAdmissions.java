@@ -14,6 +14,7 @@ import io.defradb.db.merge.PolicyAdmission;
 import io.defradb.db.merge.Rejections;
 import io.defradb.db.merge.SenderRights;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.Sharing;
 import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,15 +23,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Admits a peer's commits if they pass this node's {@link Admission} and the policies of their
  * documents.
  *
+ * @param current returns the admission that applies now
  * @param did this node's identity; empty if it has none
  */
-public record NodeAdmissions(Admission admission, Filters filters, PeerId self, String did)
+public record NodeAdmissions(Supplier<Admission> current, Filters filters, PeerId self, String did)
     implements PeerAdmissions {
 
   /** Compiles a filter; empty if it does not fit the collection. */
@@ -41,7 +44,7 @@ public record NodeAdmissions(Admission admission, Filters filters, PeerId self, 
 
   @Override
   public boolean admitsSender(String peerId, CollectionVersion collection) {
-    return admission.admitsSender(PeerId.parse(peerId), collection);
+    return current.get().admitsSender(PeerId.parse(peerId), collection);
   }
 
   @Override
@@ -51,6 +54,7 @@ public record NodeAdmissions(Admission admission, Filters filters, PeerId self, 
 
   /** Caches the decisions, because the commits of a transaction usually have the same author. */
   private final class PeerSession implements Session {
+    private final Admission admission = current.get();
     private final Transaction transaction;
     private final PeerId peer;
     private final Rejections rejections;
@@ -126,7 +130,7 @@ public record NodeAdmissions(Admission admission, Filters filters, PeerId self, 
 
     /** Returns a filter that no document matches while the author's does not fit the collection. */
     private Optional<WriteFilter> compile(CollectionVersion collection, Optional<String> json) {
-      if (json.filter(Admission.UNFILTERED::equals).isPresent()) {
+      if (json.filter(Sharing.UNFILTERED::equals).isPresent()) {
         return Optional.empty();
       }
       var test = json.flatMap(filter -> filters.test(collection, filter, transaction.catalog()));

@@ -1,46 +1,44 @@
 package io.defradb.replication.headexchange;
 
 import io.defradb.error.DefraException;
-import io.defradb.libp2p.host.FairShareLimiter;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.host.Stream;
 import io.defradb.libp2p.host.StreamReader;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
-import io.defradb.replication.digest.HeadSets;
+import io.defradb.replication.gate.Check;
+import io.defradb.replication.gate.PeerAccess;
+import io.defradb.replication.gate.PeerView;
+import io.defradb.replication.rpc.Protocol;
+import io.defradb.replication.rpc.ProtocolServer;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Lets a peer learn without polling that this node has changed: it opens a stream, which this node
  * resets after its next change. Thread-safe and non-blocking.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // every failure ends the watch
-final class ChangeWatches {
+final class ChangeWatches implements ProtocolServer.OfStreams<PeerAccess, Bytes> {
   static final String LOG_PROTOCOL = "/defradb-jvm/watch-log/1.0.0";
   static final String SCHEMA_PROTOCOL = "/defradb-jvm/watch-schema/1.0.0";
 
   private static final Duration CHECK_PAUSE = Duration.ofSeconds(5);
-  private static final int WATCHES_OF_PEER_MAX = 4;
+  private static final PeerView.Version UNKNOWN = new PeerView.Version(-1, -1);
 
   private final Host host;
-  private final HeadSets sets;
-  private final FairShareLimiter<PeerId> limiter = new FairShareLimiter<>(0, WATCHES_OF_PEER_MAX);
 
   /** The watches of peers. Like the fields below, used on the host's event loop only. */
   private final Map<Stream, CompletableFuture<Void>> served = new LinkedHashMap<>();
 
   /** The state at the last check. A new watch is compared with it, and so misses nothing. */
-  private State checked = State.UNKNOWN;
+  private PeerView.Version checked = UNKNOWN;
 
   private boolean isChecking;
-
-  private record State(long seq, long generation) {
-    static final State UNKNOWN = new State(-1, -1);
-  }
 
   /** Completes a future when its stream ends in any way. */
   private record End(CompletableFuture<Void> ended) implements StreamReader {
@@ -60,10 +58,8 @@ final class ChangeWatches {
     }
   }
 
-  ChangeWatches(Host host, HeadSets sets) {
+  ChangeWatches(Host host) {
     this.host = host;
-    this.sets = sets;
-    host.handle(List.of(LOG_PROTOCOL, SCHEMA_PROTOCOL), this::serve);
   }
 
   /** Completes when a peer has changed or cannot report that. Completing it ends the watch. */
@@ -86,46 +82,52 @@ final class ChangeWatches {
     return ended;
   }
 
-  private void serve(Stream stream) {
-    if (!limiter.tryAcquire(stream.remotePeer())) {
-      stream.reset();
-      return;
-    }
+  @Override
+  public Protocol<PeerAccess, Bytes> protocol() {
+    return new Protocol<>(
+        Protocol.Transport.STREAM,
+        List.of(LOG_PROTOCOL, SCHEMA_PROTOCOL),
+        new Protocol.Limits(0, 0, 4),
+        empty -> empty,
+        Check.VIEW);
+  }
+
+  @Override
+  public CompletionStage<?> serve(PeerAccess caller, Stream stream) {
     var ended = new CompletableFuture<Void>();
     stream.read(new End(ended));
-    host.loop()
-        .execute(
+    return CompletableFuture.runAsync(
             () -> {
               served.put(stream, ended);
-              ended.thenRunAsync(() -> remove(stream), host.loop());
-              checkLater();
-            });
+              checkLater(caller);
+            },
+            host.loop())
+        .thenCompose(added -> ended)
+        .thenRunAsync(
+            () -> {
+              served.remove(stream);
+              stream.reset();
+            },
+            host.loop());
   }
 
-  private void remove(Stream stream) {
-    served.remove(stream);
-    limiter.release(stream.remotePeer());
-    stream.reset();
-  }
-
-  private void checkLater() {
+  /** Schedules a check. Every peer sees the same version, so one access serves all watches. */
+  private void checkLater(PeerAccess any) {
     if (!isChecking && !served.isEmpty()) {
       isChecking = true;
-      host.loop().schedule(CHECK_PAUSE, this::check);
+      host.loop().schedule(CHECK_PAUSE, () -> check(any));
     }
   }
 
-  private void check() {
-    CompletableFuture.completedFuture(sets)
-        .thenCompose(
-            all -> all.query(now -> new State(now.log().newestSeq(), now.catalog().generation())))
-        .exceptionally(failure -> State.UNKNOWN)
-        .thenAcceptAsync(this::endChanged, host.loop());
+  private void check(PeerAccess any) {
+    any.read(PeerView::version)
+        .exceptionally(failure -> UNKNOWN)
+        .thenAcceptAsync(now -> endChanged(now, any), host.loop());
   }
 
-  private void endChanged(State now) {
-    boolean isSchemaChanged = now.generation != checked.generation || now.equals(State.UNKNOWN);
-    boolean isLogChanged = isSchemaChanged || now.seq != checked.seq;
+  private void endChanged(PeerView.Version now, PeerAccess any) {
+    boolean isSchemaChanged = now.generation() != checked.generation() || now.equals(UNKNOWN);
+    boolean isLogChanged = isSchemaChanged || now.seq() != checked.seq();
     checked = now;
     served.forEach(
         (stream, ended) -> {
@@ -134,6 +136,6 @@ final class ChangeWatches {
           }
         });
     isChecking = false;
-    checkLater();
+    checkLater(any);
   }
 }

@@ -2,7 +2,8 @@ package io.defradb.replication.headexchange;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.gate.PeerAccess;
+import io.defradb.replication.gate.reader.VisibleHeads;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +22,7 @@ final class CollectionComparison {
 
   private final VisibleHeads heads;
   private final ExchangeProtocol protocol;
-  private final PeerId peer;
+  private final PeerAccess peer;
   private final String collectionId;
   private final VisibleHeads.Use use;
   private final RangeComparison comparison;
@@ -39,7 +40,7 @@ final class CollectionComparison {
   CollectionComparison(
       VisibleHeads heads,
       ExchangeProtocol protocol,
-      PeerId peer,
+      PeerAccess peer,
       String collectionId,
       DocumentSubset selection,
       VisibleHeads.Use use,
@@ -69,7 +70,8 @@ final class CollectionComparison {
                 peer,
                 collectionId,
                 use,
-                own -> comparison.next(own, protocol.fitted(peer, RangeComparison.RANGES_MAX)))
+                own ->
+                    comparison.next(own, protocol.fitted(peer.peer(), RangeComparison.RANGES_MAX)))
             .thenCompose(this::compare)
             .thenCompose(receiver)
             .whenComplete(
@@ -87,7 +89,7 @@ final class CollectionComparison {
 
   private CompletionStage<List<HeadDifference>> compare(List<RangeFingerprint> ranges) {
     return protocol
-        .request(peer, new ExchangeRequest.Compare(collectionId, ranges), RESPONSE_LIMIT)
+        .request(peer.peer(), new ExchangeRequest.Compare(collectionId, ranges), RESPONSE_LIMIT)
         .thenApply(message -> CompareResponse.decode(message).results())
         .thenCompose(
             results -> {

@@ -5,6 +5,7 @@ import io.defradb.db.log.ByteSource;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.digest.ChainCodec;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,13 +1,20 @@
 package io.defradb.replication.headexchange;
 
-import io.defradb.libp2p.host.FairShareLimiter;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.Host;
-import io.defradb.libp2p.host.Stream;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.gate.Check;
+import io.defradb.replication.gate.PeerAccess;
+import io.defradb.replication.gate.reader.VisibleHeads;
+import io.defradb.replication.rpc.Protocol;
+import io.defradb.replication.rpc.ProtocolServer;
 import io.defradb.replication.rpc.SingleMessages;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
@@ -16,26 +23,25 @@ import java.util.function.BiFunction;
  * the documents that differ between them. Each request has its own stream: both sides write one
  * message and close their direction. Thread-safe and non-blocking.
  */
-final class ExchangeProtocol {
-  private static final int RESPONSES_MAX = 64;
-  private static final int FAIR_RESPONSES = 2;
+final class ExchangeProtocol implements ProtocolServer.OfRequests<PeerAccess, ExchangeRequest> {
 
   /** The largest usual messages have 200 KiB, and relays forward 128 KiB per connection. */
   private static final int LIMITED_DIVISOR = 8;
 
-  private static final Duration REQUEST_LIMIT = Duration.ofSeconds(30);
-
   private final Host host;
-  private final BiFunction<PeerId, ExchangeRequest, CompletionStage<Bytes>> responder;
-  private final FairShareLimiter<PeerId> limiter =
-      new FairShareLimiter<>(RESPONSES_MAX, FAIR_RESPONSES);
+  private final VisibleHeads heads;
+  private final BiFunction<PeerId, ExchangeRequest.Offer, CompletionStage<Integer>> offers;
 
-  /** Registers the protocol with the host. {@code responder} creates the responses. */
+  /**
+   * Creates the protocol. {@code offers} fetches offered documents, and counts those that change.
+   */
   ExchangeProtocol(
-      Host host, BiFunction<PeerId, ExchangeRequest, CompletionStage<Bytes>> responder) {
+      Host host,
+      VisibleHeads heads,
+      BiFunction<PeerId, ExchangeRequest.Offer, CompletionStage<Integer>> offers) {
     this.host = host;
-    this.responder = responder;
-    host.handle(List.of(HeadExchange.PROTOCOL), this::serve);
+    this.heads = heads;
+    this.offers = offers;
   }
 
   /**
@@ -54,12 +60,40 @@ final class ExchangeProtocol {
     return host.isLimited(peer) ? itemsMax / LIMITED_DIVISOR : itemsMax;
   }
 
-  private void serve(Stream stream) {
-    SingleMessages.serve(
-        stream,
-        limiter,
-        ExchangeRequest.BYTES_MAX,
-        REQUEST_LIMIT,
-        message -> responder.apply(stream.remotePeer(), ExchangeRequest.decode(message)));
+  @Override
+  public Protocol<PeerAccess, ExchangeRequest> protocol() {
+    return new Protocol<>(
+        Protocol.Transport.MESSAGE,
+        HeadExchange.PROTOCOL,
+        new Protocol.Limits(ExchangeRequest.BYTES_MAX, 64, 2),
+        ExchangeRequest::decode,
+        Check.VIEW);
+  }
+
+  @Override
+  public CompletionStage<Bytes> respond(PeerAccess caller, ExchangeRequest request) {
+    if (request instanceof ExchangeRequest.Offer offer) {
+      return offers.apply(caller.peer(), offer).thenApply(ExchangeRequest.Offer::response);
+    }
+    var compare = (ExchangeRequest.Compare) request;
+    return unlessUnknown(
+            heads.read(
+                caller,
+                compare.collectionId(),
+                VisibleHeads.Use.PULL,
+                own -> RangeResponder.respond(compare.ranges(), own)),
+            List.<RangeResult>of())
+        .thenApply(results -> new CompareResponse(results).encode());
+  }
+
+  /** Returns the result of a comparison, or {@code otherwise} if a node lacks the collection. */
+  static <T> CompletionStage<T> unlessUnknown(CompletionStage<T> comparison, T otherwise) {
+    return comparison.exceptionallyCompose(
+        failure ->
+            (failure instanceof CompletionException ? failure.getCause() : failure)
+                        instanceof DefraException known
+                    && known.code() == ErrorCode.COLLECTION_NOT_FOUND
+                ? CompletableFuture.completedFuture(otherwise)
+                : CompletableFuture.failedFuture(failure));
   }
 }

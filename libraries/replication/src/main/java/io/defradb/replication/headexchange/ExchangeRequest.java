@@ -5,6 +5,7 @@ import io.defradb.db.log.ByteSource;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.digest.ChainCodec;
 import io.defradb.replication.digest.ChainHeads;
 import io.defradb.replication.digest.DocIdRange;
 import java.util.ArrayList;

@@ -1,22 +1,20 @@
 package io.defradb.replication.headexchange;
 
-import io.defradb.acp.Principal;
-import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.policy.RetentionRecords;
-import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
-import io.defradb.multiformats.Bytes;
+import io.defradb.replication.FlowSettings;
 import io.defradb.replication.digest.HeadSelection;
 import io.defradb.replication.digest.HeadSets;
+import io.defradb.replication.gate.Gate;
+import io.defradb.replication.gate.reader.VisibleHeads;
 import io.defradb.replication.replicator.PushProgress;
 import io.defradb.replication.replicator.ReplicatorTargets;
-import io.defradb.replication.scope.Scopes;
+import io.defradb.replication.rpc.ProtocolServer;
 import io.defradb.replication.topic.SubscribedTopics;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
@@ -28,11 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +49,7 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
   private final Host host;
   private final SubscribedTopics subscriptions;
   private final HeadSets sets;
-  private final Scopes scopes;
+  private final Gate gate;
   private final VisibleHeads heads;
   private final MissingDocuments missing;
   private final ChangeWatches watches;
@@ -69,30 +64,30 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
 
   private volatile boolean isClosed;
 
-  /**
-   * Registers the protocol with the host; create it before the host listens.
-   *
-   * @param identities returns the identity that a peer proves, never fails
-   * @param workers reads the store
-   */
+  /** Creates the service before the host listens. Both its servers must be served. */
   public HeadExchange(
       Host host,
-      Database database,
+      Gate gate,
       SubscribedTopics subscriptions,
       HeadSets sets,
-      Scopes scopes,
-      Function<PeerId, CompletionStage<Principal>> identities,
-      DocumentFetcher fetcher,
-      Executor workers) {
+      DocumentFetcher fetcher) {
     this.host = host;
     this.subscriptions = subscriptions;
     this.sets = sets;
-    this.heads = new VisibleHeads(sets, scopes, identities);
-    this.scopes = scopes;
-    this.missing = new MissingDocuments(database, fetcher, workers, host.loop());
-    this.protocol = new ExchangeProtocol(host, this::respond);
-    this.watches = new ChangeWatches(host, sets);
+    this.heads = new VisibleHeads(sets);
+    this.gate = gate;
+    this.missing = new MissingDocuments(gate.database(), fetcher, gate.workers(), host.loop());
+    this.protocol = new ExchangeProtocol(host, heads, this::fetch);
+    this.watches = new ChangeWatches(host);
     host.listen(this);
+  }
+
+  public ProtocolServer.OfRequests<?, ?> server() {
+    return protocol;
+  }
+
+  public ProtocolServer.OfStreams<?, ?> watchServer() {
+    return watches;
   }
 
   /** Returns whether a peer supports the head exchange. Go nodes and version 0.1.0 do not. */
@@ -178,7 +173,7 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
   }
 
   private static HeadSelection all(Transaction transaction, String collectionId) {
-    return HeadSelection.all(VisibleHeads.collection(transaction, collectionId));
+    return HeadSelection.all(transaction.catalog().activeById(collectionId).orElseThrow());
   }
 
   private void startLater() {
@@ -213,7 +208,7 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
     var documents =
         new FollowedDocuments(
             transaction, followed, subscriptions.documentIds(transaction), documentCollections);
-    Set<String> replicated = ReplicatorTargets.collections(transaction, peer, scopes.isEnforced());
+    Set<String> replicated = ReplicatorTargets.collections(transaction, peer, offersOnce());
     var progress = new PushProgress(transaction, peer);
     Set<String> withheld = ReplicatorTargets.withheld(transaction, peer);
     return transaction.catalog().active().stream()
@@ -239,14 +234,13 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
   }
 
   /**
-   * Reconciles a collection. If rights are enforced, one that is only pushed is offered once per
-   * connection: the peer usually has further documents, and the replicator delivers later changes.
+   * Reconciles a collection. See {@link FlowSettings#offersOnce}.
    *
    * @param offered the IDs of the collections that were offered on this connection
    */
   private CompletionStage<Boolean> exchange(
       PeerId peer, ExchangedCollection collection, Set<String> offered) {
-    if (!scopes.isEnforced() || !collection.followed().isEmpty()) {
+    if (!offersOnce() || !collection.followed().isEmpty()) {
       return exchange(peer, collection, collection.compared());
     }
     if (offered.contains(collection.collectionId())) {
@@ -265,54 +259,28 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
     var transfer = new Transfer(missing, protocol, peer, collection);
     VisibleHeads.Use use =
         collection.isReplicated() ? VisibleHeads.Use.PUSH : VisibleHeads.Use.PULL;
-    return new CollectionComparison(
-            heads, protocol, peer, collection.collectionId(), compared, use, transfer::take)
-        .run()
-        .exceptionally(
-            failure -> {
-              if (isUnknownCollection(failure)) {
-                return null;
-              }
-              throw new CompletionException(cause(failure));
-            })
-        .thenCompose(done -> transfer.finish());
+    var comparison =
+        new CollectionComparison(
+            heads,
+            protocol,
+            gate.access(peer),
+            collection.collectionId(),
+            compared,
+            use,
+            transfer::take);
+    return ExchangeProtocol.unlessUnknown(comparison.run().thenApply(done -> true), false)
+        .thenCompose(isKnown -> transfer.finish());
   }
 
-  /** Returns whether a comparison failed because a node lacks the collection. */
-  static boolean isUnknownCollection(Throwable failure) {
-    return cause(failure) instanceof DefraException known
-        && known.code() == ErrorCode.COLLECTION_NOT_FOUND;
+  private boolean offersOnce() {
+    return gate.views().rules().flows().offersOnce();
   }
 
-  /** Returns the failure of a stage without its wrapper. */
-  static Throwable cause(Throwable failure) {
-    Throwable cause = failure.getCause();
-    return failure instanceof CompletionException && cause != null ? cause : failure;
-  }
-
-  private CompletionStage<Bytes> respond(PeerId peer, ExchangeRequest request) {
-    if (request instanceof ExchangeRequest.Offer offer) {
-      return missing
-          .fetch(peer, offer.collectionId(), offer.chains())
-          .thenCompose(Fetched::total)
-          .thenApply(FetchCount::requireProgress)
-          .thenApply(ExchangeRequest.Offer::response);
-    }
-    var compare = (ExchangeRequest.Compare) request;
-    return heads
-        .read(
-            peer,
-            compare.collectionId(),
-            VisibleHeads.Use.PULL,
-            own -> new CompareResponse(RangeResponder.respond(compare.ranges(), own)))
-        .exceptionally(
-            failure -> {
-              if (isUnknownCollection(failure)) {
-                return new CompareResponse(List.of());
-              }
-              throw new CompletionException(cause(failure));
-            })
-        .thenApply(CompareResponse::encode);
+  private CompletionStage<Integer> fetch(PeerId peer, ExchangeRequest.Offer offer) {
+    return missing
+        .fetch(peer, offer.collectionId(), offer.chains())
+        .thenCompose(Fetched::total)
+        .thenApply(FetchCount::requireProgress);
   }
 
   /**
@@ -327,7 +295,7 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
     return new CollectionComparison(
             heads,
             protocol,
-            peer,
+            gate.access(peer),
             collectionId,
             DocumentSubset.ALL,
             VisibleHeads.Use.PUSH,

@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
@@ -116,23 +115,15 @@ public final class HeadReports {
     if (left <= 0) {
       return CompletableFuture.completedFuture(true);
     }
-    return exchange
-        .compare(peer, collection.collectionId(), (int) left)
-        .thenApply(
-            differences -> differences.stream().map(next -> report(collection, next)).toList())
-        .thenCompose(differences -> withUnshown(peer, collection, differences, (int) left))
-        .handle(
-            (differences, failure) -> {
-              if (failure == null) {
-                return differences;
-              }
-              if (isRequired || !HeadExchange.isUnknownCollection(failure)) {
-                throw new CompletionException(HeadExchange.cause(failure));
-              }
-              return List.of(
-                  DocumentDifference.ofCollection(
-                      collection.name(), "the peer does not have the collection"));
-            })
+    CompletionStage<List<DocumentDifference>> compared =
+        exchange
+            .compare(peer, collection.collectionId(), (int) left)
+            .thenApply(
+                differences -> differences.stream().map(next -> report(collection, next)).toList())
+            .thenCompose(differences -> withUnshown(peer, collection, differences, (int) left));
+    var lacking =
+        DocumentDifference.ofCollection(collection.name(), "the peer does not have the collection");
+    return (isRequired ? compared : ExchangeProtocol.unlessUnknown(compared, List.of(lacking)))
         .thenApply(found::addAll);
   }
 
@@ -142,11 +133,11 @@ public final class HeadReports {
     return unshown
         .request(peer, collection.collectionId(), false)
         .thenCompose(
-            there ->
+            peerProblems ->
                 sets.query(
                     transaction ->
                         new ShownDifferences(transaction, collection)
-                            .add(differences, there, max)));
+                            .add(differences, peerProblems, max)));
   }
 
   /** Adds the results for each collection, one after the other, and returns all results. */

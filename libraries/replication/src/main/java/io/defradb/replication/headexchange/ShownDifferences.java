@@ -22,14 +22,15 @@ record ShownDifferences(Transaction transaction, CollectionVersion collection) {
   /**
    * Adds these documents to those whose heads differ, and returns the first {@code max} by DocID.
    *
-   * @param there the problems of the peer
+   * @param peerProblems the problems of the peer
    */
-  List<DocumentDifference> add(List<DocumentDifference> differences, List<Problem> there, int max) {
+  List<DocumentDifference> add(
+      List<DocumentDifference> differences, List<Problem> peerProblems, int max) {
     var all = new TreeMap<String, DocumentDifference>();
     differences.forEach(difference -> all.put(difference.docId(), difference));
-    Set<List<String>> unshownThere = new HashSet<>();
-    for (Problem problem : there) {
-      unshownThere.add(List.of(problem.docId(), problem.field()));
+    Set<List<String>> unappliedOnPeer = new HashSet<>();
+    for (Problem problem : peerProblems) {
+      unappliedOnPeer.add(List.of(problem.docId(), problem.field()));
       DocId docId = DocIds.parse(problem.docId());
       if (transaction.merger().unshownFields(collection, docId).stream()
           .noneMatch(field -> field.field().equals(problem.field()))) {
@@ -43,7 +44,7 @@ record ShownDifferences(Transaction transaction, CollectionVersion collection) {
         .scanUnshownFields(
             collection,
             field -> {
-              if (!unshownThere.contains(List.of(field.docId().text(), field.field()))) {
+              if (!unappliedOnPeer.contains(List.of(field.docId().text(), field.field()))) {
                 add(all, problems.of(field), "this node");
               }
               return all.size() < sizeMax;

@@ -4,7 +4,7 @@ import io.defradb.db.keeper.Confirmation;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.multiformats.Bytes;
-import io.defradb.replication.headexchange.ChainCodec;
+import io.defradb.replication.digest.ChainCodec;
 
 /**
  * The response to a {@link KeeperRequest.Confirm}.

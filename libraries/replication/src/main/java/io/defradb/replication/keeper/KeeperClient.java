@@ -8,7 +8,7 @@ import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
-import io.defradb.replication.headexchange.ChainCodec;
+import io.defradb.replication.digest.ChainCodec;
 import io.defradb.replication.rpc.SingleMessages;
 import java.time.Duration;
 import java.util.ArrayList;

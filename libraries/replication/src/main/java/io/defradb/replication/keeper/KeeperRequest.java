@@ -1,5 +1,6 @@
 package io.defradb.replication.keeper;
 
+import io.defradb.db.keeper.Ancestry;
 import io.defradb.db.keeper.Claim;
 import io.defradb.db.keeper.ConfirmationRequest;
 import io.defradb.db.log.ByteSink;
@@ -7,7 +8,7 @@ import io.defradb.db.log.ByteSource;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
-import io.defradb.replication.headexchange.ChainCodec;
+import io.defradb.replication.digest.ChainCodec;
 import java.util.BitSet;
 import java.util.List;
 

@@ -1,17 +1,15 @@
 package io.defradb.replication.keyexchange;
 
-import io.defradb.crypto.AesGcm;
-import io.defradb.crypto.X25519;
 import io.defradb.db.Database;
+import io.defradb.db.Transaction;
 import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.libp2p.protocol.gossipsub.TopicMessage;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.pushlog.KeySource;
+import io.defradb.replication.rpc.ProtocolServer;
 import io.defradb.replication.topic.RequestReplyTopics;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -27,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,7 +42,7 @@ public final class KeyExchange implements KeySource, AutoCloseable {
   private static final int KEYS_PER_REQUEST = 100;
   private static final int OPEN_MAX = 64;
   private static final int WAITING_MAX = 10_000;
-  private static final int ANSWERS_MAX = 64;
+
   private static final int READ_MAX = 8;
   private static final Duration LIMIT = Duration.ofSeconds(10);
   private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
@@ -56,16 +53,15 @@ public final class KeyExchange implements KeySource, AutoCloseable {
   private final EventLoop loop;
   private final Executor workers;
   private final RandomGenerator random;
-  private final KeyStore store;
-  private final KeyGuard guard;
-  private final Semaphore answers = new Semaphore(ANSWERS_MAX);
+  private final Database database;
+
   private final Map<Cid, CompletableFuture<Boolean>> pending = new HashMap<>();
   private final Queue<KeyQuery> waiting = new ArrayDeque<>();
   private int open;
   private boolean isClosed;
 
   /**
-   * Creates the exchange; {@link #join} starts it.
+   * Creates the exchange; its {@link #server} must be served before a {@link #fetch}.
    *
    * @param did this node's DID, empty = none
    * @param loop the host's event loop
@@ -74,15 +70,13 @@ public final class KeyExchange implements KeySource, AutoCloseable {
    */
   public KeyExchange(
       Database database,
-      KeyGuard guard,
       RequestReplyTopics topics,
       PeerId self,
       String did,
       EventLoop loop,
       Executor workers,
       RandomGenerator random) {
-    this.store = new KeyStore(database);
-    this.guard = guard;
+    this.database = database;
     this.topics = topics;
     this.self = self;
     this.did = did;
@@ -91,46 +85,15 @@ public final class KeyExchange implements KeySource, AutoCloseable {
     this.random = random;
   }
 
-  /** Starts responding to requests. Required before {@link #fetch}, too. */
-  public void join() {
-    topics.join(TOPIC, this::respond);
+  public ProtocolServer.OfRequests<?, ?> server() {
+    return new KeyServer(self, random);
   }
 
-  private CompletionStage<Bytes> respond(TopicMessage message) {
-    if (!answers.tryAcquire()) {
-      throw new DefraException(ErrorCode.BUSY, "too many requests for encryption keys");
+  private void store(Collection<Bytes> keys) {
+    try (Transaction transaction = database.begin(false)) {
+      keys.forEach(transaction.merger()::keepKey);
+      transaction.commit();
     }
-    try {
-      return guard
-          .of(message.author())
-          .thenApplyAsync(access -> reply(message.data(), access), workers)
-          .whenComplete((reply, failure) -> answers.release());
-    } catch (RejectedExecutionException full) {
-      answers.release();
-      throw full;
-    }
-  }
-
-  private Bytes reply(Bytes message, KeyAccess access) {
-    KeyRequest request = KeyRequest.decode(message);
-    List<Bytes> blocks = store.readable(access, request.did(), request.links());
-    if (blocks.isEmpty()) {
-      return KeyReply.NOTHING.encode();
-    }
-    byte[] privateKey = bytes(X25519.KEY_BYTES);
-    KeySeal seal = KeySeal.ofResponder(privateKey, request.publicKey(), self);
-    List<Bytes> sealed = new ArrayList<>();
-    for (Bytes block : blocks) {
-      sealed.add(seal.seal(bytes(AesGcm.NONCE_BYTES), block));
-    }
-    List<Bytes> links = request.links().stream().map(link -> Bytes.wrap(link.toBytes())).toList();
-    return new KeyReply(links, sealed, Bytes.wrap(X25519.publicKey(privateKey))).encode();
-  }
-
-  private byte[] bytes(int count) {
-    byte[] bytes = new byte[count];
-    random.nextBytes(bytes);
-    return bytes;
   }
 
   /**
@@ -260,7 +223,7 @@ public final class KeyExchange implements KeySource, AutoCloseable {
       try {
         Map<Cid, Bytes> found = state.read(peer, data);
         if (!found.isEmpty()) {
-          store.keep(found.values());
+          store(found.values());
           state.stored(found.keySet());
         }
         isMet = state.isComplete();

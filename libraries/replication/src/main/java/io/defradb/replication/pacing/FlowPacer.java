@@ -5,7 +5,7 @@ import io.defradb.dag.BlockCodec;
 import io.defradb.db.Catalog;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
-import io.defradb.replication.Sharing;
+import io.defradb.replication.FlowSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Decides which collections are sent to a peer next, and how much of them. Replicators and the
@@ -26,7 +27,7 @@ import java.util.function.LongSupplier;
 public final class FlowPacer {
   private static final int FLOWS_MAX = 50_000;
 
-  private final Sharing sharing;
+  private final Supplier<FlowSettings> flows;
   private final LongSupplier nanoTime;
   private final Map<Key, FlowRate> rates = new LruMap<>(FLOWS_MAX);
 
@@ -37,14 +38,14 @@ public final class FlowPacer {
 
   private record Key(PeerId peer, String collectionId) {}
 
-  public FlowPacer(Sharing sharing, LongSupplier nanoTime) {
-    this.sharing = sharing;
+  public FlowPacer(Supplier<FlowSettings> flows, LongSupplier nanoTime) {
+    this.flows = flows;
     this.nanoTime = nanoTime;
   }
 
   /** Returns a pacer without priorities and limits. */
   public static FlowPacer none() {
-    return new FlowPacer(Sharing.ALL, () -> 0);
+    return new FlowPacer(() -> FlowSettings.DEFAULT, () -> 0);
   }
 
   /**
@@ -56,8 +57,11 @@ public final class FlowPacer {
     List<FlowGroup> groups = new ArrayList<>();
     Map<Integer, Set<String>> unlimited = new TreeMap<>();
     for (String id : ids) {
-      Sharing.Pacing pacing =
-          catalog.activeById(id).map(it -> sharing.pacing(peer, it)).orElse(Sharing.Pacing.NONE);
+      FlowSettings.Pacing pacing =
+          catalog
+              .activeById(id)
+              .map(it -> flows.get().pacing(peer, it))
+              .orElse(FlowSettings.Pacing.NONE);
       if (pacing.bytesPerSecond() > 0) {
         groups.add(limited(new Key(peer, id), pacing, catalog));
       } else {
@@ -73,7 +77,7 @@ public final class FlowPacer {
     return groups;
   }
 
-  private synchronized FlowGroup limited(Key key, Sharing.Pacing pacing, Catalog catalog) {
+  private synchronized FlowGroup limited(Key key, FlowSettings.Pacing pacing, Catalog catalog) {
     hasLimits = true;
     catalog.all().stream()
         .filter(version -> version.collectionId().equals(key.collectionId))

@@ -1,5 +1,5 @@
 /**
- * Applies the priorities and rate limits of {@link io.defradb.replication.Sharing#pacing}. The
+ * Applies the priorities and rate limits of {@link io.defradb.replication.FlowSettings#pacing}. The
  * entry point is {@link FlowPacer}.
  */
 @NullMarked

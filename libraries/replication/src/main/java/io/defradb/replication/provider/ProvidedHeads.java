@@ -8,6 +8,7 @@ import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.gate.PeerRules;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,7 @@ public final class ProvidedHeads {
   private static final Duration REPEAT = Duration.ofHours(6);
 
   private final Database database;
+  private final Supplier<PeerRules> rules;
   private final BlockProviders providers;
   private final LongSupplier nanoTime;
 
@@ -57,14 +60,22 @@ public final class ProvidedHeads {
   private record ProvidedHead(Cid cid, @Nullable Long since) {}
 
   /** Creates the service, which begins with the documents that changed before. */
-  public ProvidedHeads(Database database, BlockProviders providers, LongSupplier nanoTime) {
+  public ProvidedHeads(
+      Database database,
+      Supplier<PeerRules> rules,
+      BlockProviders providers,
+      LongSupplier nanoTime) {
     this.database = database;
+    this.rules = rules;
     this.providers = providers;
     this.nanoTime = nanoTime;
   }
 
   /** Announces some heads that are due, the newest first. Call it periodically. Reads the store. */
   public void announce() {
+    if (!rules.get().allowsBroadcast()) {
+      return; // every peer can read provider records
+    }
     readLog();
     repeatNotStored();
     long now = nanoTime.getAsLong();
@@ -123,7 +134,7 @@ public final class ProvidedHeads {
     if (docId != null && cid != null) {
       CollectionVersion collection =
           transaction.catalog().byVersionId(entry.schemaVersionId()).orElse(null);
-      if (collection != null && collection.policy() == null) {
+      if (rules.get().audience(transaction, collection, docId) == PeerRules.Audience.EVERYBODY) {
         documents.put(docId, new ProvidedHead(cid, null));
       }
     }

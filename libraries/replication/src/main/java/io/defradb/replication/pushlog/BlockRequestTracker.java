@@ -22,13 +22,12 @@ import java.util.concurrent.ConcurrentHashMap;
  * a peer has fetched the blocks that the commit links to. Thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // the caller handles the result
-public final class BlockRequestTracker implements BlockSource {
+public final class BlockRequestTracker {
   /** Time for a response to reach the peer, including blocks requested together with it. */
   private static final Duration ON_THE_WAY = Duration.ofMillis(150);
 
   private static final int RECENT_MAX = 8192;
 
-  private final BlockSource source;
   private final EventLoop loop;
 
   /** The waiting callers by request. A list is accessed only while its map entry is locked. */
@@ -41,18 +40,19 @@ public final class BlockRequestTracker implements BlockSource {
 
   private record Watch(Set<Cid> missing, CompletableFuture<Void> result) {}
 
-  public BlockRequestTracker(BlockSource source, EventLoop loop) {
-    this.source = source;
+  public BlockRequestTracker(EventLoop loop) {
+
     this.loop = loop;
   }
 
-  @Override
-  public CompletionStage<List<Optional<Bytes>>> read(
-      PeerId requester, List<Cid> cids, int bytesMax) {
-    CompletionStage<List<Optional<Bytes>>> answer = source.read(requester, cids, bytesMax);
-    answer.whenComplete(
-        (blocks, failure) -> cids.forEach(cid -> remember(new BlockRequest(requester, cid))));
-    return answer;
+  /** Returns a source that reads from another one, and records the requests. */
+  public BlockSource watching(BlockSource source) {
+    return (peer, cids, bytesMax) -> {
+      CompletionStage<List<Optional<Bytes>>> blocks = source.read(peer, cids, bytesMax);
+      blocks.whenComplete(
+          (read, failure) -> cids.forEach(cid -> remember(new BlockRequest(peer, cid))));
+      return blocks;
+    };
   }
 
   /**

@@ -1,36 +1,26 @@
 package io.defradb.replication.pushlog;
 
-import io.defradb.db.merge.Rejections;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.ipld.CborReader;
-import io.defradb.ipld.CborWriter;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.Problem;
 import io.defradb.replication.problem.ProblemCodec;
 import io.defradb.replication.rpc.RpcClient;
-import io.defradb.replication.rpc.RpcHandler;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Pushes commits to peers with the gRPC method {@code PushLog}, and provides the server's handlers
- * for such calls from peers.
- */
+/** Pushes commits to peers with the gRPC method {@code PushLog}. */
 public final class PushLogSender {
   public static final String PUSH_LOG = "PushLog";
-  private static final String GET_IDENTITY = "GetIdentity";
-  private static final String REFUSED = "Refused";
-  private static final String PROBLEMS = "Problems";
+
+  static final String REFUSED = "Refused";
+  static final String PROBLEMS = "Problems";
   private static final int PROBLEMS_MAX = 16;
-  private static final Bytes EMPTY_MAP = Bytes.hex("a0");
+  static final Bytes EMPTY_MAP = Bytes.hex("a0");
 
   private final RpcClient client;
 
@@ -73,7 +63,7 @@ public final class PushLogSender {
     return List.of();
   }
 
-  private static List<Problem> first(List<Problem> problems) {
+  static List<Problem> first(List<Problem> problems) {
     return problems.stream().limit(PROBLEMS_MAX).toList();
   }
 
@@ -88,61 +78,5 @@ public final class PushLogSender {
         client.callWithin(peer, PUSH_LOG, log.encode(), limit).toCompletableFuture();
     enough.whenComplete((done, failure) -> call.complete(EMPTY_MAP));
     return call.thenAccept(reply -> {});
-  }
-
-  /**
-   * Encodes the result of a push. A forbidden change is not reported as a failed call, because the
-   * Go node would push it again indefinitely, and nothing that follows it.
-   */
-  private static Bytes answer(
-      List<Problem> problems, @Nullable Throwable failure, boolean isMember) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    if (cause == null && problems.isEmpty()) {
-      return EMPTY_MAP;
-    }
-    if (cause == null) {
-      var reply = new CborWriter(256).mapHeader(1).text(PROBLEMS);
-      ProblemCodec.write(reply, first(problems));
-      return Bytes.wrap(reply.toBytes());
-    }
-    if (cause instanceof DefraException known
-        && (known.code() == ErrorCode.FORBIDDEN
-            || (!isMember && Rejections.isOutsideFilter(known)))) {
-      var reply = new CborWriter(256).mapHeader(1).text(REFUSED).text(known.getMessage());
-      return Bytes.wrap(reply.toBytes());
-    }
-    throw new CompletionException(cause);
-  }
-
-  /** Returns the methods that every node serves. {@code identity} proves this node's identity. */
-  public static Map<String, RpcHandler> handlers(PushLogReceiver receiver, RpcHandler identity) {
-    return handlers(receiver, identity, peer -> false);
-  }
-
-  /**
-   * Returns the methods that every node serves.
-   *
-   * @param isMember selects the peers that keep pushing other commits while they retry one outside
-   *     their filter
-   */
-  public static Map<String, RpcHandler> handlers(
-      PushLogReceiver receiver, RpcHandler identity, Predicate<PeerId> isMember) {
-    return Map.of(
-        PUSH_LOG,
-        (caller, request) -> {
-          try {
-            PushLog log = PushLog.decode(request);
-            return (PushLog.isProbe(request)
-                    ? receiver.probe(log, caller)
-                    : receiver.receive(log, caller))
-                .handle(
-                    (problems, failure) ->
-                        answer(problems, failure, failure != null && isMember.test(caller)));
-          } catch (RuntimeException malformed) {
-            return CompletableFuture.failedFuture(malformed);
-          }
-        },
-        GET_IDENTITY,
-        identity);
   }
 }

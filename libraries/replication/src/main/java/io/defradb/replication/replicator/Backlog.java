@@ -10,7 +10,6 @@ import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.LoggedCollection;
-import io.defradb.replication.Sharing;
 import io.defradb.replication.digest.ChainHeads;
 import io.defradb.replication.scope.Scope;
 import io.defradb.replication.scope.Scopes;
@@ -79,8 +78,7 @@ public final class Backlog {
     }
     try {
       DocumentFilter.Test test = compiler.compile(collection, filter, transaction.catalog());
-      Scope flow =
-          new Scopes(Sharing.ALL, compiler::compile).matching(transaction, collection, filter);
+      Scope flow = new Scopes(compiler::compile).matching(transaction, collection, filter);
       String id = collection.collectionId();
       long pushedSeq = state == null || backfill(id, filter) != null ? 0 : state.position(id);
       return docId ->

@@ -42,7 +42,7 @@ final class BatchReader {
   private final PushItems reader;
   private final PeerId peer;
   private final PushTarget target;
-  private final PushAuthorizer recipient;
+  private final PushRecipient recipient;
   private final DocumentMatcher matcher;
   private final FlowPacer pacer;
 
@@ -75,11 +75,11 @@ final class BatchReader {
     this.peer = peer;
     this.target = target;
     this.pacer = target.pacer();
-    this.recipient = new PushAuthorizer(database, target.scopes(), peer, replicators);
+    this.recipient = new PushRecipient(database, target.views(), peer, replicators);
     this.matcher = new DocumentMatcher(filterCompiler);
   }
 
-  /** See {@link PushAuthorizer#identify}. Call it before reading anything. */
+  /** See {@link PushRecipient#identify}. Call it before reading anything. */
   CompletionStage<Void> identify(Executor workers) {
     return recipient.identify(target, workers);
   }

@@ -23,7 +23,7 @@ final class DocumentSelection {
   private final Transaction transaction;
   private final PeerId peer;
   private final ReplicatorState state;
-  private final PushAuthorizer recipient;
+  private final PushRecipient recipient;
   private final DocumentMatcher matcher;
   private final List<SentDocument> entering = new ArrayList<>();
   private final List<SentDocument> leaving = new ArrayList<>();
@@ -43,7 +43,7 @@ final class DocumentSelection {
       Transaction transaction,
       PeerId peer,
       ReplicatorState state,
-      PushAuthorizer recipient,
+      PushRecipient recipient,
       DocumentMatcher matcher) {
     this.transaction = transaction;
     this.peer = peer;

@@ -4,15 +4,17 @@ import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.gate.PushedDocuments;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the stored progress of a peer's replicator from one snapshot. Not thread-safe. */
-public final class PushProgress {
+public final class PushProgress implements PushedDocuments {
   private static final int EXAMINED_MAX = 2048;
   private static final int BACKLOG_ENTRIES = 256;
 
@@ -66,8 +68,7 @@ public final class PushProgress {
   /** Returns whether a document is replicated, and is not among the existing ones still to come. */
   public boolean hasReached(String collectionId, DocId docId) {
     String last = backfill(collectionId);
-    return (last == null || docId.text().compareTo(last) <= 0)
-        && ReplicatorTargets.isPushed(transaction, peer, state, collectionId, docId);
+    return (last == null || docId.text().compareTo(last) <= 0) && contains(collectionId, docId);
   }
 
   /** Returns whether the replicator has log entries, existing documents or retries left. */
@@ -129,7 +130,36 @@ public final class PushProgress {
     return Set.copyOf(ReplicatorStore.unconfirmed(transaction.local(), peer));
   }
 
-  /** Returns whether the replicator pushes the changes of a document. */
+  @Override
+  public boolean isTrusted() {
+    return state != null && state.isTrusted();
+  }
+
+  @Override
+  public boolean contains(String collectionId, @Nullable DocId docId) {
+    return docId == null
+        ? state != null && state.covers(collectionId, null) && !state.isFiltered(collectionId)
+        : ReplicatorTargets.isPushed(transaction, peer, state, collectionId, docId);
+  }
+
+  @Override
+  public String filter(String collectionId) {
+    CollectionFilter filter = state == null ? null : state.filters().get(collectionId);
+    return filter == null ? CollectionFilter.NONE : filter.json();
+  }
+
+  @Override
+  public Optional<String> describeTrust(String collectionId) {
+    if (state == null || !state.isTrusted()) {
+      return Optional.empty();
+    }
+    boolean isCovered = state.covers(collectionId, null);
+    return isCovered || !state.docIds().isEmpty()
+        ? Optional.of((isCovered ? filter(collectionId) : "") + state.docIds())
+        : Optional.empty();
+  }
+
+  @Override
   public boolean isUpdating(String collectionId, DocId docId) {
     if (state == null || !state.isFiltered(collectionId)) {
       return state != null && state.covers(collectionId, docId);

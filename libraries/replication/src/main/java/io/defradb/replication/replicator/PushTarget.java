@@ -5,6 +5,8 @@ import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
+import io.defradb.replication.gate.PeerRules;
+import io.defradb.replication.gate.Views;
 import io.defradb.replication.pacing.FlowPacer;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.replication.pushlog.Receipt;
@@ -90,8 +92,12 @@ public interface PushTarget {
   }
 
   /** Returns what each peer may obtain. */
-  default Scopes scopes() {
-    return Scopes.ALL;
+  default Views views() {
+    return new Views(
+        "",
+        () -> PeerRules.OPEN,
+        new Scopes(FilterCompiler.UNSUPPORTED::compile),
+        PushProgress::new);
   }
 
   /** Completes when the peer is connected. Fails if it is unreachable. */

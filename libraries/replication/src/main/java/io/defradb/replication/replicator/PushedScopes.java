@@ -8,8 +8,8 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.gate.Views;
 import io.defradb.replication.scope.Scope;
-import io.defradb.replication.scope.Scopes;
 import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
 import java.util.Map;
@@ -28,16 +28,16 @@ import org.jspecify.annotations.Nullable;
 final class PushedScopes {
   private final Database database;
   private final ReplicatorStore store;
-  private final Scopes scopes;
+  private final Views views;
   private final PeerId peer;
 
   /** The stored filters by collection ID; {@code null} until they are read. */
   private volatile @Nullable Map<String, String> stored;
 
-  PushedScopes(Database database, ReplicatorStore store, Scopes scopes, PeerId peer) {
+  PushedScopes(Database database, ReplicatorStore store, Views views, PeerId peer) {
     this.database = database;
     this.store = store;
-    this.scopes = scopes;
+    this.views = views;
     this.peer = peer;
   }
 
@@ -56,7 +56,7 @@ final class PushedScopes {
     try (Transaction transaction = database.begin(true)) {
       before = before == null ? read(transaction.local()) : before;
       for (CollectionVersion collection : transaction.catalog().active()) {
-        Scope scope = scopes.of(transaction, peer, collection.collectionId());
+        Scope scope = views.of(transaction, peer).scope(collection.collectionId());
         if (!scope.isWhole()) {
           now.put(collection.collectionId(), scope.filter());
         }

@@ -6,55 +6,17 @@ import io.defradb.db.log.LogReader;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import java.util.HashSet;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads the stored replicator settings for access control and anti-entropy: which collections and
- * documents this node pushes to a peer, and whether that peer is trusted. A trusted peer may read
- * them regardless of its identity.
- */
+/** Reads from the stored replicators which collections and documents the head exchange offers. */
 public final class ReplicatorTargets {
   /** Number of log entries by which a replicator may be behind while heads are exchanged. */
   private static final int BACKLOG_MAX = 20_000;
 
   private ReplicatorTargets() {}
-
-  /** Returns whether the peer is trusted with what its replicator pushes. */
-  public static boolean isTrusted(Transaction transaction, PeerId peer) {
-    ReplicatorState state = ReplicatorStore.read(transaction.local(), peer);
-    return state != null && state.isTrusted();
-  }
-
-  /**
-   * Describes which documents of a collection a trusted replicator pushes, by its filter and its
-   * single documents. Returns empty if the peer is not trusted with any.
-   */
-  public static Optional<String> describeTrust(
-      Transaction transaction, PeerId peer, String collectionId) {
-    ReplicatorState state = ReplicatorStore.read(transaction.local(), peer);
-    if (state == null || !state.isTrusted()) {
-      return Optional.empty();
-    }
-    boolean isCovered = state.covers(collectionId, null);
-    String filter = isCovered ? filter(transaction, peer, collectionId) : "";
-    return isCovered || !state.docIds().isEmpty()
-        ? Optional.of(filter + state.docIds())
-        : Optional.empty();
-  }
-
-  /** Returns whether the peer is trusted and a replicator pushes the document to it. */
-  public static boolean areTrusted(
-      Transaction transaction, PeerId peer, String collectionId, DocId docId) {
-    ReplicatorState state = ReplicatorStore.read(transaction.local(), peer);
-    return state != null
-        && state.isTrusted()
-        && isPushed(transaction, peer, state, collectionId, docId);
-  }
 
   /**
    * Returns whether a replicator pushes a document to the peer. Of a filtered collection these are
@@ -74,20 +36,6 @@ public final class ReplicatorTargets {
   }
 
   /**
-   * Returns a check for the documents of a collection, which reads the replicator only once. It
-   * fails for a filtered collection, as its heads are not exchanged.
-   */
-  public static Predicate<DocId> areTrusted(
-      Transaction transaction, PeerId peer, String collectionId) {
-    ReplicatorState state = ReplicatorStore.read(transaction.local(), peer);
-    return docId ->
-        state != null
-            && state.isTrusted()
-            && state.covers(collectionId, docId)
-            && !state.isFiltered(collectionId);
-  }
-
-  /**
    * Returns the IDs of the collections whose heads are exchanged with the peer: those that a
    * replicator pushes completely, without those whose existing documents it is still pushing for
    * the first time. Returns none while the replicator is far behind.
@@ -104,13 +52,6 @@ public final class ReplicatorTargets {
     collectionIds.removeAll(state.backfill().keySet());
     collectionIds.removeIf(id -> !isFilteredIncluded && state.isFiltered(id));
     return collectionIds;
-  }
-
-  /** Returns the filter with which a replicator pushes a collection to the peer, as JSON. */
-  public static String filter(Transaction transaction, PeerId peer, String collectionId) {
-    ReplicatorState state = ReplicatorStore.read(transaction.local(), peer);
-    CollectionFilter filter = state == null ? null : state.filters().get(collectionId);
-    return filter == null ? CollectionFilter.NONE : filter.json();
   }
 
   /** Returns the IDs of all collections that replicators push completely to any peer. */

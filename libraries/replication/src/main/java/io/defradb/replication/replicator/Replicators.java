@@ -19,7 +19,6 @@ import io.defradb.replication.Problem;
 import io.defradb.replication.Replicator;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.replication.scope.Scope;
-import io.defradb.replication.scope.Scopes;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
@@ -91,7 +90,7 @@ public final class Replicators implements AutoCloseable {
 
   /** Lets replicators notice changed rights of their peers, which add nothing to the log. */
   private void checkRights() {
-    if (setting.target().scopes().isEnforced()) {
+    if (setting.target().views().rules().changesUnlogged()) {
       tasks.values().forEach(ReplicatorTask::wake);
     }
   }
@@ -423,13 +422,11 @@ public final class Replicators implements AutoCloseable {
 
   /** Returns which collection of a replicator its peer may not read, {@code null} = none. */
   private @Nullable String withholding(PeerId peer, ReplicatorState state) {
-    Scopes scopes = setting.target().scopes();
-    if (!scopes.isEnforced()) {
-      return null;
-    }
+
     try (Transaction transaction = database.begin(true)) {
       return state.collectionIds().stream()
-          .filter(id -> scopes.of(transaction, peer, id).equals(Scope.EMPTY))
+          .filter(
+              id -> setting.target().views().of(transaction, peer).scope(id).equals(Scope.EMPTY))
           .flatMap(id -> transaction.catalog().activeById(id).stream())
           .map(collection -> collection.name() + " is not pushed, as the peer may not read it")
           .findFirst()

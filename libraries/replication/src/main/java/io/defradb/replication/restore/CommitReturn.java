@@ -13,9 +13,10 @@ import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.FetchedDocument;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Problem.Cause;
+import io.defradb.replication.gate.Views;
+import io.defradb.replication.gate.reader.SentCommit;
 import io.defradb.replication.headexchange.DocumentFetcher;
 import io.defradb.replication.replicator.Replicators;
-import io.defradb.replication.scope.Scopes;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -35,7 +36,7 @@ public final class CommitReturn {
   private static final Logger LOG = Loggers.get("net");
 
   private final Database database;
-  private final Scopes scopes;
+  private final Views views;
   private final DocumentFetcher fetcher;
   private final Replicators replicators;
   private final LostWrites lostWrites;
@@ -45,13 +46,13 @@ public final class CommitReturn {
   /** Creates the service. {@code self} is this node's DID, empty if it has none. */
   public CommitReturn(
       Database database,
-      Scopes scopes,
+      Views views,
       DocumentFetcher fetcher,
       Replicators replicators,
       String self,
       Executor workers) {
     this.database = database;
-    this.scopes = scopes;
+    this.views = views;
     this.fetcher = fetcher;
     this.replicators = replicators;
     this.lostWrites = new LostWrites(database, self);
@@ -77,7 +78,7 @@ public final class CommitReturn {
           unavailable.put(
               commit, "this node lacks its collection. Add the type, and set the replicator again");
           isComplete = false;
-        } else if (!scopes.sharesRights(peer)
+        } else if (!views.rules().members().sharesRights(peer)
             && wouldBePublic(collection, commit.docId(), transaction)) {
           unavailable.put(
               commit,

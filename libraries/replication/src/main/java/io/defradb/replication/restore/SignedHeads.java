@@ -20,8 +20,9 @@ import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.docsync.PeerHeads;
+import io.defradb.replication.gate.Views;
+import io.defradb.replication.gate.reader.SentCommit;
 import io.defradb.replication.replicator.Replicators;
-import io.defradb.replication.scope.Scopes;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,7 +54,7 @@ public final class SignedHeads {
   private static final Duration BLOCK_LIMIT = Duration.ofSeconds(10);
 
   private final Database database;
-  private final Scopes scopes;
+  private final Views views;
   private final PeerHeads heads;
   private final BlockExchange exchange;
   private final Replicators replicators;
@@ -64,14 +65,14 @@ public final class SignedHeads {
   /** Creates the service. {@code self} is this node's DID, empty if it has none. */
   public SignedHeads(
       Database database,
-      Scopes scopes,
+      Views views,
       PeerHeads heads,
       BlockExchange exchange,
       Replicators replicators,
       String self,
       Executor workers) {
     this.database = database;
-    this.scopes = scopes;
+    this.views = views;
     this.heads = heads;
     this.exchange = exchange;
     this.replicators = replicators;
@@ -123,7 +124,7 @@ public final class SignedHeads {
               && !(entry.origin() instanceof Origin.Remote)
               && requested.get(entry.docId()) == null
               && everybody.isVisible(entry.docId())
-              && scopes.isShared(transaction, peer, entry.docId())) {
+              && views.of(transaction, peer).isShared(entry.docId())) {
             documents.add(entry.docId());
           }
         }

@@ -8,6 +8,7 @@ import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.gate.RightsEntry;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;

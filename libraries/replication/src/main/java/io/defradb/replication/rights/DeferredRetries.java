@@ -10,6 +10,8 @@ import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.gate.Offer;
+import io.defradb.replication.gate.RightsEntry;
 import io.defradb.replication.pushlog.HeadFetcher;
 import io.defradb.schema.CollectionVersion;
 import java.util.Arrays;
@@ -35,9 +37,7 @@ final class DeferredRetries {
     this.receiver = receiver;
   }
 
-  /**
-   * Returns a hash that changes if a commit that a peer has delivered could be judged otherwise.
-   */
+  /** Hashes the rights that decide whether a commit of this peer is accepted. */
   static Bytes hashRights(
       RightsContext context,
       Transaction transaction,
@@ -45,7 +45,7 @@ final class DeferredRetries {
       CollectionVersion collection,
       DocId docId) {
     var out = new ByteSink();
-    out.octet(context.peers().mayChange(transaction, peer, collection, docId) ? 1 : 0);
+    out.octet(context.rights(transaction, peer, collection).mayChange(docId) ? 1 : 0);
     context
         .known()
         .find(transaction, collection, docId)
@@ -75,7 +75,7 @@ final class DeferredRetries {
         || (commit != null && transaction.merger().isApplied(commit))) {
       remove(stored);
     } else if (commit == null) {
-      if (context.peers().accepts(peer, collection)
+      if (context.rights(transaction, peer, collection).areAccepted()
           && !receiver.isDeferred(transaction, peer, collection, deferred.docId())) {
         receiver.receive(peer, List.of(deferred.rights()));
         remove(stored);

@@ -1,6 +1,5 @@
 package io.defradb.replication.rights;
 
-import io.defradb.acp.DocumentRights;
 import io.defradb.acp.RightsStore;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.OfferedCommit;
@@ -15,11 +14,11 @@ import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.gate.PeerRights;
 import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -86,7 +85,7 @@ final class DeliveredRights implements SenderRights {
         && collection.policy() != null
         && hasStoredRights(transaction, docId)
         && needsLookup(
-            collection,
+            rights(transaction, collection),
             transaction.rights().ownership(collection, docId),
             transaction.commits().tip(collection, docId).isEmpty())) {
       missing.add(new Document(collection.collectionId(), docId));
@@ -126,24 +125,25 @@ final class DeliveredRights implements SenderRights {
       return;
     }
     CollectionVersion collection = first.collection();
-    RightsPeers peers = context.peers();
+    PeerRights rights = rights(transaction, collection);
     RightsStore.Ownership ownership = transaction.rights().ownership(collection, docId);
     boolean isNew = transaction.commits().tip(collection, docId).isEmpty();
     boolean isUnknown = ownership == null && isNew;
-    if (isUnknown && !peers.isFleet() && acceptProposed(transaction, collection, docId)) {
+    if (isUnknown && rights.acceptProposed(docId)) {
       return;
     }
     var document = new Document(collection.collectionId(), docId);
     CompletableFuture<Boolean> isProtected = requested.get(document);
     if (isProtected == null
-        ? needsLookup(collection, ownership, isNew)
+        ? needsLookup(rights, ownership, isNew)
         : isProtected.isCompletedExceptionally()) {
       missing.add(document);
       if (request.docId() != null) { // a collection's commit can have further documents below it
         requireComplete();
       }
-    } else if (isUnknown && (peers.isFleet() || (isProtected != null && isProtected.join()))) {
-      close(transaction, collection, docId);
+    } else if (isUnknown && rights.mustClose(isProtected != null && isProtected.join())) {
+      rights.close(docId);
+      logClosing(collection, docId);
     }
   }
 
@@ -162,15 +162,10 @@ final class DeliveredRights implements SenderRights {
     if (ownership == null) {
       return false;
     }
-    PeerId peer = peer();
-    RightsPeers peers = context.peers();
+    PeerRights rights = rights(transaction, collection);
     if ((ownership.isClosed() && ownership.creator().equals(request.peerId()))
-        || peers.mayChange(transaction, peer, collection, docId)
-        // A filter cannot be tested before the document is stored.
-        || (peers.isFleet()
-            && transaction.commits().tip(collection, docId).isEmpty()
-            && peers.accepts(peer, collection)
-            && peers.scopes().sharing().sentFilter(peer, collection).isPresent())) {
+        || rights.mayChange(docId)
+        || (rights.mayCreate() && transaction.commits().tip(collection, docId).isEmpty())) {
       return true;
     }
     noteJudged(transaction, collection, docId);
@@ -189,7 +184,7 @@ final class DeliveredRights implements SenderRights {
   @Override
   public boolean vouchesForFields(Transaction transaction, OfferedCommit commit, DocId docId) {
     CollectionVersion collection = commit.collection();
-    if (context.peers().fields(transaction, collection).isVouchedFor(peer(), docId, commit.signer())
+    if (rights(transaction, collection).isVouchedFor(docId, commit.signer())
         || vouchesFor(transaction, commit, docId)) {
       return true;
     }
@@ -197,50 +192,26 @@ final class DeliveredRights implements SenderRights {
     return false;
   }
 
-  /** Applies the rights that the peer has sent for a new document; false if there are none. */
-  private boolean acceptProposed(
-      Transaction transaction, CollectionVersion collection, DocId docId) {
-    var proposed = new ProposedRights(transaction, peer(), collection, docId);
-    Optional<DocumentRights> rights = proposed.find();
-    rights.ifPresent(proposed::accept);
-    return rights.isPresent();
-  }
-
-  /**
-   * Outside a fleet, admits the first signer of a document that another node has created, because
-   * its changes can arrive through several peers.
-   */
   @Override
   public boolean vouchesFor(Transaction transaction, OfferedCommit commit, DocId docId) {
-    CollectionVersion collection = commit.collection();
-    String signer = commit.signer();
-    return !context.peers().isFleet()
-        && signer != null
-        && (transaction.access().isExternal() || hasReceivedRights(transaction, collection, docId))
-        && FirstCommit.entry(transaction, collection, docId)
-            .filter(first -> signer.equals(first.signer()))
-            .isPresent();
+    return rights(transaction, commit.collection()).admitsFirstSigner(docId, commit.signer());
   }
 
-  private boolean hasReceivedRights(
-      Transaction transaction, CollectionVersion collection, DocId docId) {
-    RightsStore.Ownership ownership = transaction.rights().ownership(collection, docId);
-    return ownership != null
-        && !ownership.creator().isEmpty()
-        && !ownership.creator().equals(context.peers().self().toString());
+  private PeerRights rights(Transaction transaction, CollectionVersion collection) {
+    return context.rights(transaction, peer(), collection);
   }
 
   private boolean needsLookup(
-      CollectionVersion collection, RightsStore.@Nullable Ownership ownership, boolean isNew) {
+      PeerRights rights, RightsStore.@Nullable Ownership ownership, boolean isNew) {
     PeerId peer = peer();
-    RightsPeers peers = context.peers();
+
     // Anyone can register an owner here by creating the same document, so an authority decides.
     boolean isUnconfirmed =
         (ownership == null || !ownership.isConfirmed())
-            && peers.accepts(peer, collection)
-            && peers.isAuthority(peer);
+            && rights.areAccepted()
+            && context.isAuthority(peer);
     return (isUnconfirmed || (ownership == null && isNew))
-        && (peers.isFleet() ? peers.shares(peer) : services.support.mayHaveRights(peer));
+        && rights.areRequested(services.support.mayHaveRights(peer));
   }
 
   /**
@@ -250,13 +221,7 @@ final class DeliveredRights implements SenderRights {
     return !transaction.access().isExternal() && DocumentKey.of(0, docId) != null;
   }
 
-  private void close(Transaction transaction, CollectionVersion collection, DocId docId) {
-    var closed = new DocumentRights(DocumentRights.CLOSED, request.peerId());
-    if (context.peers().isFleet()) {
-      transaction.rights().put(collection, docId, closed, false);
-    } else {
-      new ProposedRights(transaction, peer(), collection, docId).accept(closed);
-    }
+  private void logClosing(CollectionVersion collection, DocId docId) {
     if (!services.isClosingLogged.getAndSet(true)) {
       LOG.atWarn()
           .addKeyValue("Peer", request.peerId())

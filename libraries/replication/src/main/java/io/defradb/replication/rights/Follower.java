@@ -10,7 +10,9 @@ import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
-import io.defradb.replication.replicator.ReplicatorTargets;
+import io.defradb.replication.gate.Offer;
+import io.defradb.replication.gate.PeerRights;
+import io.defradb.replication.gate.reader.RightsPage;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.List;
@@ -150,16 +152,13 @@ final class Follower {
 
   private Wanted wanted(Transaction transaction) {
     List<String> ids = new ArrayList<>();
-    var hashed = new ByteSink().octet(context.peers().isAuthority(peer) ? 1 : 0);
-    for (CollectionVersion collection : RightsPeers.protectedCollections(transaction)) {
-      if (context.peers().accepts(peer, collection)) {
+    var hashed = new ByteSink().octet(context.isAuthority(peer) ? 1 : 0);
+    for (CollectionVersion collection : PeerRights.protectedCollections(transaction)) {
+      PeerRights rights = context.rights(transaction, peer, collection);
+      if (rights.areAccepted()) {
         ids.add(collection.collectionId());
         hashed.varint(transaction.catalog().shortId(collection.collectionId())); // new after a drop
-        if (!context.peers().isFleet()) { // rights that were ignored before the trust are needed
-          hashed.text(
-              ReplicatorTargets.describeTrust(transaction, peer, collection.collectionId())
-                  .orElse(""));
-        }
+        rights.describeTrust().ifPresent(hashed::text);
       }
     }
     return new Wanted(ids, Offer.hash(hashed));

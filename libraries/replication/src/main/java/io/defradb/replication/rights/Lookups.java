@@ -3,6 +3,8 @@ package io.defradb.replication.rights;
 import io.defradb.document.DocId;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.gate.RightsEntry;
+import io.defradb.replication.gate.reader.RightsPage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

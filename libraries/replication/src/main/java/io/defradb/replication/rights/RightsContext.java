@@ -7,6 +7,11 @@ import io.defradb.db.log.Origin;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.Host;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.gate.PeerRights;
+import io.defradb.replication.gate.Views;
+import io.defradb.replication.gate.reader.KnownRights;
+import io.defradb.schema.CollectionVersion;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -25,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 record RightsContext(
     Host host,
     Database database,
-    RightsPeers peers,
+    Views views,
     KnownRights known,
     Executor workers,
     InstantSource clock) {
@@ -37,6 +42,15 @@ record RightsContext(
   /** Returns the exception with which a stage has failed, without its wrapper. */
   static @Nullable Throwable cause(@Nullable Throwable failure) {
     return failure instanceof CompletionException ? failure.getCause() : failure;
+  }
+
+  PeerRights rights(Transaction transaction, PeerId peer, CollectionVersion collection) {
+    return views.of(transaction, peer).rights(collection);
+  }
+
+  /** Returns whether a node decides on owners, and may change the rights of every document. */
+  boolean isAuthority(PeerId node) {
+    return views.rules().members().isAuthority(node);
   }
 
   /** Runs a task on a worker. The result fails if no worker is available. */

@@ -11,8 +11,12 @@ import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.gate.PeerRights;
+import io.defradb.replication.gate.Views;
+import io.defradb.replication.gate.reader.KnownRights;
+import io.defradb.replication.gate.reader.RightsReader;
 import io.defradb.replication.pushlog.HeadFetcher;
-import io.defradb.replication.scope.Scopes;
+import io.defradb.replication.rpc.ProtocolServer;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -54,7 +58,7 @@ public final class RightsExchange implements RightsSource, AutoCloseable {
   private volatile boolean isClosed;
 
   /**
-   * Registers the protocol with the host.
+   * Creates the exchange, whose {@link #server} must be served.
    *
    * @param workers run the tasks that read or write the store
    */
@@ -62,18 +66,13 @@ public final class RightsExchange implements RightsSource, AutoCloseable {
       Host host,
       Database database,
       EventBus events,
-      Scopes scopes,
+      Views views,
       Executor workers,
       InstantSource clock,
       RandomGenerator random) {
     context =
         new RightsContext(
-            host,
-            database,
-            new RightsPeers(scopes, host.id()),
-            new KnownRights(database, host.id(), random),
-            workers,
-            clock);
+            host, database, views, new KnownRights(database, host.id(), random), workers, clock);
     receiver = new RightsReceiver(context);
     subscribers = new Subscribers(context);
     retries = new DeferredRetries(context, receiver);
@@ -82,8 +81,12 @@ public final class RightsExchange implements RightsSource, AutoCloseable {
         new DeliveredRights.Services(
             context, new Lookups(context, receiver), support, new AtomicBoolean());
     subscription = events.subscribe(advanced -> subscribers.schedule());
-    host.handle(List.of(PROTOCOL), new RightsServer(context, subscribers, this::follow));
+
     host.listen(new Listener());
+  }
+
+  public ProtocolServer.OfRequests<?, ?> server() {
+    return new RightsServer(new RightsReader(context.known(), subscribers::add), this::follow);
   }
 
   /**
@@ -99,7 +102,7 @@ public final class RightsExchange implements RightsSource, AutoCloseable {
   }
 
   private static boolean isShared(Transaction transaction) {
-    return !RightsPeers.protectedCollections(transaction).isEmpty()
+    return !PeerRights.protectedCollections(transaction).isEmpty()
         && transaction.rights().isShared();
   }
 
@@ -139,7 +142,7 @@ public final class RightsExchange implements RightsSource, AutoCloseable {
 
   private void follow(PeerId peer) {
     Follower follower = followers.get(peer);
-    if (follower != null && !isClosed && context.peers().shares(peer)) {
+    if (follower != null && !isClosed && context.views().rules().exchangesRights(peer)) {
       follower.follow();
     }
   }

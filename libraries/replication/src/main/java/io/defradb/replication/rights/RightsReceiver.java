@@ -4,10 +4,14 @@ import io.defradb.acp.DocumentRights;
 import io.defradb.acp.RightsStore;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.Origin;
-import io.defradb.db.secret.FieldKeys;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
+import io.defradb.replication.gate.FirstCommit;
+import io.defradb.replication.gate.PeerRights;
+import io.defradb.replication.gate.ProposedRights;
+import io.defradb.replication.gate.RightsEntry;
+import io.defradb.replication.gate.reader.RightsPage;
 import io.defradb.schema.CollectionVersion;
 import java.util.EnumMap;
 import java.util.List;
@@ -25,7 +29,7 @@ record RightsReceiver(RightsContext context) {
   private static final int ENTRIES_PER_TRANSACTION = 128;
 
   /** Size beyond which only authorities and local users can enlarge the rights of a document. */
-  private static final int GROWN_BYTES_MAX = PageBuilder.RIGHTS_BYTES_MAX / 4;
+  private static final int GROWN_BYTES_MAX = RightsPage.RIGHTS_BYTES_MAX / 4;
 
   /** The result of one entry. */
   private enum Outcome {
@@ -42,7 +46,7 @@ record RightsReceiver(RightsContext context) {
 
   /** Returns false if entries were ignored because their collection is not accepted. */
   boolean receive(PeerId peer, List<RightsEntry> entries) {
-    if (entries.isEmpty() || !context.peers().shares(peer)) {
+    if (entries.isEmpty() || !context.views().rules().exchangesRights(peer)) {
       return entries.isEmpty();
     }
     var isComplete = new AtomicBoolean(true);
@@ -55,9 +59,11 @@ record RightsReceiver(RightsContext context) {
           new Origin.Remote(peer.toString()),
           transaction -> {
             for (RightsEntry entry : some) {
-              context
-                  .peers()
-                  .accepted(transaction, peer, entry.collectionId())
+              transaction
+                  .catalog()
+                  .activeById(entry.collectionId())
+                  .filter(found -> found.policy() != null && !transaction.access().isExternal())
+                  .filter(found -> context.rights(transaction, peer, found).areAccepted())
                   .ifPresentOrElse(
                       found -> examples.put(store(transaction, peer, found, entry), entry.docId()),
                       () -> isComplete.set(false));
@@ -99,12 +105,12 @@ record RightsReceiver(RightsContext context) {
   /** Returns whether a deferred entry would be deferred again. Writes nothing. */
   boolean isDeferred(
       Transaction transaction, PeerId peer, CollectionVersion collection, DocId docId) {
-    return !context.peers().isAuthority(peer)
+    return !context.isAuthority(peer)
         && (known(transaction, collection, docId) == null
             ? FirstCommit.origin(transaction, collection, docId)
                 .map(origin -> !origin.equals(new Origin.Remote(peer.toString())))
                 .orElseGet(() -> transaction.commits().isCut(docId))
-            : !context.peers().mayChangeRights(transaction, peer, collection, docId));
+            : !context.rights(transaction, peer, collection).mayChangeRights(docId));
   }
 
   private @Nullable DocumentRights known(
@@ -120,8 +126,8 @@ record RightsReceiver(RightsContext context) {
       Transaction transaction, PeerId peer, CollectionVersion collection, RightsEntry entry) {
     DocumentRights sent = entry.rights();
     DocId docId = entry.docId();
-    boolean isFleet = context.peers().isFleet();
-    if (sent.isClosed() || (sent.isPublic() && !isFleet)) {
+    PeerRights rights = context.rights(transaction, peer, collection);
+    if (rights.areVoid(sent)) {
       return Outcome.DONE;
     }
     RightsStore store = transaction.rights();
@@ -131,8 +137,8 @@ record RightsReceiver(RightsContext context) {
     boolean isOtherOwner = known != null && !known.owner().equals(sent.owner());
 
     boolean hasFields = !collection.fieldPolicies().isEmpty();
-    if (context.peers().isAuthority(peer)) {
-      boolean isDecided = isConfirmed || context.peers().isAuthority(context.peers().self());
+    if (context.isAuthority(peer)) {
+      boolean isDecided = isConfirmed || context.isAuthority(context.host().id());
       // A device that only claims to be the creator must not keep its access to fields.
       boolean isOtherCreator =
           hasFields && known != null && !known.creator().equals(sent.creator());
@@ -163,26 +169,8 @@ record RightsReceiver(RightsContext context) {
       return Outcome.TOO_LARGE;
     }
     if (isDeferred(transaction, peer, collection, docId)) {
-      return isFleet ? Outcome.DEFERRED : Outcome.UNTRUSTED;
+      return rights.areDeferred() ? Outcome.DEFERRED : Outcome.UNTRUSTED;
     }
-    if (hasFields && isFleet) {
-      DocumentRights limited =
-          context.peers().fields(transaction, collection).limit(peer, docId, known, merged);
-      if (!limited.equals(known)) {
-        store.put(collection, docId, limited, isConfirmed);
-      }
-      return limited.equals(merged) ? Outcome.DONE : Outcome.OPENS_FIELD;
-    }
-    if (hasFields && known == null && FieldKeys.of(transaction, collection).hasThirdParty(docId)) {
-      return Outcome.OPENS_FIELD;
-    }
-    if (isFleet || known != null) {
-      store.put(collection, docId, merged, isConfirmed);
-    } else if (transaction.commits().tip(collection, docId).isEmpty()) {
-      proposed.put(merged);
-    } else {
-      proposed.accept(merged);
-    }
-    return Outcome.DONE;
+    return rights.store(docId, known, merged, isConfirmed) ? Outcome.DONE : Outcome.OPENS_FIELD;
   }
 }

@@ -6,6 +6,8 @@ import io.defradb.db.log.LogReader;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.LoggedCollection;
+import io.defradb.replication.gate.Offer;
+import io.defradb.replication.gate.PeerRights;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -126,7 +128,7 @@ final class Subscribers {
 
   private static List<Change> changes(Transaction transaction, long from, long to) {
     Set<String> ids = new HashSet<>();
-    RightsPeers.protectedCollections(transaction).forEach(next -> ids.add(next.collectionId()));
+    PeerRights.protectedCollections(transaction).forEach(next -> ids.add(next.collectionId()));
     List<Change> changes = new ArrayList<>();
     if (!ids.isEmpty()) {
       try (LogReader.Entries log = transaction.log().after(from)) {
@@ -143,7 +145,7 @@ final class Subscribers {
 
   private boolean isDue(
       Transaction transaction, PeerId peer, Subscriber subscriber, List<Change> changes) {
-    Map<String, Offer> offers = context.peers().offers(transaction, peer);
+    Map<String, Offer> offers = context.views().of(transaction, peer).rightsOffers();
     return !Offer.hash(offers.values()).equals(subscriber.offers)
         || changes.stream()
             .filter(change -> change.entry.seq() > subscriber.seq)

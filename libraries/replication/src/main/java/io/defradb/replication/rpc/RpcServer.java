@@ -38,10 +38,10 @@ public final class RpcServer {
   private int sessionCount;
 
   private RpcServer(Map<String, RpcHandler> handlers) {
-    this.handlers = Map.copyOf(handlers);
+    this.handlers = handlers;
   }
 
-  /** Starts serving calls. {@code handlers} are keyed by method name. */
+  /** Starts serving calls. {@code handlers} are keyed by method name, and can be added later. */
   public static void register(Host host, Map<String, RpcHandler> handlers) {
     var server = new RpcServer(handlers);
     host.handle(List.of(PROTOCOL), server::serve);

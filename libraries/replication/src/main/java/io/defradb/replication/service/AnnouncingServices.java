@@ -31,12 +31,7 @@ final class AnnouncingServices implements AutoCloseable {
             context.clock());
     var subscribers =
         new HostSubscribers(
-            host,
-            blocks.subDags,
-            blocks.requestTracker,
-            pushing.replicators,
-            pusher,
-            blocks.scopes);
+            host, blocks.subDags, blocks.requestTracker, pushing.replicators, pusher, blocks.views);
     announcer =
         new CommitAnnouncer(
             database, topics, host.id(), context.events(), context.scheduler(), subscribers);

@@ -4,17 +4,17 @@ import io.defradb.db.Database;
 import io.defradb.graphql.GraphqlParser;
 import io.defradb.graphql.execution.JsonFilters;
 import io.defradb.libp2p.host.Host;
+import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.bitswap.Bitswap;
-import io.defradb.libp2p.protocol.bitswap.BitswapSettings;
-import io.defradb.replication.access.AccessCheckedBlocks;
-import io.defradb.replication.access.AccessCheckedHeads;
-import io.defradb.replication.access.AccessCheckedKeys;
 import io.defradb.replication.access.PeerIdentities;
+import io.defradb.replication.gate.Gate;
+import io.defradb.replication.gate.Views;
 import io.defradb.replication.keyexchange.KeyExchange;
 import io.defradb.replication.pacing.FlowPacer;
 import io.defradb.replication.pushlog.BlockRequestTracker;
 import io.defradb.replication.pushlog.KeySource;
 import io.defradb.replication.replicator.FilterCompiler;
+import io.defradb.replication.replicator.PushProgress;
 import io.defradb.replication.rpc.RpcClient;
 import io.defradb.replication.schema.SchemaServer;
 import io.defradb.replication.scope.Scopes;
@@ -29,11 +29,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class BlockServices implements AutoCloseable {
   final FilterCompiler filters;
-  final Scopes scopes;
+  final Views views;
+  final Gate gate;
+  final ProtocolRegistry protocols;
   final FlowPacer pacer;
   final RpcClient client;
   final PeerIdentities identities;
-  final AccessCheckedHeads visibleHeads;
+
   final BlockRequestTracker requestTracker;
   final Bitswap bitswap;
   final SubDags subDags;
@@ -48,20 +50,21 @@ final class BlockServices implements AutoCloseable {
     filters =
         (collection, filter, catalog) ->
             json.compileForNode(collection, JsonBody.parse(filter), catalog);
-    scopes = new Scopes(context.sharing(), filters::compile);
-    pacer = new FlowPacer(context.sharing(), host.loop()::nanoTime);
+    views =
+        new Views(
+            host.id().toString(), context.rules(), new Scopes(filters::compile), PushProgress::new);
+    pacer = new FlowPacer(() -> views.rules().flows(), host.loop()::nanoTime);
     client = new RpcClient(host);
     identities =
         new PeerIdentities(
-            client, host.id(), policy.provenIdentity(), context.clock(), scopes::sharesRights);
+            client, host.id(), policy.provenIdentity(), context.clock(), this::isMember);
     host.listen(identities);
-    visibleHeads = new AccessCheckedHeads(database, scopes, identities::of, workers);
-    var guard = new AccessCheckedKeys(database, scopes, identities, workers);
+    gate = new Gate(database, views, identities::prove, workers);
+    protocols = new ProtocolRegistry(host, gate, gossip.topics);
     keys =
         policy.hasKeyExchange()
             ? new KeyExchange(
                 database,
-                guard,
                 gossip.topics,
                 host.id(),
                 policy.did(),
@@ -69,21 +72,24 @@ final class BlockServices implements AutoCloseable {
                 workers,
                 context.random())
             : null;
-    var blocks = new AccessCheckedBlocks(database, scopes, identities, workers);
-    requestTracker = new BlockRequestTracker(blocks, host.loop());
-    bitswap = new Bitswap(host, requestTracker, BitswapSettings.DEFAULT);
-    subDags = new SubDags(host, blocks, pacer);
-    new SchemaServer(database, context.sharing(), identities::of, workers).serve(host);
+    requestTracker = new BlockRequestTracker(host.loop());
+    bitswap = protocols.serveBitswap(requestTracker::watching);
+    subDags = new SubDags(host, pacer);
+    subDags.servers().forEach(protocols::serve);
+    protocols.serve(identities);
+    protocols.serve(new SchemaServer());
+    if (keys != null) {
+      protocols.serve(keys.server());
+    }
+  }
+
+  /** Returns whether a peer is a member of this node's fleet that enforces the policies itself. */
+  boolean isMember(PeerId peer) {
+    return views.rules().members().sharesRights(peer);
   }
 
   KeySource keySource() {
     return keys == null ? KeySource.NONE : keys;
-  }
-
-  void start() {
-    if (keys != null) {
-      keys.join();
-    }
   }
 
   @Override

@@ -2,10 +2,9 @@ package io.defradb.replication.service;
 
 import io.defradb.acp.Principal;
 import io.defradb.crypto.PrivateKey;
-import io.defradb.db.Database;
 import io.defradb.ddl.SchemaImport;
+import io.defradb.embedded.spi.SyncedDatabase;
 import io.defradb.engine.DaemonThreads;
-import io.defradb.event.EventBus;
 import io.defradb.libp2p.TcpHost;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.host.NetworkHost;
@@ -13,8 +12,8 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.identify.Identify;
 import io.defradb.libp2p.protocol.ping.Ping;
 import io.defradb.libp2p.protocol.relay.RelayTransport;
-import io.defradb.replication.Sharing;
 import io.defradb.replication.docsync.PeerHeads;
+import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.schema.SchemaPuller;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schema.CollectionVersion;
@@ -24,6 +23,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Wires, starts and closes replication for an embedded database. Unlike a node, it joins no DHT,
@@ -48,7 +48,7 @@ public final class DeviceServices implements AutoCloseable {
 
   /** Creates the services; no peer is contacted yet. */
   public DeviceServices(
-      Database database, EventBus events, PrivateKey key, PeerPolicy policy, Sharing sharing) {
+      SyncedDatabase database, PrivateKey key, PeerPolicy policy, Supplier<PeerRules> rules) {
     var random = new SecureRandom();
     InstantSource clock = InstantSource.system();
     tcp = new TcpHost(key, random, clock, 1, DaemonThreads::new);
@@ -64,10 +64,10 @@ public final class DeviceServices implements AutoCloseable {
             host,
             workers,
             settings,
-            sharing,
+            rules,
             key,
-            database,
-            events,
+            new ServedDatabase(
+                database.database(), database.events(), database.retention(), database.erasures()),
             clock,
             random,
             new Scheduler(host.loop(), workers, random));
@@ -75,7 +75,7 @@ public final class DeviceServices implements AutoCloseable {
     blocks = new BlockServices(context, gossip);
     receiving = new ReceivingServices(context, gossip, blocks, true);
     pushing = new PushingServices(context, gossip, blocks, receiving);
-    links = new LinkServices(context, receiving, pushing);
+    links = new LinkServices(context, receiving, pushing, blocks.protocols);
   }
 
   /**
@@ -86,7 +86,7 @@ public final class DeviceServices implements AutoCloseable {
   public void start(List<Multiaddr> addresses, boolean hasDiscovery) {
     tcp.host().bind(addresses);
     receiving.start();
-    blocks.start();
+
     context.maintain("Retrying pending commits", receiving.receiver::retryPendingCommits);
     context.maintain("Looking for lost commits", pushing.recovery::poll);
     context.maintain(

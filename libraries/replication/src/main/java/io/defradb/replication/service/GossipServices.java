@@ -43,7 +43,7 @@ final class GossipServices implements AutoCloseable {
     var gossip =
         new GossipSub(
             context.host(), context.key(), firstSeqno, context.random(), GossipSettings.DEFAULT);
-    gossip.limitToOneHop(context.sharing()::isEnforced);
+    gossip.limitToOneHop(() -> !context.rules().get().allowsBroadcast());
     return gossip;
   }
 

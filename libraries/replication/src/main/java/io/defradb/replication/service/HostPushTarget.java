@@ -10,6 +10,7 @@ import io.defradb.replication.Problem;
 import io.defradb.replication.access.PeerIdentities;
 import io.defradb.replication.batch.BatchSender;
 import io.defradb.replication.docsync.PeerHeads;
+import io.defradb.replication.gate.Views;
 import io.defradb.replication.headexchange.HeadExchange;
 import io.defradb.replication.headexchange.UnshownDocuments;
 import io.defradb.replication.pacing.FlowPacer;
@@ -19,7 +20,6 @@ import io.defradb.replication.pushlog.PushLogSender;
 import io.defradb.replication.pushlog.Receipt;
 import io.defradb.replication.pushlog.ResumingPushes;
 import io.defradb.replication.replicator.PushTarget;
-import io.defradb.replication.scope.Scopes;
 import io.defradb.replication.subdag.SubDags;
 import java.time.Duration;
 import java.util.Collection;
@@ -38,7 +38,7 @@ record HostPushTarget(
     PeerHeads heads,
     PeerIdentities identities,
     UnshownDocuments unshown,
-    Scopes scopes,
+    Views views,
     BatchSender batches,
     FlowPacer pacer)
     implements PushTarget {

@@ -1,13 +1,16 @@
 package io.defradb.replication.service;
 
+import io.defradb.db.Transaction;
+import io.defradb.document.DocId;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.gate.PeerRules;
+import io.defradb.replication.gate.Views;
 import io.defradb.replication.pushlog.BlockRequestTracker;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.replication.replicator.Replicators;
 import io.defradb.replication.replicator.SubscriberPusher;
-import io.defradb.replication.scope.Scopes;
 import io.defradb.replication.subdag.SubDags;
 import io.defradb.replication.topic.ConnectedSubscribers;
 import java.util.Collection;
@@ -24,11 +27,21 @@ record HostSubscribers(
     BlockRequestTracker requestTracker,
     Replicators replicators,
     SubscriberPusher pusher,
-    Scopes scopes)
+    Views views)
     implements ConnectedSubscribers {
   @Override
   public boolean isEmpty() {
     return host.connections().isEmpty();
+  }
+
+  @Override
+  public PeerRules rules() {
+    return views.rules();
+  }
+
+  @Override
+  public boolean isShared(Transaction transaction, PeerId peer, DocId docId) {
+    return views.of(transaction, peer).isShared(docId);
   }
 
   @Override

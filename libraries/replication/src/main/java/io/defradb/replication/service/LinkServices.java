@@ -2,10 +2,8 @@ package io.defradb.replication.service;
 
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
-import io.defradb.db.erasure.Erasures;
 import io.defradb.db.merge.Rejections;
 import io.defradb.db.retention.Retention;
-import io.defradb.db.retention.RetentionPeers;
 import io.defradb.event.EventBus;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
@@ -17,8 +15,6 @@ import io.defradb.replication.headexchange.DocumentFetcher;
 import io.defradb.replication.headexchange.HeadReports;
 import io.defradb.replication.keeper.DocumentReturns;
 import io.defradb.replication.keeper.FilteredSync;
-import io.defradb.replication.keeper.KeeperServer;
-import io.defradb.replication.keeper.NetworkRetention;
 import io.defradb.replication.pushlog.PushLogReceiver;
 import io.defradb.replication.replicator.FilterCompiler;
 import io.defradb.replication.replicator.Replicators;
@@ -28,13 +24,10 @@ import io.defradb.schema.CollectionVersion;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The services with which a caller keeps a database in sync with chosen peers. A node and an
@@ -44,10 +37,14 @@ public final class LinkServices {
   private final PeerContext context;
   private final ReceivingServices receiving;
   private final PushingServices pushing;
-  private volatile @Nullable Retention served;
-  private volatile @Nullable ErasureExchange orders;
+  private final ProtocolRegistry protocols;
 
-  LinkServices(PeerContext context, ReceivingServices receiving, PushingServices pushing) {
+  LinkServices(
+      PeerContext context,
+      ReceivingServices receiving,
+      PushingServices pushing,
+      ProtocolRegistry protocols) {
+    this.protocols = protocols;
     this.context = context;
     this.receiving = receiving;
     this.pushing = pushing;
@@ -122,7 +119,7 @@ public final class LinkServices {
 
   /** Tells the peers that wait for changes that the decisions of the sharing have changed. */
   public void sharingChanged() {
-    pushing.pullServer.sharingChanged();
+    pushing.changes.sharingChanged();
   }
 
   /** Removes dropped collections from replicators, subscriptions and digests. Writes the store. */
@@ -151,42 +148,17 @@ public final class LinkServices {
     }
   }
 
-  /**
-   * Lets a database's retention and erasure use this network, and makes this node a keeper for
-   * peers that ask. Call it before listening.
-   */
-  public void serve(Retention retention, Erasures erasures) {
-    new KeeperServer(
-            retention.keeper(), context.sharing(), receiving.returns.fetcher(), clock(), workers())
-        .serve(host());
-    retention.connect(new NetworkRetention(host(), database(), pushing.replicators, workers()));
-    var exchange =
-        new ErasureExchange(
-            host(),
-            context.key(),
-            database(),
-            erasures,
-            context.sharing(),
-            pushing.replicators,
-            scheduler());
-    exchange.start();
-    pushing.afterClose =
-        () -> {
-          retention.connect(RetentionPeers.NONE);
-          exchange.close();
-        };
-    served = retention;
-    orders = exchange;
+  public ProtocolRegistry protocols() {
+    return protocols;
   }
 
-  /** See {@link ErasureExchange#catchUpAfterRestore}. Call it after {@link #serve}. */
+  /** See {@link ErasureExchange#catchUpAfterRestore}. */
   public void catchUpAfterRestore() {
-    Objects.requireNonNull(orders).catchUpAfterRestore();
+    pushing.erasure.catchUpAfterRestore();
   }
 
-  /** Returns the retention that was given to {@link #serve}. */
-  public Optional<Retention> retention() {
-    return Optional.ofNullable(served);
+  public Retention retention() {
+    return context.served().retention();
   }
 
   /**

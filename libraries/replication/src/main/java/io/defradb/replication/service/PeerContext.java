@@ -5,7 +5,7 @@ import io.defradb.db.Database;
 import io.defradb.engine.DaemonThreads;
 import io.defradb.event.EventBus;
 import io.defradb.libp2p.host.Host;
-import io.defradb.replication.Sharing;
+import io.defradb.replication.gate.PeerRules;
 import io.defradb.schedule.Scheduler;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -25,10 +26,9 @@ record PeerContext(
     Host host,
     ExecutorService workers,
     ReplicationSettings settings,
-    Sharing sharing,
+    Supplier<PeerRules> rules,
     PrivateKey key,
-    Database database,
-    EventBus events,
+    ServedDatabase served,
     InstantSource clock,
     RandomGenerator random,
     Scheduler scheduler)
@@ -40,6 +40,14 @@ record PeerContext(
   /** Runs a maintenance job now, and then periodically until the scheduler is closed. */
   void maintain(String name, Runnable job) {
     scheduler.periodic(name, MAINTENANCE_PERIOD, job).request();
+  }
+
+  Database database() {
+    return served.database();
+  }
+
+  EventBus events() {
+    return served.events();
   }
 
   static ExecutorService newWorkers() {

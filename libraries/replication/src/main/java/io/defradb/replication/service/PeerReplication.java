@@ -24,9 +24,9 @@ import io.defradb.replication.PeerStatus;
 import io.defradb.replication.Replication;
 import io.defradb.replication.Replicator;
 import io.defradb.replication.ReplicatorTarget;
-import io.defradb.replication.Sharing;
 import io.defradb.replication.Subscriptions;
 import io.defradb.replication.docsync.DocumentSync;
+import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.headexchange.HeadReports;
 import io.defradb.replication.keeper.DocumentReturns;
 import io.defradb.replication.keeper.NetworkRetention;
@@ -62,7 +62,7 @@ final class PeerReplication implements Replication {
   private final PushingServices pushing;
   private final HeadReports reports;
   private final ExecutorService workers;
-  private final Sharing sharing;
+  private final Supplier<PeerRules> rules;
   private final Ping ping;
   private final DocumentReturns returns;
   private final LinkServices links;
@@ -76,7 +76,7 @@ final class PeerReplication implements Replication {
     this.links = links;
     this.network = network;
     this.database = context.database();
-    this.sharing = context.sharing();
+    this.rules = context.rules();
     this.subscriptions = receiving.subscriptions;
     this.documentSync = receiving.documentSync;
     this.replicators = pushing.replicators;
@@ -147,7 +147,8 @@ final class PeerReplication implements Replication {
               .bringBack(version, documents, returns.sources(version))
               .thenComposeAsync(
                   returned ->
-                      sharing.onlySends(version) && returns.absent(version, documents).isEmpty()
+                      rules.get().flows().onlySends(version)
+                              && returns.absent(version, documents).isEmpty()
                           ? CompletableFuture.<Void>completedFuture(
                               null) // no peer would list later commits
                           : documentSync.sync(
@@ -186,7 +187,7 @@ final class PeerReplication implements Replication {
    */
   private CompletionStage<List<FetchedDocument>> fetch(
       PeerId peer, CollectionVersion collection, List<DocumentHeads> documents, Principal caller) {
-    Principal owner = sharing.sharesRights(peer) ? Principal.ANONYMOUS : caller;
+    Principal owner = rules.get().members().sharesRights(peer) ? Principal.ANONYMOUS : caller;
     List<DocId> docIds = documents.stream().map(document -> new DocId(document.docId())).toList();
     return returns
         .bringBack(collection, docIds, List.of(new PeerAddresses(peer, List.of())))

@@ -2,7 +2,6 @@ package io.defradb.replication.service;
 
 import io.defradb.crypto.PrivateKey;
 import io.defradb.db.Database;
-import io.defradb.event.EventBus;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
@@ -11,9 +10,9 @@ import io.defradb.libp2p.protocol.gossipsub.GossipStats;
 import io.defradb.logging.Loggers;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Replication;
-import io.defradb.replication.Sharing;
 import io.defradb.replication.clone.ClonedPeers;
 import io.defradb.replication.docsync.SubscribedDocumentSync;
+import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.headexchange.HeadExchange;
 import io.defradb.replication.provider.BlockProviders;
 import io.defradb.replication.provider.PendingCommitSearch;
@@ -26,9 +25,9 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 
@@ -54,32 +53,18 @@ public final class PeerServices implements AutoCloseable {
   public PeerServices(
       NetworkSettings network,
       ReplicationSettings config,
+      Supplier<PeerRules> rules,
       PrivateKey key,
-      Database database,
-      EventBus events,
-      InstantSource clock,
-      SecureRandom random) {
-    this(network, config, Sharing.ALL, key, database, events, clock, random);
-  }
-
-  /** Creates services that exchange only what {@code sharing} allows. */
-  public PeerServices(
-      NetworkSettings network,
-      ReplicationSettings config,
-      Sharing sharing,
-      PrivateKey key,
-      Database database,
-      EventBus events,
+      ServedDatabase database,
       InstantSource clock,
       SecureRandom random) {
     this(
         PeerNetwork.open(network, key, random, clock),
         PeerContext.newWorkers(),
         config,
-        sharing,
+        rules,
         key,
         database,
-        events,
         clock,
         random);
   }
@@ -91,23 +76,9 @@ public final class PeerServices implements AutoCloseable {
       PeerNetwork network,
       ExecutorService workers,
       ReplicationSettings config,
+      Supplier<PeerRules> rules,
       PrivateKey key,
-      Database database,
-      EventBus events,
-      InstantSource clock,
-      RandomGenerator random) {
-    this(network, workers, config, Sharing.ALL, key, database, events, clock, random);
-  }
-
-  /** Creates services on an existing network that exchange only what {@code sharing} allows. */
-  public PeerServices(
-      PeerNetwork network,
-      ExecutorService workers,
-      ReplicationSettings config,
-      Sharing sharing,
-      PrivateKey key,
-      Database database,
-      EventBus events,
+      ServedDatabase database,
       InstantSource clock,
       RandomGenerator random) {
     this.network = network;
@@ -116,10 +87,9 @@ public final class PeerServices implements AutoCloseable {
             network.host(),
             workers,
             config,
-            sharing,
+            rules,
             key,
             database,
-            events,
             clock,
             random,
             new Scheduler(network.host().loop(), workers, random));
@@ -127,7 +97,7 @@ public final class PeerServices implements AutoCloseable {
     blocks = new BlockServices(context, gossip);
     receiving = new ReceivingServices(context, gossip, blocks, false);
     pushing = new PushingServices(context, gossip, blocks, receiving);
-    links = new LinkServices(context, receiving, pushing);
+    links = new LinkServices(context, receiving, pushing, blocks.protocols);
     announcing = new AnnouncingServices(context, gossip, blocks, pushing);
     replication = new PeerReplication(network, context, receiving, pushing, links);
   }
@@ -136,7 +106,8 @@ public final class PeerServices implements AutoCloseable {
     Host host = network.host();
     Database database = context.database();
     BlockProviders providers = network.providers();
-    var providedHeads = new ProvidedHeads(database, providers, host.loop()::nanoTime);
+    var providedHeads =
+        new ProvidedHeads(database, context.rules(), providers, host.loop()::nanoTime);
     var polling =
         new SubscribedDocumentSync(
             database,
@@ -155,8 +126,7 @@ public final class PeerServices implements AutoCloseable {
     context.maintain(
         "Announcing heads",
         () -> {
-          // Every peer can read provider records.
-          if (!context.sharing().isEnforced() && !hasOnlyReplicatingPeer()) {
+          if (!hasOnlyReplicatingPeer()) {
             providedHeads.announce();
           }
         });
@@ -174,7 +144,7 @@ public final class PeerServices implements AutoCloseable {
       LOG.info("Starting internal broadcaster for pubsub network");
     }
     receiving.start();
-    blocks.start();
+
     receiving.subscriptions.rejoin();
     if (!receiving.subscriptions.topicNames().isEmpty()) {
       network.peersExpected().complete(null);
@@ -245,11 +215,6 @@ public final class PeerServices implements AutoCloseable {
   /** Returns the number of commits that wait for blocks or keys. Reads the store. */
   public int countPendingCommits() {
     return receiving.receiver.countPendingCommits();
-  }
-
-  /** Returns the names of the gRPC methods that peers can call. */
-  public Set<String> rpcMethods() {
-    return receiving.rpcMethods;
   }
 
   /** See {@link PushLogReceiver#countOverloadRejections}. */

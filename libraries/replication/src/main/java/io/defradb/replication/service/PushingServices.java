@@ -1,13 +1,19 @@
 package io.defradb.replication.service;
 
 import io.defradb.db.Database;
+import io.defradb.db.retention.Retention;
+import io.defradb.db.retention.RetentionPeers;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.PeerStatus;
 import io.defradb.replication.access.PeerIdentities;
 import io.defradb.replication.batch.BatchSender;
 import io.defradb.replication.clone.ClonedPeers;
-import io.defradb.replication.pull.PageReader;
+import io.defradb.replication.erasure.ErasureExchange;
+import io.defradb.replication.gate.changes.ChangeReader;
+import io.defradb.replication.gate.reader.KeeperReader;
+import io.defradb.replication.keeper.KeeperServer;
+import io.defradb.replication.keeper.NetworkRetention;
 import io.defradb.replication.pull.PullServer;
 import io.defradb.replication.pushlog.PushLogSender;
 import io.defradb.replication.pushlog.ResumingPushes;
@@ -21,8 +27,8 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
- * Creates and closes the replicators, the server for pulls, and the recovery of lost commits from
- * their targets.
+ * Creates and closes the replicators, and the services that need them: recovery of lost commits,
+ * retention and erasure.
  */
 final class PushingServices implements AutoCloseable {
   final FilterCompiler filters;
@@ -31,10 +37,9 @@ final class PushingServices implements AutoCloseable {
   final CommitRecovery recovery;
   final ClonedPeers clones;
   private final PeerIdentities identities;
-  final PullServer pullServer;
-
-  /** Disconnects the users of the replicators. */
-  volatile Runnable afterClose = () -> {};
+  final ChangeReader changes;
+  final ErasureExchange erasure;
+  private final Retention retention;
 
   PushingServices(
       PeerContext context,
@@ -58,7 +63,7 @@ final class PushingServices implements AutoCloseable {
             gossip.heads,
             identities,
             receiving.unshown,
-            blocks.scopes,
+            blocks.views,
             new BatchSender(host, blocks.pacer),
             blocks.pacer);
     filters = blocks.filters;
@@ -79,18 +84,30 @@ final class PushingServices implements AutoCloseable {
             replicators,
             receiving.sentCommits,
             new SignedHeads(
-                database, blocks.scopes, gossip.heads, blocks.bitswap, replicators, did, workers),
+                database, blocks.views, gossip.heads, blocks.bitswap, replicators, did, workers),
             new CommitReturn(
-                database, blocks.scopes, receiving::fetchOwn, replicators, did, workers),
+                database, blocks.views, receiving::fetchOwn, replicators, did, workers),
             context.scheduler());
     host.listen(recovery);
-    pullServer =
-        new PullServer(
+    changes =
+        new ChangeReader(host, blocks.gate, blocks.pacer, context.events(), context.scheduler());
+    retention = context.served().retention();
+    retention.connect(new NetworkRetention(host, database, replicators, workers));
+    erasure =
+        new ErasureExchange(
             host,
-            new PageReader(database, blocks.scopes, filters, blocks.pacer),
-            context.events(),
-            identities::prove,
+            context.key(),
+            database,
+            context.served().erasures(),
+            blocks.views,
+            replicators,
             context.scheduler());
+    erasure.start();
+    var keeper =
+        new KeeperServer(
+            new KeeperReader(retention.keeper(), context.clock()), receiving.returns.fetcher());
+    List.of(clones, new PullServer(changes), keeper, erasure.server())
+        .forEach(blocks.protocols::serve);
   }
 
   /** Returns the progress of each replicator, with the problems of its peer's identity. */
@@ -109,8 +126,9 @@ final class PushingServices implements AutoCloseable {
 
   @Override
   public void close() {
-    pullServer.close();
+    changes.close();
     replicators.close();
-    afterClose.run();
+    retention.connect(RetentionPeers.NONE);
+    erasure.close();
   }
 }

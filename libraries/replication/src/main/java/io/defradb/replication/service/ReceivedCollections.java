@@ -7,9 +7,9 @@ import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.batch.BatchServer;
+import io.defradb.replication.gate.Admission;
 import io.defradb.replication.pushlog.CommitBundle;
 import io.defradb.replication.pushlog.PushLog;
-import io.defradb.replication.rpc.RpcHandler;
 import io.defradb.schema.CollectionVersion;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -17,9 +17,9 @@ import java.util.concurrent.CompletionStage;
 /** Rejects the pushes of collections that {@link Admission#admitsOffer} excludes. */
 record ReceivedCollections(PeerContext context) {
 
-  RpcHandler guardPushes(RpcHandler next) {
-    return (peer, message) ->
-        check(context, peer, message).thenCompose(admitted -> next.respond(peer, message));
+  /** Fails unless a peer may push the commits of a collection. */
+  CompletionStage<?> check(PeerId peer, String collectionId) {
+    return CompletableFuture.runAsync(() -> require(peer, collectionId), context.workers());
   }
 
   /**
@@ -44,7 +44,7 @@ record ReceivedCollections(PeerContext context) {
   private void require(PeerId peer, String collectionId) {
     try (Transaction transaction = context.database().begin(true)) {
       CollectionVersion collection = MergeQueue.collection(transaction.catalog(), collectionId);
-      if (!context.sharing().admission().admitsOffer(peer, collection)) {
+      if (!context.rules().get().admission().admitsOffer(peer, collection)) {
         throw rejection();
       }
     }

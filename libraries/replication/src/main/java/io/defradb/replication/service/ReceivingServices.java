@@ -12,13 +12,13 @@ import io.defradb.libp2p.protocol.gossipsub.TopicMessage;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.FetchedDocument;
-import io.defradb.replication.Sharing;
 import io.defradb.replication.batch.BatchServer;
 import io.defradb.replication.digest.HeadSets;
 import io.defradb.replication.docsync.DocumentSync;
 import io.defradb.replication.fieldkey.FieldKeyExchange;
 import io.defradb.replication.fieldkey.KeyContext;
 import io.defradb.replication.gate.NodeAdmissions;
+import io.defradb.replication.gate.Views;
 import io.defradb.replication.headexchange.HeadExchange;
 import io.defradb.replication.headexchange.HeadReports;
 import io.defradb.replication.headexchange.UnshownDocuments;
@@ -26,14 +26,13 @@ import io.defradb.replication.keeper.DocumentReturns;
 import io.defradb.replication.keeper.FetchFilter;
 import io.defradb.replication.keeper.KeptHistory;
 import io.defradb.replication.pushlog.PushLogReceiver;
-import io.defradb.replication.pushlog.PushLogSender;
+import io.defradb.replication.pushlog.PushLogServer;
 import io.defradb.replication.restore.SentCommits;
 import io.defradb.replication.rights.RightsExchange;
 import io.defradb.replication.rpc.RpcServer;
 import io.defradb.replication.topic.SubscribedTopics;
 import io.defradb.replication.used.UsedDocuments;
 import io.defradb.schema.CollectionVersion;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -57,10 +56,10 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
   final UsedDocuments used;
   final DocumentReturns returns;
   private final FetchFilter filter;
-  final Set<String> rpcMethods;
+
   private final HeadExchange headExchange;
   final RightsExchange rights;
-  private final Sharing sharing;
+  private final Views views;
   private final FieldKeyExchange fieldKeys;
   private volatile boolean isClosed;
 
@@ -70,36 +69,23 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
     Host host = context.host();
     Database database = context.database();
     Executor workers = context.workers();
-    sharing = context.sharing();
+    views = blocks.views;
+    ProtocolRegistry protocols = blocks.protocols;
     String did = context.settings().policy().did();
     rights =
         new RightsExchange(
-            host,
-            database,
-            context.events(),
-            blocks.scopes,
-            workers,
-            context.clock(),
-            context.random());
+            host, database, context.events(), views, workers, context.clock(), context.random());
     fieldKeys =
         new FieldKeyExchange(
-            new KeyContext(
-                host,
-                database,
-                context.events(),
-                blocks.scopes,
-                blocks.client,
-                blocks.identities,
-                did,
-                workers),
-            rights);
+            new KeyContext(host, blocks.gate, context.events(), blocks.client, did), rights);
     merges =
         new MergeQueue(
             database,
             workers,
             context.clock(),
             MergeLimits.DEFAULT,
-            new NodeAdmissions(sharing.admission(), blocks.scopes::test, host.id(), did),
+            new NodeAdmissions(
+                () -> views.rules().admission(), views.scopes()::test, host.id(), did),
             fieldKeys);
     returns = new DocumentReturns(host, database, this::fetchAll, workers);
     filter = new FetchFilter(host, database, context.clock(), workers);
@@ -113,27 +99,11 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             blocks.identities::prove,
             new KeptHistory(returns),
             workers);
-    unshown =
-        new UnshownDocuments(
-            database, merges, blocks.visibleHeads::readCurrent, blocks.client, workers);
-    sentCommits =
-        new SentCommits(database, blocks.visibleHeads::readDelivered, blocks.client, workers);
-    var handlers =
-        new HashMap<>(
-            PushLogSender.handlers(receiver, blocks.identities.handler(), sharing::sharesRights));
+    unshown = new UnshownDocuments(blocks.client);
+    sentCommits = new SentCommits(blocks.client);
     var received = new ReceivedCollections(context);
-    if (isSelective) {
-      handlers.computeIfPresent(
-          PushLogSender.PUSH_LOG, (method, handler) -> received.guardPushes(handler));
-    }
-    handlers.put(UnshownDocuments.METHOD, unshown::respond);
-    handlers.put(SentCommits.METHOD, sentCommits::respond);
-    handlers.put(FieldKeyExchange.REQUEST, fieldKeys::respond);
-    handlers.put(FieldKeyExchange.NOTICE, fieldKeys::receiveNotice);
-    RpcServer.register(host, handlers);
     BatchServer.Intake intake = receiver.bundles()::receive;
-    batches = new BatchServer(host, isSelective ? received.guardBatches(intake) : intake, workers);
-    rpcMethods = Set.copyOf(handlers.keySet());
+    batches = new BatchServer(isSelective ? received.guardBatches(intake) : intake, workers);
 
     subscriptions =
         new SubscribedTopics(
@@ -145,7 +115,6 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
     documentSync =
         new DocumentSync(
             database,
-            blocks.visibleHeads,
             gossip.topics,
             host.id(),
             host.loop(),
@@ -154,23 +123,14 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             receiver.fetcher(Principal.NODE),
             workers);
     var headSets = new HeadSets(database, workers);
-    headExchange =
-        new HeadExchange(
-            host,
-            database,
-            subscriptions,
-            headSets,
-            blocks.scopes,
-            blocks.identities::of,
-            this::fetch,
-            workers);
+    headExchange = new HeadExchange(host, blocks.gate, subscriptions, headSets, this::fetch);
     reports = new HeadReports(headSets, headExchange, unshown);
     used =
         new UsedDocuments(
             new UsedDocuments.Services(
                 database,
                 host,
-                blocks.scopes,
+                views,
                 gossip.pubSub,
                 gossip.commitTopics,
                 gossip.heads,
@@ -178,6 +138,22 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
                 workers),
             context.events(),
             gossip.settings.documentsMax());
+    var pushes =
+        new PushLogServer(
+            receiver,
+            isSelective ? received::check : (peer, id) -> CompletableFuture.completedFuture(id),
+            blocks::isMember);
+    List.of(
+            pushes,
+            unshown,
+            sentCommits,
+            rights.server(),
+            documentSync.server(),
+            headExchange.server())
+        .forEach(protocols::serve);
+    fieldKeys.servers().forEach(protocols::serve);
+    protocols.serve(batches);
+    protocols.serve(headExchange.watchServer());
     host.listen(this);
   }
 
@@ -189,7 +165,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
 
   CompletionStage<List<FetchedDocument>> fetch(
       PeerId peer, CollectionVersion collection, List<DocumentHeads> documents) {
-    return sharing.admission().admitsOffer(peer, collection)
+    return views.rules().admission().admitsOffer(peer, collection)
         ? filter.fetch(this::fetchAll, peer, collection, documents)
         : CompletableFuture.failedFuture(ReceivedCollections.rejection());
   }
@@ -207,7 +183,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
 
   void start() {
     rights.start(receiver.fetcher(Principal.ANONYMOUS));
-    documentSync.join();
+
     headExchange.start();
     used.start();
     fieldKeys.start();

@@ -9,7 +9,10 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.bitswap.BlockSource;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.gate.Check;
 import io.defradb.replication.pacing.FlowPacer;
+import io.defradb.replication.rpc.Protocol;
+import io.defradb.replication.rpc.ProtocolServer;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -22,59 +25,54 @@ import java.util.concurrent.CompletionStage;
  * the requested bytes. Thread-safe and non-blocking.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures reset the stream
-final class PartServer {
+final class PartServer implements ProtocolServer.OfStreams<BlockSource, PartRequest> {
   private static final Duration IDLE_MAX = Duration.ofSeconds(30);
   private static final int WRITE_BYTES = 64 << 10;
 
-  /** Maximum number of concurrent responses, and the guaranteed number per peer. */
-  private static final int RESPONSES_MAX = 1024;
+  private static final Protocol<BlockSource, PartRequest> DESCRIPTOR =
+      new Protocol<>(
+          Protocol.Transport.STREAM,
+          SubDags.PARTS_PROTOCOL,
+          new Protocol.Limits(PartRequest.BYTES_MAX, IDLE_MAX, 1024, PeerDownloads.RUNNING_MAX),
+          PartRequest::decode,
+          Check.BLOCKS);
 
-  private static final int FAIR_RESPONSES = PeerDownloads.RUNNING_MAX;
   private static final int FAIR_BYTES = 256 << 10;
 
   private final EventLoop loop;
-  private final BlockSource source;
+
   private final ServedRequests served;
   private final FlowPacer pacer;
-  private final FairShareLimiter<PeerId> responses =
-      new FairShareLimiter<>(RESPONSES_MAX, FAIR_RESPONSES);
+
   private final FairShareLimiter<PeerId> memory;
 
   /** Creates a server that holds at most {@code memoryBytes} of blocks, plus the peers' shares. */
-  PartServer(
-      EventLoop loop, BlockSource source, ServedRequests served, FlowPacer pacer, int memoryBytes) {
+  PartServer(EventLoop loop, ServedRequests served, FlowPacer pacer, int memoryBytes) {
     this.loop = loop;
-    this.source = source;
+
     this.served = served;
     this.pacer = pacer;
     this.memory = new FairShareLimiter<>(memoryBytes, FAIR_BYTES);
   }
 
-  void serve(Stream stream) {
-    PeerId peer = stream.remotePeer();
-    if (!responses.tryAcquire(peer)) {
-      stream.reset();
-      return;
-    }
-    stream
-        .readToEnd(PartRequest.BYTES_MAX, IDLE_MAX)
-        .thenApply(PartRequest::decode)
+  @Override
+  public Protocol<BlockSource, PartRequest> protocol() {
+    return DESCRIPTOR;
+  }
+
+  @Override
+  public CompletionStage<?> serve(BlockSource source, Stream stream) {
+    return stream
+        .readToEnd(DESCRIPTOR.limits().requestBytesMax(), DESCRIPTOR.limits().timeout())
+        .thenApply(DESCRIPTOR::decode)
         .thenComposeAsync(
             request ->
                 source
-                    .read(peer, List.of(request.cid()), 1)
+                    .read(stream.remotePeer(), List.of(request.cid()), 1)
                     .thenCompose(
                         blocks -> respond(stream, request, blocks.get(0).orElse(Bytes.EMPTY))),
             loop)
-        .whenComplete(
-            (sent, failure) -> {
-              responses.release(peer);
-              if (failure == null) {
-                stream.closeWrite();
-              } else {
-                stream.reset();
-              }
-            });
+        .thenRun(stream::closeWrite);
   }
 
   private CompletionStage<Void> respond(Stream stream, PartRequest request, Bytes block) {

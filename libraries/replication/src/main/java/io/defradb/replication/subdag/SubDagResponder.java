@@ -28,7 +28,7 @@ final class SubDagResponder extends MessageReader {
   /** Size of a message on a connection whose data a relay limits. */
   private static final int LIMITED_MESSAGE_BYTES = 8 << 10;
 
-  private static final Duration IDLE_MAX = Duration.ofSeconds(30);
+  private static final Duration IDLE_MAX = SubDags.DESCRIPTOR.limits().timeout();
 
   private final Stream stream;
   private final BlockSource source;
@@ -59,7 +59,7 @@ final class SubDagResponder extends MessageReader {
       ServedRequests served,
       FlowPacer pacer,
       Runnable onEnd) {
-    super(stream, SubDagRequest.BYTES_MAX);
+    super(stream, SubDags.DESCRIPTOR.limits().requestBytesMax());
     this.stream = stream;
     this.source = source;
     this.loop = loop;
@@ -100,7 +100,7 @@ final class SubDagResponder extends MessageReader {
     if (walk != null) {
       throw SubDags.fault("second request on the same stream");
     }
-    SubDagRequest request = SubDagRequest.decode(message);
+    SubDagRequest request = SubDags.DESCRIPTOR.decode(message);
     request.roots().stream()
         .findFirst()
         .ifPresent(root -> served.add(stream.remotePeer(), root, 0));

@@ -12,7 +12,10 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.bitswap.BlockSource;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.gate.Check;
 import io.defradb.replication.pacing.FlowPacer;
+import io.defradb.replication.rpc.Protocol;
+import io.defradb.replication.rpc.ProtocolServer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -41,10 +44,14 @@ public final class SubDags {
   private static final int PARTS_BYTES =
       (int) Math.min(Runtime.getRuntime().maxMemory() / 8, 1 << 30);
 
-  /** Maximum number of concurrent responses, and the guaranteed number per peer. */
-  private static final int RESPONSES_MAX = 32;
-
-  private static final int FAIR_RESPONSES = 4;
+  /** A peer whose request is rejected fetches the blocks individually. */
+  static final Protocol<BlockSource, SubDagRequest> DESCRIPTOR =
+      new Protocol<>(
+          Protocol.Transport.STREAM,
+          List.of(PACKED_PROTOCOL, PROTOCOL),
+          new Protocol.Limits(SubDagRequest.BYTES_MAX, 32, 4),
+          SubDagRequest::decode,
+          Check.BLOCKS);
 
   /**
    * Maximum number of CIDs stored by all responses, about 140 bytes each, and the guaranteed number
@@ -57,15 +64,14 @@ public final class SubDags {
   private static final Duration IDENTIFY_TIMEOUT = Duration.ofSeconds(10);
 
   private final Host host;
-  private final BlockSource source;
+
   private final FlowPacer pacer;
 
   /** The connected peers whose protocols are known, and whether they support this one. */
   private final Map<PeerId, Boolean> support = new ConcurrentHashMap<>();
 
   private final Map<PeerId, CompletableFuture<Void>> identifications = new ConcurrentHashMap<>();
-  private final FairShareLimiter<PeerId> responseLimiter =
-      new FairShareLimiter<>(RESPONSES_MAX, FAIR_RESPONSES);
+
   private final FairShareLimiter<PeerId> cidLimiter = new FairShareLimiter<>(CIDS_MAX, FAIR_CIDS);
 
   private final ServedRequests served = new ServedRequests();
@@ -88,26 +94,20 @@ public final class SubDags {
   }
 
   /**
-   * Registers the protocol with the host; create it before the host listens. {@code source} decides
-   * which blocks a peer may read.
+   * Creates the client before the host listens. The servers report their bytes to {@code pacer}.
    */
-  public SubDags(Host host, BlockSource source) {
-    this(host, source, FlowPacer.none());
-  }
-
-  /** Registers the protocol, and reports the bytes of the responses to {@code pacer}. */
-  public SubDags(Host host, BlockSource source, FlowPacer pacer) {
+  public SubDags(Host host, FlowPacer pacer) {
     this.pacer = pacer;
     this.host = host;
-    this.source = source;
     this.reconnects = new Reconnects(host);
     this.partials = new PartialBlocks(host.loop(), PARTS_BYTES);
     host.listen(reconnects);
     host.listen(new SupportTracker());
-    host.handle(
-        List.of(PARTS_PROTOCOL),
-        new PartServer(host.loop(), source, served, pacer, PARTS_BYTES)::serve);
-    host.handle(List.of(PACKED_PROTOCOL, PROTOCOL), this::serve);
+  }
+
+  /** Returns new servers of sub-DAGs and of parts of blocks. */
+  public List<ProtocolServer.OfStreams<BlockSource, ?>> servers() {
+    return List.of(new PartServer(host.loop(), served, pacer, PARTS_BYTES), new Server());
   }
 
   /** Returns whether the peer is connected and supports this project's protocol extensions. */
@@ -202,20 +202,20 @@ public final class SubDags {
     return served.count(peer);
   }
 
-  private void serve(Stream stream) {
-    PeerId peer = stream.remotePeer();
-    if (responseLimiter.tryAcquire(peer)) {
+  /** Serves each request for a sub-DAG by a {@link SubDagResponder}. */
+  private final class Server implements ProtocolServer.OfStreams<BlockSource, SubDagRequest> {
+    @Override
+    public Protocol<BlockSource, SubDagRequest> protocol() {
+      return DESCRIPTOR;
+    }
+
+    @Override
+    public CompletionStage<?> serve(BlockSource source, Stream stream) {
+      var ended = new CompletableFuture<Void>();
       new SubDagResponder(
-              stream,
-              source,
-              host.loop(),
-              cidLimiter,
-              served,
-              pacer,
-              () -> responseLimiter.release(peer))
+              stream, source, host.loop(), cidLimiter, served, pacer, () -> ended.complete(null))
           .start();
-    } else {
-      stream.reset(); // the peer then fetches the blocks individually
+      return ended;
     }
   }
 

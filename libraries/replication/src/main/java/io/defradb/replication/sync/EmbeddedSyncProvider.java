@@ -11,9 +11,11 @@ import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.FlowSettings;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.gate.Admission;
-import io.defradb.replication.pull.PullRequest;
+import io.defradb.replication.gate.OpenRules;
+import io.defradb.replication.gate.changes.PullRequest;
 import io.defradb.replication.service.DeviceServices;
 import io.defradb.replication.service.PeerPolicy;
 import io.defradb.schema.CollectionVersion;
@@ -29,14 +31,15 @@ public final class EmbeddedSyncProvider implements SyncProvider {
     List<Multiaddr> listening =
         settings.listenAddresses().stream().map(EmbeddedSyncProvider::address).toList();
     var store = new SyncStore(database.database());
+    var named = new NamedCollections(settings);
+    var rules = new OpenRules(named, named, named);
     var services =
         new DeviceServices(
-            database.database(),
-            database.events(),
+            database,
             store.peerKey(settings),
             new PeerPolicy(database.identity(), true, settings.hasKeyExchange()),
-            new NamedCollections(settings));
-    services.links().serve(database.retention(), database.erasures());
+            () -> rules);
+
     try {
       var context = new SyncContext(database.database(), settings, services, store, new Signal());
       checkFilters(context);
@@ -91,7 +94,8 @@ public final class EmbeddedSyncProvider implements SyncProvider {
   }
 
   /** Shares the collections that the application has named, in their directions. */
-  private record NamedCollections(SyncSettings settings) implements Sharing, Admission {
+  private record NamedCollections(SyncSettings settings)
+      implements Sharing, Admission, FlowSettings {
     @Override
     public boolean sendsDepartures() {
       return true; // otherwise the hub would get an object only if the device was online
@@ -110,11 +114,6 @@ public final class EmbeddedSyncProvider implements SyncProvider {
     @Override
     public boolean admitsOffer(PeerId peer, CollectionVersion collection) {
       return receives(peer, collection);
-    }
-
-    @Override
-    public Admission admission() {
-      return this;
     }
   }
 }

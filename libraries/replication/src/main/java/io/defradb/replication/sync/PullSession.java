@@ -5,7 +5,7 @@ import io.defradb.libp2p.host.Connection;
 import io.defradb.replication.follow.FollowedCollection;
 import io.defradb.replication.follow.FollowerListener;
 import io.defradb.replication.follow.LogFollower;
-import io.defradb.replication.pull.PullPage;
+import io.defradb.replication.gate.changes.PullPage;
 import io.defradb.schedule.TaskScope;
 import java.time.Duration;
 import java.util.List;

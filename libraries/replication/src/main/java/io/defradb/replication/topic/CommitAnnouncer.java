@@ -12,6 +12,7 @@ import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.LoggedCollection;
+import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.pushlog.BundledBlocks;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.schedule.Backoff;
@@ -34,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Publishes this node's new commits to subscribing peers on the pub/sub topics of their document
  * and collection. It reads the log, so only stored commits are announced; those of other nodes are
- * not repeated. Best effort: commits made while no peer is connected are skipped. While rights are
- * enforced, {@link DirectAnnouncements} takes the place of gossip.
+ * not repeated. Best effort: commits made while no peer is connected are skipped. {@link
+ * DirectAnnouncements} takes the commits that gossip must not carry.
  */
 public final class CommitAnnouncer implements AutoCloseable {
   private static final int BATCH = 128;
@@ -106,7 +107,7 @@ public final class CommitAnnouncer implements AutoCloseable {
     List<Announcement> batch = new ArrayList<>();
     List<DirectAnnouncements.Change> changes = new ArrayList<>();
     Outcome outcome = read(batch, changes);
-    if (connectedSubscribers.scopes().isEnforced()) {
+    if (!connectedSubscribers.rules().allowsBroadcast()) {
       batch.clear();
     }
     var published = new CompletableFuture<?>[batch.size()];
@@ -146,11 +147,15 @@ public final class CommitAnnouncer implements AutoCloseable {
           unannounced.add(Objects.requireNonNull(entry.cid()));
           continue;
         }
-        if (connectedSubscribers.scopes().isEnforced() || needsDecision(transaction, entry)) {
+        CollectionVersion collection =
+            transaction.catalog().byVersionId(entry.schemaVersionId()).orElse(null);
+        PeerRules.Audience audience =
+            connectedSubscribers.rules().audience(transaction, collection, entry.docId());
+        if (audience == PeerRules.Audience.READERS) {
           changes.add(
               new DirectAnnouncements.Change(LoggedCollection.id(transaction, entry), entry));
-        } else {
-          announce(transaction, entry, batch);
+        } else if (collection != null && !(entry.origin() instanceof Origin.Remote)) {
+          announce(transaction, entry, collection, audience == PeerRules.Audience.EVERYBODY, batch);
         }
         unannounced.clear();
       }
@@ -169,35 +174,18 @@ public final class CommitAnnouncer implements AutoCloseable {
         && next.heads().contains(entry.cid());
   }
 
-  /**
-   * Returns whether another service decides who may learn of a commit. Gossip reaches every
-   * subscriber, who could confirm guessed values by the links of the commit.
-   */
-  private static boolean needsDecision(Transaction transaction, LogEntry entry) {
-    return transaction.access().isExternal()
-        && transaction
-            .catalog()
-            .byVersionId(entry.schemaVersionId())
-            .filter(version -> version.policy() != null)
-            .isPresent();
-  }
-
-  private void announce(Transaction transaction, LogEntry entry, List<Announcement> batch) {
-    if (entry.origin() instanceof Origin.Remote) {
-      return;
-    }
-    CollectionVersion collection =
-        transaction.catalog().byVersionId(entry.schemaVersionId()).orElse(null);
-    if (collection != null) {
-      // Readers of a topic and called peers are not known to have access to protected documents.
-      boolean isOpenToAll = collection.policy() == null;
-      boolean hasSlowPeers = connectedSubscribers.hasSlowPeers();
-      for (Cid cid : commitsOf(entry)) {
-        PushLog log =
-            log(transaction.commits(), entry, collection, cid, isOpenToAll && !hasSlowPeers);
-        if (log != null) {
-          announceThrottled(log, isOpenToAll, hasSlowPeers, batch);
-        }
+  private void announce(
+      Transaction transaction,
+      LogEntry entry,
+      CollectionVersion collection,
+      boolean isOpenToAll,
+      List<Announcement> batch) {
+    boolean hasSlowPeers = connectedSubscribers.hasSlowPeers();
+    for (Cid cid : commitsOf(entry)) {
+      PushLog log =
+          log(transaction.commits(), entry, collection, cid, isOpenToAll && !hasSlowPeers);
+      if (log != null) {
+        announceThrottled(log, isOpenToAll, hasSlowPeers, batch);
       }
     }
   }
@@ -216,12 +204,11 @@ public final class CommitAnnouncer implements AutoCloseable {
   /** Announces a commit that was held back for a while. */
   private void announceHeldBack(PushLog log, List<Announcement> batch) {
     try (Transaction transaction = database.begin(true)) {
+      CollectionVersion collection =
+          transaction.catalog().activeById(log.collectionId()).orElse(null);
       boolean isOpenToAll =
-          transaction
-              .catalog()
-              .activeById(log.collectionId())
-              .filter(collection -> collection.policy() == null)
-              .isPresent();
+          connectedSubscribers.rules().audience(transaction, collection, log.docId())
+              == PeerRules.Audience.EVERYBODY;
       announceToMixedPeers(log, isOpenToAll, batch);
     }
   }

@@ -1,9 +1,11 @@
 package io.defradb.replication.topic;
 
+import io.defradb.db.Transaction;
+import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.pushlog.PushLog;
-import io.defradb.replication.scope.Scopes;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 
@@ -15,9 +17,14 @@ import java.util.concurrent.CompletableFuture;
 public interface ConnectedSubscribers {
   boolean isEmpty();
 
-  /** Returns what each peer may obtain. */
-  default Scopes scopes() {
-    return Scopes.ALL;
+  /** Returns the rules that decide who may learn of a commit. */
+  default PeerRules rules() {
+    return PeerRules.OPEN;
+  }
+
+  /** Returns whether a document is or was within the scope of a peer. */
+  default boolean isShared(Transaction transaction, PeerId peer, DocId docId) {
+    return true;
   }
 
   /**

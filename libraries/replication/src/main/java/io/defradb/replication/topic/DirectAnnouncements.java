@@ -18,9 +18,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * Informs subscribers of new commits by pushes instead of gossip, while rights are enforced. The
- * pusher checks the rights of each recipient. Commits of other nodes are passed on, too, because
- * gossip forwards nothing then. Thread-safe and non-blocking.
+ * Informs subscribers of new commits by pushes instead of gossip, if only readers may learn of
+ * them. The pusher checks the rights of each recipient. Commits of other nodes are passed on, too,
+ * because gossip forwards nothing then. Thread-safe and non-blocking.
  *
  * @param workers read the store
  */

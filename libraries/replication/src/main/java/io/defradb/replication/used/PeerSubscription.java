@@ -6,7 +6,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.FetchedDocument;
-import io.defradb.replication.Sharing;
+import io.defradb.replication.gate.PeerView;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -76,14 +76,10 @@ final class PeerSubscription {
 
   /** Returns whether the peer may send changes of a document, and may learn that it exists. */
   private boolean isNamed(Transaction transaction, Use use) {
-    Sharing sharing = services.scopes().sharing();
-    return transaction
-            .catalog()
-            .activeById(use.collectionId())
-            .filter(collection -> sharing.receives(peer, collection))
-            .isPresent()
-        && (sharing.isAuthority(peer)
-            || services.scopes().of(transaction, peer, use.collectionId()).contains(use.docId()));
+    PeerView view = services.views().of(transaction, peer);
+    return view.collection(use.collectionId()).filter(view::receives).isPresent()
+        && (services.views().rules().members().isAuthority(peer)
+            || view.scope(use.collectionId()).contains(use.docId()));
   }
 
   /**

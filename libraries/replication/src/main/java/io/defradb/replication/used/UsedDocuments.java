@@ -14,8 +14,8 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.gossipsub.PubSub;
 import io.defradb.logging.Loggers;
 import io.defradb.replication.docsync.PeerHeads;
+import io.defradb.replication.gate.Views;
 import io.defradb.replication.headexchange.DocumentFetcher;
-import io.defradb.replication.scope.Scopes;
 import io.defradb.replication.topic.CommitTopics;
 import io.defradb.replication.topic.SubscribedTopics;
 import io.defradb.schema.CollectionVersion;
@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 
 /**
  * Keeps the documents that users have read or written last up to date, in the collections for which
- * {@link io.defradb.replication.Sharing#subscribesUsed} holds. It works in rounds on a worker, one
- * at a time; the pause after a round limits the rate of new subscriptions. Thread-safe and
+ * {@link io.defradb.replication.FlowSettings#subscribesUsed} holds. It works in rounds on a worker,
+ * one at a time; the pause after a round limits the rate of new subscriptions. Thread-safe and
  * non-blocking.
  */
 public final class UsedDocuments
@@ -70,7 +70,7 @@ public final class UsedDocuments
   public record Services(
       Database database,
       Host host,
-      Scopes scopes,
+      Views views,
       PubSub pubSub,
       CommitTopics topics,
       PeerHeads heads,
@@ -90,12 +90,12 @@ public final class UsedDocuments
 
   @Override
   public boolean isListening() {
-    return documentsMax > 0 && !isClosed && services.scopes.isEnforced();
+    return documentsMax > 0 && !isClosed && services.views.rules().flows().subscribesUsed();
   }
 
   @Override
   public boolean listensTo(CollectionVersion collection) {
-    return services.scopes.sharing().subscribesUsed(collection);
+    return services.views.rules().flows().subscribesUsed(collection);
   }
 
   @Override

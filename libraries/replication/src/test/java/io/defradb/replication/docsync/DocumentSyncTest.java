@@ -15,9 +15,9 @@ import io.defradb.libp2p.protocol.gossipsub.GossipSettings;
 import io.defradb.libp2p.protocol.gossipsub.GossipSub;
 import io.defradb.libp2p.protocol.identify.Identify;
 import io.defradb.libp2p.testing.MemoryHosts;
-import io.defradb.replication.access.AccessCheckedHeads;
 import io.defradb.replication.pushlog.HeadFetcher;
-import io.defradb.replication.scope.Scopes;
+import io.defradb.replication.service.ProtocolRegistry;
+import io.defradb.replication.testing.TestGates;
 import io.defradb.replication.topic.RequestReplyTopics;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,22 +43,19 @@ class DocumentSyncTest {
       var pubSub =
           new GossipSub(host, MemoryHosts.key(name), 1, new Random(1), GossipSettings.DEFAULT);
       HeadFetcher fetcher = (collectionId, docId, head, from, below) -> fetched;
+      var topics = new RequestReplyTopics(pubSub, host.id(), Runnable::run);
       sync =
           new DocumentSync(
               replica.database(),
-              new AccessCheckedHeads(
-                  replica.database(),
-                  Scopes.ALL,
-                  peer -> CompletableFuture.completedFuture(Principal.ANONYMOUS),
-                  Runnable::run),
-              new RequestReplyTopics(pubSub, host.id(), Runnable::run),
+              topics,
               host.id(),
               host.loop(),
               host::sinceProgress,
               fetcher,
               fetcher,
               Runnable::run);
-      sync.join();
+      new ProtocolRegistry(host, TestGates.of(replica, host, Principal.ANONYMOUS), topics)
+          .serve(sync.server());
     }
   }
 

@@ -13,9 +13,11 @@ import io.defradb.libp2p.protocol.gossipsub.GossipSub;
 import io.defradb.libp2p.protocol.identify.Identify;
 import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.multiformats.Cid;
-import io.defradb.replication.access.AccessCheckedHeads;
+import io.defradb.replication.gate.Gate;
+import io.defradb.replication.gate.Views;
 import io.defradb.replication.pushlog.HeadFetcher;
-import io.defradb.replication.scope.Scopes;
+import io.defradb.replication.service.ProtocolRegistry;
+import io.defradb.replication.testing.TestGates;
 import io.defradb.replication.topic.RequestReplyTopics;
 import io.defradb.storage.memory.MemoryStore;
 import java.time.Duration;
@@ -64,23 +66,24 @@ class PeerHeadsTest {
     var topics = new RequestReplyTopics(pubSub, host.id(), Runnable::run);
     HeadFetcher fetcher =
         (collectionId, document, head, from, below) -> CompletableFuture.completedFuture(null);
-    var reportedHeads =
-        new AccessCheckedHeads(
+    var sync =
+        new DocumentSync(
             replica.database(),
-            Scopes.ALL,
-            peer -> CompletableFuture.completedFuture(known),
-            Runnable::run);
-    new DocumentSync(
-            replica.database(),
-            reportedHeads,
             topics,
             host.id(),
             host.loop(),
             host::sinceProgress,
             fetcher,
             fetcher,
-            Runnable::run)
-        .join();
+            Runnable::run);
+    Views views = TestGates.of(replica, host, known).views();
+    var gate =
+        new Gate(
+            replica.database(),
+            views,
+            peer -> CompletableFuture.completedFuture(known),
+            host.loop());
+    new ProtocolRegistry(host, gate, topics).serve(sync.server());
     return topics;
   }
 

@@ -2,6 +2,7 @@ package io.defradb.replication.keyexchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.defradb.acp.Principal;
 import io.defradb.crypto.X25519;
 import io.defradb.dag.BlockCodec;
 import io.defradb.dag.EncryptionBlock;
@@ -20,13 +21,22 @@ import io.defradb.libp2p.protocol.identify.Identify;
 import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.FlowSettings;
+import io.defradb.replication.Sharing;
+import io.defradb.replication.gate.Admission;
+import io.defradb.replication.gate.FleetRules;
+import io.defradb.replication.gate.Members;
+import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.pushlog.KeySource;
+import io.defradb.replication.service.ProtocolRegistry;
 import io.defradb.replication.testing.MemoryNode;
+import io.defradb.replication.testing.TestGates;
 import io.defradb.replication.topic.RequestReplyTopics;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -48,17 +58,16 @@ class KeyExchangeTest {
     private KeyExchange keys;
     private RequestReplyTopics topics;
 
-    Node(String name, KeyAccess access) {
+    Node(String name) {
       replica = new Replica(SDL, WriteRandom.of(new Random(name.hashCode())), null);
-      node = new MemoryNode(hosts, name, replica, host -> exchange(host, name, access));
+      node = new MemoryNode(hosts, name, replica, host -> exchange(host, name));
     }
 
-    private KeySource exchange(NetworkHost host, String name, KeyAccess access) {
+    private KeySource exchange(NetworkHost host, String name) {
       topics = topics(host, name);
       keys =
           new KeyExchange(
               replica.database(),
-              author -> CompletableFuture.completedFuture(access),
               topics,
               host.id(),
               "did:key:" + name,
@@ -69,7 +78,13 @@ class KeyExchangeTest {
     }
 
     Node join() {
-      keys.join();
+      return join(PeerRules.OPEN);
+    }
+
+    Node join(PeerRules rules) {
+      new ProtocolRegistry(
+              node.host(), TestGates.of(replica, node.host(), Principal.ANONYMOUS, rules), topics)
+          .serve(keys.server());
       return this;
     }
 
@@ -90,6 +105,13 @@ class KeyExchangeTest {
     return new RequestReplyTopics(pubSub, host.id(), host.loop());
   }
 
+  private static PeerRules withholdingFrom(String name) {
+    var denied = PeerId.of(MemoryHosts.key(name).publicKey());
+    Sharing sharing =
+        (peer, collection) -> Optional.of(Sharing.UNFILTERED).filter(all -> !peer.equals(denied));
+    return new FleetRules(sharing, Admission.OPEN, FlowSettings.DEFAULT, Members.NONE);
+  }
+
   private boolean eventually(BooleanSupplier condition) {
     return hosts.network().schedule().runUntil(condition, PATIENCE);
   }
@@ -100,8 +122,8 @@ class KeyExchangeTest {
 
   @Test
   void givenAnEncryptedDocument_whenPushed_thenItsKeysAreFetchedAndItIsRead() {
-    Node a = new Node("a", KeyAccess.READERS).join();
-    Node b = new Node("b", KeyAccess.READERS).join();
+    Node a = new Node("a").join();
+    Node b = new Node("b").join();
     a.node.connect(b.node);
     settle();
     DocId docId = a.replica.create("User", "{\"name\":\"x\",\"n\":1}", ENCRYPTED);
@@ -119,8 +141,8 @@ class KeyExchangeTest {
 
   @Test
   void givenManyEncryptedDocuments_whenPushedAtOnce_thenAllAreRead() {
-    Node a = new Node("a", KeyAccess.READERS).join();
-    Node b = new Node("b", KeyAccess.READERS).join();
+    Node a = new Node("a").join();
+    Node b = new Node("b").join();
     a.node.connect(b.node);
     settle();
     for (int i = 0; i < 90; i++) {
@@ -137,8 +159,8 @@ class KeyExchangeTest {
 
   @Test
   void givenNobodyWithTheKey_whenItsHolderComesBeforeTheLimit_thenTheDocumentIsRead() {
-    Node a = new Node("a", KeyAccess.READERS);
-    Node b = new Node("b", KeyAccess.READERS).join();
+    Node a = new Node("a");
+    Node b = new Node("b").join();
     a.node.connect(b.node);
     a.replica.create("User", "{\"name\":\"x\"}", ENCRYPTED);
     a.node.pushAll(b.node, "User");
@@ -158,8 +180,8 @@ class KeyExchangeTest {
    */
   @Test
   void givenManyDocumentsThatWaited_whenTheirKeysCanBeHad_thenAllAreReadOneAfterTheOther() {
-    Node a = new Node("a", KeyAccess.READERS);
-    Node b = new Node("b", KeyAccess.READERS).join();
+    Node a = new Node("a");
+    Node b = new Node("b").join();
     a.node.connect(b.node);
     for (int i = 0; i < 150; i++) {
       a.replica.create("User", "{\"name\":\"x" + i + "\"}", ENCRYPTED);
@@ -178,9 +200,9 @@ class KeyExchangeTest {
 
   @Test
   void givenAHolderThatMayNotAnswer_whenQueried_thenTheDocumentWaitsAndAskingEnds() {
-    Node a = new Node("a", (transaction, did, docId) -> !did.equals("did:key:b")).join();
-    Node b = new Node("b", KeyAccess.READERS).join();
-    Node c = new Node("c", KeyAccess.READERS).join();
+    Node a = new Node("a").join(withholdingFrom("b"));
+    Node b = new Node("b").join();
+    Node c = new Node("c").join();
     a.node.connect(b.node);
     a.node.connect(c.node);
     settle();
@@ -199,8 +221,8 @@ class KeyExchangeTest {
 
   @Test
   void givenAPeerThatLies_whenQueried_thenNothingOfItIsKeptAndTheTrueKeyIs() {
-    Node a = new Node("a", KeyAccess.READERS);
-    Node b = new Node("b", KeyAccess.READERS).join();
+    Node a = new Node("a");
+    Node b = new Node("b").join();
     NetworkHost dishonest = hosts.host("liar");
     Identify.serve(dishonest, MemoryHosts.key("liar"), "test", () -> Instant.EPOCH);
     var foreign = new EncryptionBlock(new DocId("bae-x"), null, Bytes.wrap(new byte[32]));
@@ -258,8 +280,8 @@ class KeyExchangeTest {
 
   @Test
   void givenAKeyThatIsNotThere_whenRequested_thenTheRequesterLearnsWhy() {
-    Node a = new Node("a", KeyAccess.READERS).join();
-    Node b = new Node("b", KeyAccess.READERS).join();
+    Node a = new Node("a").join();
+    Node b = new Node("b").join();
     a.node.connect(b.node);
     settle();
     List<String> received = new ArrayList<>();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.libp2p.protocol.bitswap.BlockSource;
 import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
@@ -21,19 +22,19 @@ class BlockRequestTrackerTest {
   private final PeerId other = hosts.host("c").id();
   private final Cid first = cid("first");
   private final Cid second = cid("second");
-  private final BlockRequestTracker tracker =
-      new BlockRequestTracker(
+  private final BlockRequestTracker tracker = new BlockRequestTracker(host.loop());
+  private final BlockSource source =
+      tracker.watching(
           (requester, cids, bytesMax) ->
               CompletableFuture.completedFuture(
-                  cids.stream().map(cid -> Optional.<Bytes>empty()).toList()),
-          host.loop());
+                  cids.stream().map(cid -> Optional.<Bytes>empty()).toList()));
 
   private static Cid cid(String text) {
     return Cid.of(Cid.DAG_CBOR, text.getBytes(StandardCharsets.UTF_8));
   }
 
   private void sendRequest(PeerId requester, Cid cid) {
-    tracker.read(requester, List.of(cid), 100);
+    source.read(requester, List.of(cid), 100);
     hosts.network().schedule().runUntil(() -> false, Duration.ofSeconds(1));
   }
 

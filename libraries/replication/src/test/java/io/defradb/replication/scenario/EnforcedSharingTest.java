@@ -20,9 +20,9 @@ import io.defradb.replication.Problem;
 import io.defradb.replication.ReplicatorTarget;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.digest.ChainHeads;
+import io.defradb.replication.gate.changes.PullPage;
+import io.defradb.replication.gate.changes.PullRequest;
 import io.defradb.replication.pull.PullClient;
-import io.defradb.replication.pull.PullPage;
-import io.defradb.replication.pull.PullRequest;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.replication.pushlog.PushLogSender;
 import io.defradb.replication.rpc.RpcClient;
@@ -57,7 +57,7 @@ class EnforcedSharingTest {
   private final SimulatedNode hub = notes.start("hub", rights);
 
   private SimulatedNode peer(String name) {
-    return notes.start(name, Sharing.ALL);
+    return notes.start(name, SiteNotes.OPEN);
   }
 
   static Stream<Arguments> ways() {
@@ -70,8 +70,10 @@ class EnforcedSharingTest {
   @MethodSource("ways")
   void givenPeersOfTwoSites_whenBothTryToGetANote_thenOnlyThatOfItsSiteDoes(
       PeerWay way, boolean isPlain) {
-    SimulatedNode north = notes.start("north", Sharing.ALL, SiteNotes.SDL, isPlain, Proof.SIGNED);
-    SimulatedNode south = notes.start("south", Sharing.ALL, SiteNotes.SDL, isPlain, Proof.SIGNED);
+    SimulatedNode north =
+        notes.start("north", SiteNotes.OPEN, SiteNotes.SDL, isPlain, Proof.SIGNED);
+    SimulatedNode south =
+        notes.start("south", SiteNotes.OPEN, SiteNotes.SDL, isPlain, Proof.SIGNED);
     notes.hosts.network().part("north", "south");
     rights.sendSite(north, "north");
     rights.sendSite(south, "south");
@@ -102,7 +104,7 @@ class EnforcedSharingTest {
   @MethodSource("ways")
   void givenAPeerThatMayNotWrite_whenItsNoteComes_thenNothingIsStored(
       PeerWay way, boolean isPlain) {
-    SimulatedNode peer = notes.start("peer", Sharing.ALL, SiteNotes.SDL, isPlain, Proof.SIGNED);
+    SimulatedNode peer = notes.start("peer", SiteNotes.OPEN, SiteNotes.SDL, isPlain, Proof.SIGNED);
     if (way == PeerWay.KEY_EXCHANGE || isPlain) {
       rights.rejectSigner(peer.did());
     } else {
@@ -334,7 +336,7 @@ class EnforcedSharingTest {
 
   @Test
   void givenAReplicatorThatWithholds_whenThePeerGainsTheRight_thenItGetsTheOlderNotes() {
-    SimulatedNode peer = notes.start("peer", Sharing.ALL, SiteNotes.SDL, true, Proof.SIGNED);
+    SimulatedNode peer = notes.start("peer", SiteNotes.OPEN, SiteNotes.SDL, true, Proof.SIGNED);
     rights.sendNothing(peer);
     create(hub, "north", "old");
     hub.replication().setReplicator(peer.asTarget(false));
@@ -377,7 +379,7 @@ class EnforcedSharingTest {
   void givenABranchableCollection_whenAFilteredPeerRequestsItsCommit_thenItIsWithheld() {
     String sdl = "type Note @branchable { site: String, text: String }";
     SimulatedNode home = notes.start("home", rights, sdl, false, Proof.SIGNED);
-    SimulatedNode peer = notes.start("peer", Sharing.ALL, sdl, false, Proof.SIGNED);
+    SimulatedNode peer = notes.start("peer", SiteNotes.OPEN, sdl, false, Proof.SIGNED);
     rights.sendSite(peer, "north");
     peer.replication().collections().add(List.of("Note"));
     notes.connect(peer, home);

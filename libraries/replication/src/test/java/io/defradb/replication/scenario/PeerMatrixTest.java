@@ -18,23 +18,26 @@ import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
-import io.defradb.replication.fieldkey.FieldKeyExchange;
 import io.defradb.replication.headexchange.UnshownDocuments;
-import io.defradb.replication.pull.PullServer;
 import io.defradb.replication.restore.SentCommits;
 import io.defradb.replication.rpc.RpcClient;
+import io.defradb.replication.testing.KeeperCalls;
 import io.defradb.replication.testing.PeerPair;
 import io.defradb.replication.testing.PeerPair.Kind;
 import io.defradb.replication.testing.PeerPair.Setup;
+import io.defradb.replication.testing.PeerProbe;
 import io.defradb.replication.testing.PeerRole;
 import io.defradb.replication.testing.PeerWay;
+import io.defradb.replication.testing.ProtocolRows;
 import io.defradb.replication.testing.SimulatedNode;
 import io.defradb.replication.testing.SimulatedNode.Proof;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -48,34 +51,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Checks what a peer in each role may see and change, by every protocol that a node serves. A
- * protocol, call or topic that is neither in a {@link PeerWay} nor listed here fails the first
- * test. {@code FleetMatrixTest} has the rows of a fleet.
+ * descriptor that is neither in a {@link PeerWay} nor in a {@link PeerProbe} fails the first test.
+ * {@code FleetMatrixTest} has the rows of a fleet.
  */
 @Tag("slow")
 class PeerMatrixTest {
-  /** The protocols and calls that neither read nor change documents. */
-  private static final Set<String> WITHOUT_DOCUMENTS =
-      Set.of(
-          "/defradb-jvm/instance/1.0.0",
-          "/defradb-jvm/schema/1.0.0",
-          "/defradb-jvm/watch-log/1.0.0",
-          "/defradb-jvm/watch-schema/1.0.0",
-          "/ipfs/id/1.0.0",
-          "/ipfs/id/push/1.0.0",
-          "/ipfs/ping/1.0.0",
-          "/libp2p/autonat/1.0.0",
-          "/libp2p/autonat/2/dial-back",
-          "/libp2p/autonat/2/dial-request",
-          "/libp2p/circuit/relay/0.2.0/stop",
-          "/libp2p/dcutr",
-          "call GetIdentity");
 
   /** The calls that list documents without transferring them. */
   private static final List<String> LISTING_CALLS =
       List.of(UnshownDocuments.METHOD, SentCommits.METHOD);
-
-  /** The DHT, which shows everybody the same: the providers of heads. */
-  private static final String DHT = "/ipfs/lan/kad/1.0.0";
 
   /** Longer than the pauses of the head exchange and of the announcements in the DHT. */
   private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -90,19 +74,95 @@ class PeerMatrixTest {
   }
 
   @Test
-  void givenEverythingThatANodeServes_thenItIsInTheMatrixOrHasNoDocuments() {
-    Set<String> known = new TreeSet<>(WITHOUT_DOCUMENTS);
-    known.add(DHT);
-    known.add("call " + FieldKeyExchange.REQUEST); // see FieldReplicationTest
-    known.add("call " + FieldKeyExchange.NOTICE);
-    LISTING_CALLS.forEach(call -> known.add("call " + call));
-    known.add(PullServer.PROTOCOL); // see PullAccessTest
-    known.add("/defradb-jvm/rights/1.0.0"); // see PeerRightsTest
-    Stream.of(PeerWay.values()).map(PeerWay::carriers).forEach(known::addAll);
-    assertThat(served(pair(PeerRole.STRANGER, Kind.PROTECTED).home)).isEqualTo(known);
+  void givenEverythingThatANodeServes_thenItHasADescriptorAndIsInTheMatrix() {
+    SimulatedNode node = pair(PeerRole.STRANGER, Kind.PROTECTED).home;
+    Set<String> known = ProtocolRows.tested();
+
+    assertThat(ProtocolRows.described(node.protocols())).isEqualTo(known);
+    known.removeIf(name -> name.startsWith("call ")); // calls are not announced
+    known.addAll(ProtocolRows.OF_LIBP2P);
+    assertThat(served(node)).isEqualTo(known);
   }
 
-  /** Returns the protocols and topics that a node announces to a new peer, and its calls. */
+  static Stream<Arguments> probes() {
+    List<Arguments> all = new ArrayList<>();
+    for (PeerRole role : PeerRole.values()) {
+      for (Kind kind : Kind.values()) {
+        all.add(Arguments.of(role, kind, false));
+      }
+    }
+    Stream.of(Kind.values()).forEach(kind -> all.add(Arguments.of(PeerRole.STRANGER, kind, true)));
+    return all.stream();
+  }
+
+  @ParameterizedTest
+  @MethodSource("probes")
+  void givenANote_whenAPeerAsksByEachProtocol_thenItLearnsOnlyWhatItMay(
+      PeerRole role, Kind kind, boolean isTrusted) {
+    String secret = kind == Kind.PROTECTED ? "@permission(read: \"update\")" : "";
+    var pair =
+        new PeerPair(
+            network, new Setup(role, kind, Proof.SIGNED, false), EncryptionChoice.NONE, secret);
+    pair.connect();
+    if (isTrusted) {
+      pair.home.replication().setReplicator(pair.peer.asTarget(true));
+    }
+    boolean mayRead = kind != Kind.PROTECTED || role.mayRead() || isTrusted;
+    Map<PeerProbe, PeerProbe.Result> expected = new EnumMap<>(PeerProbe.class);
+    Map<PeerProbe, PeerProbe.Result> results = new EnumMap<>(PeerProbe.class);
+
+    for (PeerProbe probe : PeerProbe.values()) {
+      boolean isRevealed =
+          switch (probe) {
+            case KEEPER -> mayRead;
+            case PULL -> kind == Kind.PUBLIC ? isTrusted : mayRead; // it can be protected elsewhere
+            case RIGHTS -> isTrusted && kind != Kind.WITHOUT_POLICY;
+            case FIELD_KEYS -> kind == Kind.PROTECTED && (role.mayUpdate() || isTrusted);
+            case ERASURE,
+                PROBLEMS,
+                SENT_COMMITS,
+                FIELD_KEY_NOTICE,
+                IDENTITY,
+                SCHEMA,
+                INSTANCE,
+                WATCH ->
+                false;
+          };
+      expected.put(probe, isRevealed ? PeerProbe.Result.REVEALED : PeerProbe.Result.SILENT);
+      results.put(probe, probe.ask(network, pair.peer, pair.home, pair.docId));
+    }
+    expected.put(PeerProbe.WATCH, PeerProbe.Result.REJECTED);
+
+    assertThat(results).isEqualTo(expected);
+  }
+
+  /**
+   * Any peer may have a copy, so every peer gets an order. It names the note, and has no values.
+   */
+  @ParameterizedTest
+  @MethodSource("probes")
+  void givenAnErasedNote_whenAPeerAsks_thenItGetsTheOrderAndNothingElse(
+      PeerRole role, Kind kind, boolean isTrusted) {
+    PeerPair pair = pair(role, kind);
+    if (isTrusted) {
+      pair.home.replication().setReplicator(pair.peer.asTarget(true));
+    }
+    pair.home.replica().update(pair.owner, "Note", pair.docId, text("secret"));
+    Cid head = PeerPair.tip(pair.home);
+    pair.home.erasures().order("Note", List.of(pair.docId.text()), Principal.NODE, false);
+
+    assertThat(PeerProbe.ERASURE.ask(network, pair.peer, pair.home, pair.docId))
+        .isEqualTo(PeerProbe.Result.REVEALED);
+    assertThat(PeerProbe.PULL.ask(network, pair.peer, pair.home, pair.docId))
+        .isEqualTo(PeerProbe.Result.SILENT);
+    assertThat(
+            new KeeperCalls(network, pair.peer, pair.home)
+                .confirms(pair.docId, List.of(head), true))
+        .isFalse();
+    assertThat(pair.hasHomeSent("secret")).isFalse();
+  }
+
+  /** Returns the protocols and topics that a node announces to a new peer. */
   private Set<String> served(SimulatedNode node) {
     Set<String> served = new TreeSet<>();
     NetworkHost visitor = hosts.host("visitor");
@@ -119,7 +179,7 @@ class PeerMatrixTest {
       network.schedule().runFor(LIMIT);
       served.addAll(visitor.peers().protocols(node.id()));
     }
-    node.rpcMethods().forEach(call -> served.add("call " + call));
+
     return served;
   }
 

@@ -13,7 +13,6 @@ import io.defradb.db.json.JsonDocuments;
 import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
-import io.defradb.replication.Sharing;
 import io.defradb.replication.service.ReplicationSettings.Topics;
 import io.defradb.replication.testing.SimulatedNode;
 import io.defradb.replication.testing.SiteNotes;
@@ -146,8 +145,8 @@ class UsedDocumentsTest {
 
   @Test
   void givenASubscriptionToNewChanges_whenTheNodeRestarts_thenItStillFetchesNoExistingNote() {
-    SimulatedNode writer = notes.start("writer", Sharing.ALL);
-    SimulatedNode reader = notes.start("reader", Sharing.ALL);
+    SimulatedNode writer = notes.start("writer", SiteNotes.OPEN);
+    SimulatedNode reader = notes.start("reader", SiteNotes.OPEN);
     create(writer, "north", "old");
     notes.run(3);
     reader.replication().collections().addNewOnly(List.of("Note"));

@@ -25,7 +25,7 @@ class BlockPartsTest {
   private final MemoryHosts hosts = new MemoryHosts(1);
   private final NetworkHost server = hosts.host("server");
   private final NetworkHost requester = hosts.host("requester");
-  private final SubDags subDags = new SubDags(requester, source(Optional.empty()));
+  private final SubDags subDags = FixedBlocks.serve(requester, source(Optional.empty()));
 
   private static BlockSource source(Optional<Bytes> block) {
     return (peer, cids, max) -> CompletableFuture.completedFuture(List.of(block));
@@ -57,7 +57,7 @@ class BlockPartsTest {
 
   @Test
   void givenAPeerThatLeavesForLong_whenFetchedAgain_thenOnlyTheRestIsSent() {
-    var unused = new SubDags(server, source(Optional.of(BLOCK)));
+    var unused = FixedBlocks.serve(server, source(Optional.of(BLOCK)));
     hosts.network().limitRate(50_000);
     CompletionStage<Bytes> first = fetch();
     hosts.network().schedule().runFor(Duration.ofSeconds(6));
@@ -73,13 +73,14 @@ class BlockPartsTest {
 
   @Test
   void givenAPeerWithoutTheBlock_whenFetched_thenItIsNotFound() {
-    var unused = new SubDags(server, source(Optional.empty()));
+    var unused = FixedBlocks.serve(server, source(Optional.empty()));
     assertFails("does not have the block");
   }
 
   @Test
   void givenOtherBytes_whenFetched_thenTheyAreRejected() {
-    var unused = new SubDags(server, source(Optional.of(Bytes.utf8("other ".repeat(100_000)))));
+    var unused =
+        FixedBlocks.serve(server, source(Optional.of(Bytes.utf8("other ".repeat(100_000)))));
     assertFails("does not match its CID");
   }
 

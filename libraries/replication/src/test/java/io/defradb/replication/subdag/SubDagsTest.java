@@ -3,6 +3,7 @@ package io.defradb.replication.subdag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.defradb.acp.Principal;
 import io.defradb.dag.BlockCodec;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.merge.Replica;
@@ -15,10 +16,7 @@ import io.defradb.libp2p.protocol.identify.Identify;
 import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
-import io.defradb.replication.access.AccessCheckedBlocks;
-import io.defradb.replication.access.PeerIdentities;
-import io.defradb.replication.rpc.RpcClient;
-import io.defradb.replication.scope.Scopes;
+import io.defradb.replication.testing.TestGates;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -49,14 +47,11 @@ class SubDagsTest {
    * Connects both hosts and returns the requester's side; the server returns the replica's blocks.
    */
   private SubDags connect() {
-    var identities =
-        new PeerIdentities(new RpcClient(server), server.id(), null, InstantSource.system());
-    var unused =
-        new SubDags(
-            server,
-            new AccessCheckedBlocks(replica.database(), Scopes.ALL, identities, server.loop()));
+
+    var unused = FixedBlocks.serve(server, TestGates.of(replica, server, Principal.ANONYMOUS));
     var subDags =
-        new SubDags(requester, (peer, cids, max) -> CompletableFuture.completedFuture(List.of()));
+        FixedBlocks.serve(
+            requester, (peer, cids, max) -> CompletableFuture.completedFuture(List.of()));
     connectHosts();
     assertThat(subDags.isSupportedBy(server.id())).isTrue();
     return subDags;
@@ -135,7 +130,8 @@ class SubDagsTest {
   void givenAServerThatSaysNothing_whenQueried_thenItEndsByItself() {
     server.handle(List.of(SubDags.PROTOCOL), stream -> {});
     var subDags =
-        new SubDags(requester, (peer, cids, max) -> CompletableFuture.completedFuture(List.of()));
+        FixedBlocks.serve(
+            requester, (peer, cids, max) -> CompletableFuture.completedFuture(List.of()));
     connectHosts();
     var request = new SubDagRequest(List.of(history(1)), List.of());
     assertThatThrownBy(() -> hosts.await(subDags.fetch(server.id(), request, this::take)))
@@ -147,7 +143,8 @@ class SubDagsTest {
   void givenAServerThatSendsMessagesWithoutBlocks_whenQueried_thenItEndsAnyway() {
     server.handle(List.of(SubDags.PROTOCOL), this::sendNothingNowAndThen);
     var subDags =
-        new SubDags(requester, (peer, cids, max) -> CompletableFuture.completedFuture(List.of()));
+        FixedBlocks.serve(
+            requester, (peer, cids, max) -> CompletableFuture.completedFuture(List.of()));
     connectHosts();
     var request = new SubDagRequest(List.of(history(1)), List.of());
     assertThatThrownBy(() -> hosts.await(subDags.fetch(server.id(), request, this::take)))
@@ -192,7 +189,7 @@ class SubDagsTest {
     }
     NetworkHost other = hosts.host("other");
     var subDags =
-        new SubDags(other, (peer, cids, max) -> CompletableFuture.completedFuture(List.of()));
+        FixedBlocks.serve(other, (peer, cids, max) -> CompletableFuture.completedFuture(List.of()));
     Identify.serve(other, MemoryHosts.key("other"), "test", InstantSource.system());
     hosts.await(other.connect(MemoryHosts.addresses(server)));
     var request = new SubDagRequest(List.of(tip), List.of());

@@ -10,25 +10,23 @@ import io.defradb.db.write.WriteRandom;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.host.NetworkHost;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.libp2p.protocol.bitswap.Bitswap;
-import io.defradb.libp2p.protocol.bitswap.BitswapSettings;
 import io.defradb.libp2p.protocol.identify.Identify;
 import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
-import io.defradb.replication.access.AccessCheckedBlocks;
 import io.defradb.replication.access.PeerIdentities;
+import io.defradb.replication.pacing.FlowPacer;
 import io.defradb.replication.pushlog.KeySource;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.replication.pushlog.PushLogReceiver;
 import io.defradb.replication.pushlog.PushLogSender;
+import io.defradb.replication.pushlog.PushLogServer;
 import io.defradb.replication.pushlog.RemovedHistory;
 import io.defradb.replication.replicator.FilterCompiler;
 import io.defradb.replication.replicator.PushTarget;
 import io.defradb.replication.replicator.Replicators;
 import io.defradb.replication.rpc.RpcClient;
-import io.defradb.replication.rpc.RpcServer;
-import io.defradb.replication.scope.Scopes;
+import io.defradb.replication.service.ProtocolRegistry;
 import io.defradb.replication.subdag.SubDags;
 import io.defradb.schedule.Scheduler;
 import java.time.Duration;
@@ -86,9 +84,10 @@ public final class MemoryNode {
     merges = PolicyMerges.queue(replica.database(), workers, InstantSource.system(), 10_000);
     var client = new RpcClient(host);
     var identities = new PeerIdentities(client, host.id(), null, InstantSource.system());
-    var blocks = new AccessCheckedBlocks(replica.database(), Scopes.ALL, identities, workers);
-    var exchange = new Bitswap(host, blocks, BitswapSettings.DEFAULT);
-    subDags = new SubDags(host, blocks);
+    ProtocolRegistry protocols = TestGates.registry(replica, host);
+    var exchange = protocols.serveBitswap(blocks -> blocks);
+    subDags = new SubDags(host, FlowPacer.none());
+    subDags.servers().forEach(protocols::serve);
     receiver =
         new PushLogReceiver(
             replica.database(),
@@ -100,7 +99,10 @@ public final class MemoryNode {
             RemovedHistory.NONE,
             workers,
             cidsMax);
-    RpcServer.register(host, PushLogSender.handlers(receiver, identities.handler()));
+    protocols.serve(identities);
+    protocols.serve(
+        new PushLogServer(
+            receiver, (peer, id) -> CompletableFuture.completedFuture(id), peer -> false));
     sender = new PushLogSender(client);
     replicators = newReplicators();
     Identify.serve(host, MemoryHosts.key(name), "test", InstantSource.system());

@@ -19,11 +19,13 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.security.noise.NoiseSecurity;
 import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
+import io.defradb.replication.FlowSettings;
+import io.defradb.replication.FlowSettings.Pacing;
 import io.defradb.replication.PeerInfo;
 import io.defradb.replication.ReplicatorTarget;
 import io.defradb.replication.Sharing;
-import io.defradb.replication.Sharing.Pacing;
 import io.defradb.replication.gate.Admission;
+import io.defradb.replication.gate.OpenRules;
 import io.defradb.replication.service.PeerNetwork;
 import io.defradb.replication.service.PeerPolicy;
 import io.defradb.replication.service.PeerServices;
@@ -36,14 +38,13 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 
 /**
  * A simulated node with encrypted connections and one signature per commit, whose pacing a test can
  * change. It has the collections Reading and Alarm.
  */
-public final class MeteredNode implements Sharing {
+public final class MeteredNode implements FlowSettings {
   private static final String FIELDS =
       "{ name: String age: Int points: Float verified: Boolean city: String }";
 
@@ -101,10 +102,9 @@ public final class MeteredNode implements Sharing {
                 ReplicationSettings.Topics.DEFAULT,
                 List.of(Duration.ofSeconds(2)),
                 new PeerPolicy(identity, true, false)),
-            this,
+            () -> new OpenRules(Sharing.ALL, Admission.OPEN, this),
             key,
-            replica.database(),
-            replica.events(),
+            new SimulatedRetention(process, replica, clock, new Random(1)).served,
             clock,
             random);
     services.listen();
@@ -170,16 +170,6 @@ public final class MeteredNode implements Sharing {
   public boolean isCaughtUp() {
     return services.replication().status().stream()
         .allMatch(peer -> peer.lag() == 0 && peer.owedDocuments() == 0);
-  }
-
-  @Override
-  public Optional<String> sentFilter(PeerId peer, CollectionVersion collection) {
-    return Optional.of(UNFILTERED);
-  }
-
-  @Override
-  public Admission admission() {
-    return Admission.OPEN;
   }
 
   @Override

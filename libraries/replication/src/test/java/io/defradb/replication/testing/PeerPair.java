@@ -56,11 +56,19 @@ public final class PeerPair {
   public record Setup(PeerRole role, Kind kind, Proof proof, boolean isPlain) {}
 
   public PeerPair(MemoryNetwork network, Setup setup, EncryptionChoice encryption) {
+    this(network, setup, encryption, "");
+  }
+
+  /** Creates the nodes. {@code directive} is added to the text of a note that has a policy. */
+  public PeerPair(
+      MemoryNetwork network, Setup setup, EncryptionChoice encryption, String directive) {
     this.network = network;
     String sdl =
         setup.kind == Kind.WITHOUT_POLICY
             ? "type Note { text: String }"
-            : "type Note @policy(id: \"POLICY\", resource: \"note\") { text: String }";
+            : "type Note @policy(id: \"POLICY\", resource: \"note\") { text: String "
+                + directive
+                + " }";
     Proof proof = setup.role == PeerRole.NOBODY ? Proof.NONE : setup.proof;
     home = new SimulatedNode(network, "home", sdl, POLICY, List.of(), false, Proof.SIGNED, 1);
     peer = new SimulatedNode(network, "peer", sdl, POLICY, List.of(), setup.isPlain, proof, 2);

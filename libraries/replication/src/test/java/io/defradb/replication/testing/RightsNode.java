@@ -23,10 +23,14 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.security.plain.PlainSecurity;
 import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
+import io.defradb.replication.FlowSettings;
 import io.defradb.replication.PeerInfo;
 import io.defradb.replication.ReplicatorTarget;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.gate.Admission;
+import io.defradb.replication.gate.FleetRules;
+import io.defradb.replication.gate.Members;
+import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.service.PeerNetwork;
 import io.defradb.replication.service.PeerPolicy;
 import io.defradb.replication.service.PeerServices;
@@ -44,7 +48,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated node with protected notes, whose decisions on sharing a test sets directly. */
-public final class RightsNode implements Sharing, Admission {
+public final class RightsNode implements Sharing, Admission, FlowSettings, Members {
   public static final String NOTE = "Note";
 
   private static final String SDL =
@@ -124,10 +128,9 @@ public final class RightsNode implements Sharing, Admission {
                 ReplicationSettings.Topics.DEFAULT,
                 List.of(Duration.ofSeconds(2)),
                 new PeerPolicy(identity, true, false)),
-            this,
+            () -> isMember ? new FleetRules(this, this, this, this) : PeerRules.OPEN,
             key,
-            replica.database(),
-            replica.events(),
+            new SimulatedRetention(process, replica, clock, new Random(1)).served,
             clock,
             random);
     running = new Running(process, replica, host, services);
@@ -239,11 +242,6 @@ public final class RightsNode implements Sharing, Admission {
   }
 
   @Override
-  public boolean isEnforced() {
-    return isMember;
-  }
-
-  @Override
   public Optional<String> sentFilter(PeerId peer, CollectionVersion collection) {
     return isMember && collection.name().equals(NOTE)
         ? Optional.ofNullable(node(peer).readable)
@@ -251,8 +249,8 @@ public final class RightsNode implements Sharing, Admission {
   }
 
   @Override
-  public Admission admission() {
-    return this;
+  public boolean offersOnce() {
+    return true;
   }
 
   @Override

@@ -34,12 +34,13 @@ import io.defradb.replication.PeerInfo;
 import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.Replication;
 import io.defradb.replication.ReplicatorTarget;
-import io.defradb.replication.Sharing;
 import io.defradb.replication.clone.ClonedPeers;
+import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.headexchange.HeadExchange;
 import io.defradb.replication.provider.BlockProviders;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.replication.pushlog.PushLogSender;
+import io.defradb.replication.rpc.Protocol;
 import io.defradb.replication.rpc.RpcClient;
 import io.defradb.replication.service.PeerNetwork;
 import io.defradb.replication.service.PeerPolicy;
@@ -54,7 +55,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
-import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,7 +87,7 @@ public class SimulatedNode {
   private boolean hasKeyExchange = true;
   private @Nullable ByteArrayOutputStream sent;
   private @Nullable RunningServices running;
-  private Sharing sharing = Sharing.ALL;
+  private Supplier<PeerRules> rules = () -> PeerRules.OPEN;
   private boolean isForgetting;
   private @Nullable SimulatedRetention background;
 
@@ -171,38 +172,44 @@ public class SimulatedNode {
     PeerNetwork met =
         PeerNetwork.over(
             host, key, List.of(MemoryNetwork.address(name)), peers, reach, random, clock);
+    background =
+        new SimulatedRetention(
+            process, replica, clock, isForgetting ? random : new Random(name.hashCode()));
     var services =
         new PeerServices(
             met,
             process.workers(),
             new ReplicationSettings(
                 topics, retries, new PeerPolicy(identity, proof != Proof.NONE, hasKeyExchange)),
-            createSharing(replica, key, identity),
+            createRules(replica, key, identity),
             key,
-            replica.database(),
-            replica.events(),
+            background.served,
             clock,
             random);
     running =
         new RunningServices(
             process, replica, host, met, services, new PushLogSender(new RpcClient(host)));
     if (isPlain) {
-      List.of(SubDags.PROTOCOL, SubDags.PARTS_PROTOCOL, ClonedPeers.PROTOCOL)
+      List.of(
+              SubDags.PROTOCOL,
+              SubDags.PARTS_PROTOCOL,
+              ClonedPeers.PROTOCOL,
+              KeeperCalls.PROTOCOL,
+              "/defradb-jvm/erasure/1.0.0")
           .forEach(host::removeHandler);
     }
     if (isPlain || !hasHeadExchange) {
       host.removeHandler(HeadExchange.PROTOCOL);
     }
     if (isForgetting) {
-      background = new SimulatedRetention(process, replica, clock, random);
-      services.links().serve(retention(), erasures());
+      background.scheduleRound();
     }
     listen(services, process);
   }
 
   /** Returns what the node shares from this start on. A subclass creates its services here. */
-  protected Sharing createSharing(Replica replica, PrivateKey key, Identity identity) {
-    return sharing;
+  protected Supplier<PeerRules> createRules(Replica replica, PrivateKey key, Identity identity) {
+    return rules;
   }
 
   /** Lets the node listen. A subclass attaches and starts its services here. */
@@ -210,7 +217,7 @@ public class SimulatedNode {
     services.listen();
   }
 
-  /** Runs retention and serves as a keeper, from the next start on. */
+  /** Runs the background work of retention and erasure, from the next start on. */
   public void useRetention() {
     isForgetting = true;
   }
@@ -228,8 +235,8 @@ public class SimulatedNode {
   }
 
   /** Sets what the node shares outside a fleet, from the next start on. */
-  public void setSharing(Sharing other) {
-    sharing = other;
+  public void setRules(Supplier<PeerRules> other) {
+    rules = other;
   }
 
   /** Stops immediately, like a killed process: unsaved data are lost. */
@@ -290,8 +297,9 @@ public class SimulatedNode {
     return running().host;
   }
 
-  public Set<String> rpcMethods() {
-    return running().services.rpcMethods();
+  /** Returns the descriptors of the protocols that the node serves. */
+  public List<Protocol<?, ?>> protocols() {
+    return running().services.links().protocols().protocols();
   }
 
   public BlockProviders providers() {

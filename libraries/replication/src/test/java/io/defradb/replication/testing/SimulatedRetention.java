@@ -14,6 +14,7 @@ import io.defradb.db.txn.StoreDatabase;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.graphql.execution.JsonFilters;
+import io.defradb.replication.service.ServedDatabase;
 import io.defradb.storage.KeyValueStore.Durability;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -24,6 +25,7 @@ public final class SimulatedRetention implements Retention.Worker {
   public final Feed feed;
   public final Retention retention;
   public final Erasures erasures;
+  public final ServedDatabase served;
   private final Reclaimer reclaimer;
   private final SimulatedProcess process;
   private long rounds;
@@ -43,10 +45,11 @@ public final class SimulatedRetention implements Retention.Worker {
         new Retention(database, replica.store(), feed, clock, JsonFilters::parse, orders, this);
     reclaimer = new Reclaimer(database, replica.store(), feed, orders, this::check);
     erasures = new Erasures(database, feed, reclaimer, JsonFilters::parse, clock);
-    scheduleRound();
+    this.served = new ServedDatabase(database, replica.events(), retention, erasures);
   }
 
-  private void scheduleRound() {
+  /** Starts the rounds of retention, reclaiming and erasure. */
+  public void scheduleRound() {
     process.schedule(
         Duration.ofSeconds(1).dividedBy(Retention.ROUNDS_PER_SECOND),
         () -> {

@@ -5,7 +5,7 @@ import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.multiformats.Cid;
-import io.defradb.replication.Sharing;
+import io.defradb.replication.gate.PeerRules;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -13,21 +13,29 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /** Creates simulated nodes with notes that belong to sites, and reads and writes these notes. */
 public final class SiteNotes {
   public static final String SDL =
       "type Note { site: String, text: String, stars: Int @crdt(type: pncounter) }";
 
+  /** The rules of a node outside a fleet. */
+  public static final Supplier<PeerRules> OPEN = () -> PeerRules.OPEN;
+
   public final MemoryHosts hosts = new MemoryHosts(5);
   private final Map<SimulatedNode, ByteArrayOutputStream> sent = new HashMap<>();
 
-  public SimulatedNode start(String name, Sharing sharing) {
-    return start(name, sharing, SDL, false, SimulatedNode.Proof.SIGNED);
+  public SimulatedNode start(String name, Supplier<PeerRules> rules) {
+    return start(name, rules, SDL, false, SimulatedNode.Proof.SIGNED);
   }
 
   public SimulatedNode start(
-      String name, Sharing sharing, String sdl, boolean isPlain, SimulatedNode.Proof proof) {
+      String name,
+      Supplier<PeerRules> rules,
+      String sdl,
+      boolean isPlain,
+      SimulatedNode.Proof proof) {
     var node =
         new SimulatedNode(
             hosts.network(),
@@ -40,7 +48,7 @@ public final class SiteNotes {
             sent.size());
     sent.put(node, new ByteArrayOutputStream());
     node.copySentBytesTo(sent.get(node));
-    node.setSharing(sharing);
+    node.setRules(rules);
     node.start();
     return node;
   }

@@ -1,17 +1,23 @@
 package io.defradb.replication.testing;
 
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.FlowSettings;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.gate.Admission;
+import io.defradb.replication.gate.FleetRules;
+import io.defradb.replication.gate.Members;
+import io.defradb.replication.gate.PeerRules;
 import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** Enforced rights that a test sets for each peer. Other peers send and receive everything. */
-public final class TestSharing implements Sharing, Admission {
+public final class TestSharing
+    implements Supplier<PeerRules>, Sharing, Admission, FlowSettings, Members {
   private final Map<PeerId, Optional<String>> filters = new HashMap<>();
   private final Set<PeerId> readers = new HashSet<>();
   private final Set<String> rejectedSigners = new HashSet<>();
@@ -54,20 +60,23 @@ public final class TestSharing implements Sharing, Admission {
   }
 
   @Override
-  public boolean isEnforced() {
-    return isEnforced;
+  public PeerRules get() {
+    return isEnforced ? new FleetRules(this, this, this, this) : PeerRules.OPEN;
   }
 
   @Override
   public Optional<String> sentFilter(PeerId peer, CollectionVersion collection) {
-    return isEnforced && filters.containsKey(peer)
-        ? filters.get(peer)
-        : Optional.of(Sharing.UNFILTERED);
+    return filters.containsKey(peer) ? filters.get(peer) : Optional.of(Sharing.UNFILTERED);
   }
 
   @Override
-  public Admission admission() {
-    return this;
+  public boolean offersOnce() {
+    return true;
+  }
+
+  @Override
+  public boolean subscribesUsed() {
+    return true;
   }
 
   @Override
@@ -77,12 +86,12 @@ public final class TestSharing implements Sharing, Admission {
 
   @Override
   public boolean checksSigners(PeerId peer) {
-    return isEnforced;
+    return true;
   }
 
   @Override
   public boolean receives(PeerId peer, CollectionVersion collection) {
-    return !isEnforced || !readers.contains(peer);
+    return !readers.contains(peer);
   }
 
   @Override

@@ -29,6 +29,12 @@ import java.util.concurrent.CompletionStage;
  * made on the host's event loop.
  */
 public final class Bitswap implements BlockExchange, AutoCloseable {
+  /** The IDs of the served versions, the newest first. */
+  public static final List<String> PROTOCOLS = BitswapVersion.ids();
+
+  /** Maximum size of a message. */
+  public static final int MESSAGE_BYTES_MAX = BitswapMessage.BYTES_MAX;
+
   private static final Duration TICK = Duration.ofMillis(100);
   private static final Duration REOPEN_DELAY = Duration.ofMillis(250);
   private static final int REOPENS_MAX = 4;

@@ -1,0 +1,45 @@
+package io.defradb.replication.erasure;
+
+import io.defradb.crypto.Signer;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Bytes;
+import io.defradb.replication.gate.Check;
+import io.defradb.replication.gate.PeerAccess;
+import io.defradb.replication.gate.reader.JournalReader;
+import io.defradb.replication.rpc.Protocol;
+import io.defradb.replication.rpc.ProtocolServer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+
+/**
+ * Serves the erasure protocol. Thread-safe and non-blocking.
+ *
+ * @param key signs the orders and receipts of this node
+ * @param intake processes a notice, or the receipts of a request
+ */
+record ErasureServer(Signer key, BiFunction<PeerId, ErasureRequest, CompletionStage<?>> intake)
+    implements ProtocolServer.OfRequests<PeerAccess, ErasureRequest> {
+  @Override
+  public Protocol<PeerAccess, ErasureRequest> protocol() {
+    return new Protocol<>(
+        Protocol.Transport.MESSAGE,
+        ErasureRequest.PROTOCOL,
+        new Protocol.Limits(ErasureRequest.BYTES_MAX, 256, 2),
+        ErasureRequest::decode,
+        Check.VIEW);
+  }
+
+  @Override
+  public CompletionStage<Bytes> respond(PeerAccess caller, ErasureRequest request) {
+    return intake
+        .apply(caller.peer(), request)
+        .thenCompose(
+            done ->
+                request.isNotice()
+                    ? CompletableFuture.completedFuture(Bytes.EMPTY)
+                    : caller.readAs(
+                        null,
+                        view -> new JournalReader(view, key).read(request.position()).encode()));
+  }
+}

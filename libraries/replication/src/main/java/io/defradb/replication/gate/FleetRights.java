@@ -1,0 +1,160 @@
+package io.defradb.replication.gate;
+
+import io.defradb.acp.DocumentRights;
+import io.defradb.acp.Principal;
+import io.defradb.acp.field.FieldGrants;
+import io.defradb.document.DocId;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.schema.CollectionVersion;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The rights of a peer in a fleet. The custodians of a document are the hubs and its creator. */
+final class FleetRights extends PeerRights {
+  private final Members members;
+
+  FleetRights(PeerView view, CollectionVersion collection) {
+    super(view, collection);
+    this.members = view.rules.members();
+  }
+
+  @Override
+  public Optional<Offer> offer() {
+    return view.collection(id)
+        .filter(any -> view.sharesRights())
+        .map(
+            any ->
+                new Offer(
+                    collection,
+                    view.scope(id).filter(),
+                    docId -> isInScope(docId) || isCreator(docId)));
+  }
+
+  @Override
+  public Optional<String> describeTrust() {
+    return Optional.empty();
+  }
+
+  @Override
+  public boolean areRequested(boolean servesRights) {
+    return view.sharesRights();
+  }
+
+  @Override
+  public boolean areVoid(DocumentRights sent) {
+    return sent.isClosed();
+  }
+
+  @Override
+  public boolean areDeferred() {
+    return true;
+  }
+
+  @Override
+  public boolean mayChange(DocId docId) {
+    return areAccepted() && (isCustodian(docId) || isInScope(docId));
+  }
+
+  @Override
+  public boolean mayCreate() {
+    return areAccepted() && view.sentFilter(collection).isPresent(); // no filter can be tested yet
+  }
+
+  @Override
+  public boolean mayChangeRights(DocId docId) {
+    return mayChange(docId) && (isCreator(docId) || view.mayWrite(collection, docId));
+  }
+
+  @Override
+  public boolean admitsFirstSigner(DocId docId, @Nullable String signer) {
+    return false;
+  }
+
+  @Override
+  public boolean isVouchedFor(DocId docId, @Nullable String signer) {
+    return isCustodian(docId)
+        || (signer != null
+            && members.signingMember(signer).filter(it -> isCustodian(it, docId)).isPresent());
+  }
+
+  @Override
+  public boolean acceptProposed(DocId docId) {
+    return false;
+  }
+
+  @Override
+  public boolean mustClose(boolean isProtected) {
+    return true;
+  }
+
+  @Override
+  public void close(DocId docId) {
+    transaction.rights().put(collection, docId, closed(), false);
+  }
+
+  @Override
+  public boolean store(
+      DocId docId, @Nullable DocumentRights known, DocumentRights merged, boolean isConfirmed) {
+    DocumentRights limited =
+        collection.fieldPolicies().isEmpty() ? merged : limit(docId, known, merged);
+    if (!limited.equals(known)) {
+      transaction.rights().put(collection, docId, limited, isConfirmed);
+    }
+    return limited.equals(merged);
+  }
+
+  /**
+   * Only the creating device, and a device that may update all protected fields, can open a field.
+   */
+  private DocumentRights limit(DocId docId, @Nullable DocumentRights known, DocumentRights merged) {
+    var fields = transaction.fields(new Principal(members.memberDid(view.peer).orElse("")));
+    if (merged.creator().equals(view.peer.toString())
+        || (known != null
+            && collection.fieldPolicies().keySet().stream()
+                .allMatch(field -> fields.mayUpdate(collection, docId, field)))) {
+      return merged;
+    }
+    CollectionVersion.Policy link = Objects.requireNonNull(collection.policy());
+    return new FieldGrants(transaction.rights().rules(link.id()), link)
+        .withoutGains(
+            known == null ? new DocumentRights(merged.owner(), merged.creator()) : known, merged);
+  }
+
+  @Override
+  public boolean mayRequestKeys(String did, DocId docId, String field) {
+    return isCustodian(PeerId.parse(view.views.self), docId)
+        || (!provenance(docId).isEmpty()
+            && transaction.fields(new Principal(did)).mayRead(collection, docId, field));
+  }
+
+  @Override
+  public boolean acceptKey(DocId docId, String provenance) {
+    return provenance(docId).equals(provenance);
+  }
+
+  @Override
+  boolean isCustodian(DocId docId) {
+    return isCustodian(view.peer, docId);
+  }
+
+  /** Names the owner and the creating node. */
+  @Override
+  String provenance(DocId docId) {
+    String owner = transaction.access().owner(collection, docId);
+    return owner == null ? "" : owner + " " + creator(docId);
+  }
+
+  @Override
+  boolean isHomeOfCopy(DocId docId) {
+    return false;
+  }
+
+  private boolean isCustodian(PeerId node, DocId docId) {
+    return members.isAuthority(node) || creator(docId).equals(node.toString());
+  }
+
+  private boolean isCreator(DocId docId) {
+    return creator(docId).equals(view.peer.toString());
+  }
+}

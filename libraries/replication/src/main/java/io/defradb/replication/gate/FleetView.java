@@ -1,0 +1,115 @@
+package io.defradb.replication.gate;
+
+import io.defradb.db.log.LogEntry;
+import io.defradb.document.DocId;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.LoggedCollection;
+import io.defradb.replication.scope.Scope;
+import io.defradb.schema.CollectionVersion;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The view of a peer in a fleet, whose scope is what its flows send to it. */
+final class FleetView extends PeerView {
+  private final Map<String, Scope> scopes = new HashMap<>();
+  private final Map<Chain, Long> lastShared = new HashMap<>();
+
+  /** The commits of a document, or those of the collection itself if {@code docId} is null. */
+  private record Chain(String collectionId, @Nullable DocId docId) {}
+
+  FleetView(Subject subject, PeerRules rules) {
+    super(subject, rules);
+  }
+
+  /** Returns the scope of the peer's filter. It is empty in an inactive collection. */
+  @Override
+  public Scope scope(String collectionId) {
+    return scopes.computeIfAbsent(
+        collectionId,
+        id ->
+            transaction
+                .catalog()
+                .activeById(id)
+                .map(it -> matching(it, sentFilter(it)))
+                .orElse(Scope.EMPTY));
+  }
+
+  @Override
+  public boolean needsContact() {
+    return true;
+  }
+
+  @Override
+  public boolean mayCompare(CollectionVersion collection) {
+    return collection(collection.collectionId()).isPresent();
+  }
+
+  @Override
+  public Scope offered(CollectionVersion collection) {
+    return matching(collection, Optional.of(pushed().filter(collection.collectionId())));
+  }
+
+  @Override
+  public PeerRights rights(CollectionVersion collection) {
+    return new FleetRights(this, collection);
+  }
+
+  @Override
+  public boolean collectsReceipts() {
+    return rules.members().isHub(peer);
+  }
+
+  @Override
+  public Predicate<DocId> mayErase(String collectionId) {
+    return docId -> rules.members().isHub(peer);
+  }
+
+  @Override
+  public boolean mayRelyOn(String collectionId, DocId docId, List<Cid> heads) {
+    return scope(collectionId).lastSharedSeq(docId) > 0
+        || collection(collectionId).filter(it -> mayWrite(it, docId)).isPresent();
+  }
+
+  /**
+   * Also serves the commits that the peer has delivered or signed, but none that is not applied.
+   */
+  @Override
+  boolean isInScope(Cid block) {
+    LogEntry entry = transaction.commits().entry(block).orElse(null);
+    if (entry == null) {
+      return false;
+    }
+    var chain = new Chain(LoggedCollection.id(transaction, entry), entry.docId());
+    return hasDelivered(entry)
+        || entry.seq() <= lastShared.computeIfAbsent(chain, this::lastSharedSeq)
+        || hasSigned(entry);
+  }
+
+  private long lastSharedSeq(Chain chain) {
+    Scope scope = scope(chain.collectionId);
+    if (chain.docId == null) {
+      return scope.isWhole() ? Long.MAX_VALUE : 0;
+    }
+    return scope.lastSharedSeq(chain.docId);
+  }
+
+  @Override
+  boolean mayWrite(CollectionVersion collection, DocId docId) {
+    Admission admission = rules.admission();
+    return receives(collection)
+        && (!admission.filtersWrites(peer)
+            || matching(collection, admission.writtenFilter(peer, collection, ""))
+                    .lastSharedSeq(docId)
+                > 0);
+  }
+
+  private Scope matching(CollectionVersion collection, Optional<String> filter) {
+    return filter
+        .map(json -> views.scopes().matching(transaction, collection, json))
+        .orElse(Scope.EMPTY);
+  }
+}

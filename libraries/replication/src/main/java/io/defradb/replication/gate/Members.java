@@ -1,0 +1,49 @@
+package io.defradb.replication.gate;
+
+import io.defradb.libp2p.peer.PeerId;
+import java.util.List;
+import java.util.Optional;
+
+/** Describes the members of this node's fleet. Thread-safe and non-blocking. */
+public interface Members {
+  /** The members of a node outside a fleet. */
+  Members NONE = new Members() {};
+
+  /** A member of this node's fleet. */
+  record FleetNode(PeerId peer, String name, boolean isRevoked) {}
+
+  /**
+   * Returns whether the owners and relationships of protected documents are exchanged with a peer.
+   * Such a peer enforces the policies itself, so it receives all documents within its scope.
+   */
+  default boolean sharesRights(PeerId peer) {
+    return false;
+  }
+
+  /**
+   * Returns whether a peer may pass on the rights that other nodes have recorded, as a hub does.
+   */
+  default boolean isAuthority(PeerId peer) {
+    return false;
+  }
+
+  /** Returns whether a node is a hub of this node's fleet, in any group. */
+  default boolean isHub(PeerId node) {
+    return false;
+  }
+
+  /** Returns all members of the fleet on a hub, and the hubs on a device. */
+  default List<FleetNode> members() {
+    return List.of();
+  }
+
+  /** Returns the DID that a member has proven when it joined; empty for other peers. */
+  default Optional<String> memberDid(PeerId peer) {
+    return Optional.empty();
+  }
+
+  /** Returns the member that signs its commits with a DID. */
+  default Optional<PeerId> signingMember(String did) {
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,42 @@
+package io.defradb.replication.gate;
+
+import io.defradb.db.log.ByteSink;
+import io.defradb.db.log.LogEntry;
+import io.defradb.document.DocId;
+import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Sha256;
+import io.defradb.schema.CollectionVersion;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.function.Predicate;
+
+/**
+ * The documents of one collection whose rights a peer receives, as one transaction sees them.
+ *
+ * @param selection a string that changes if other documents are selected, and contains the names of
+ *     the fields that decide
+ */
+public record Offer(CollectionVersion collection, String selection, Predicate<DocId> documents) {
+  private static final int HASH_BYTES = 12;
+
+  /** Returns a hash that changes if other documents could be selected. */
+  public static Bytes hash(Collection<Offer> offers) {
+    var out = new ByteSink();
+    offers.forEach(offer -> out.text(offer.collection.versionId()).text(offer.selection));
+    return hash(out);
+  }
+
+  public static Bytes hash(ByteSink content) {
+    return Bytes.wrap(Arrays.copyOf(Sha256.hash(content.toBytes()), HASH_BYTES));
+  }
+
+  /** Returns whether a log entry may have changed a document's rights, or may have selected it. */
+  public boolean isAffectedBy(LogEntry entry) {
+    DocId docId = entry.docId();
+    return docId != null
+        && (entry.kind() == LogEntry.Kind.ACCESS
+            || entry.op() == LogEntry.Op.CREATE
+            || entry.fields().stream().anyMatch(selection::contains))
+        && documents.test(docId);
+  }
+}

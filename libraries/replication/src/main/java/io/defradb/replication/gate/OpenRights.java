@@ -1,0 +1,154 @@
+package io.defradb.replication.gate;
+
+import io.defradb.acp.DocumentRights;
+import io.defradb.db.secret.FieldKeys;
+import io.defradb.document.DocId;
+import io.defradb.replication.DocumentSources;
+import io.defradb.schema.CollectionVersion;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rights of a peer outside a fleet. This node offers what its trusted replicators push. The
+ * custodians of a document are its {@link DocumentSources} and the targets of these replicators.
+ */
+final class OpenRights extends PeerRights {
+  OpenRights(PeerView view, CollectionVersion collection) {
+    super(view, collection);
+  }
+
+  @Override
+  public Optional<Offer> offer() {
+    PushedDocuments pushed = view.pushed();
+    return pushed
+        .describeTrust(id)
+        .map(trust -> new Offer(collection, trust, docId -> pushed.contains(id, docId)));
+  }
+
+  @Override
+  public Optional<String> describeTrust() {
+    return Optional.of(view.pushed().describeTrust(id).orElse(""));
+  }
+
+  @Override
+  public boolean areRequested(boolean servesRights) {
+    return servesRights;
+  }
+
+  @Override
+  public boolean areVoid(DocumentRights sent) {
+    return sent.isClosed() || sent.isPublic();
+  }
+
+  @Override
+  public boolean areDeferred() {
+    return false;
+  }
+
+  @Override
+  public boolean mayChange(DocId docId) {
+    return view.isSource(id, docId);
+  }
+
+  @Override
+  public boolean mayCreate() {
+    return false;
+  }
+
+  @Override
+  public boolean mayChangeRights(DocId docId) {
+    return isCustodian(docId);
+  }
+
+  /** Admits the signer of a document of another node, whose changes can come by several peers. */
+  @Override
+  public boolean admitsFirstSigner(DocId docId, @Nullable String signer) {
+    return (transaction.access().isExternal() || !creator(docId).equals(view.views.self))
+        && isFirstSigner(docId, signer);
+  }
+
+  @Override
+  public boolean isVouchedFor(DocId docId, @Nullable String signer) {
+    return view.isSource(id, docId);
+  }
+
+  @Override
+  public boolean acceptProposed(DocId docId) {
+    Optional<DocumentRights> rights = proposed(docId).find();
+    rights.ifPresent(proposed(docId)::accept);
+    return rights.isPresent();
+  }
+
+  @Override
+  public boolean mustClose(boolean isProtected) {
+    return isProtected;
+  }
+
+  @Override
+  public void close(DocId docId) {
+    proposed(docId).accept(closed());
+  }
+
+  @Override
+  public boolean store(
+      DocId docId, @Nullable DocumentRights known, DocumentRights merged, boolean isConfirmed) {
+    if (known != null) {
+      transaction.rights().put(collection, docId, merged, isConfirmed);
+    } else if (!collection.fieldPolicies().isEmpty()
+        && FieldKeys.of(transaction, collection).hasThirdParty(docId)) {
+      return false;
+    } else if (isStored(docId)) {
+      proposed(docId).accept(merged);
+    } else {
+      proposed(docId).put(merged);
+    }
+    return true;
+  }
+
+  @Override
+  public boolean mayRequestKeys(String did, DocId docId, String field) {
+    return true;
+  }
+
+  @Override
+  public boolean acceptKey(DocId docId, String provenance) {
+    String own = provenance(docId);
+    if (own.isEmpty()) {
+      if (FirstCommit.entry(transaction, collection, docId)
+          .filter(first -> !view.hasDelivered(first))
+          .isPresent()) {
+        FieldKeys.of(transaction, collection).noteThirdParty(docId);
+      }
+      return true;
+    }
+    return (provenance.isEmpty() || own.equals(provenance))
+        && (creator(docId).equals(view.views.self) || isCustodian(docId));
+  }
+
+  @Override
+  boolean isCustodian(DocId docId) {
+    return view.isEntrusted(id, docId);
+  }
+
+  @Override
+  String provenance(DocId docId) {
+    return Objects.requireNonNullElse(transaction.access().owner(collection, docId), "");
+  }
+
+  @Override
+  boolean isHomeOfCopy(DocId docId) {
+    return provenance(docId).isEmpty() && isFirstSigner(docId, view.identity().did());
+  }
+
+  private boolean isFirstSigner(DocId docId, @Nullable String did) {
+    return did != null
+        && FirstCommit.entry(transaction, collection, docId)
+            .filter(first -> did.equals(first.signer()))
+            .isPresent();
+  }
+
+  private ProposedRights proposed(DocId docId) {
+    return new ProposedRights(transaction, view.peer, collection, docId);
+  }
+}

@@ -1,0 +1,42 @@
+package io.defradb.replication.gate;
+
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.FlowSettings;
+import io.defradb.replication.Sharing;
+
+/**
+ * The rules outside a fleet, where any peer can connect. Only policies protect documents, and the
+ * filters of the sharing select what is listed and pushed.
+ */
+public record OpenRules(Sharing sharing, Admission admission, FlowSettings flows)
+    implements PeerRules {
+  @Override
+  public Members members() {
+    return Members.NONE;
+  }
+
+  @Override
+  public ErasureRules erasure() {
+    return ErasureRules.OPEN;
+  }
+
+  @Override
+  public PeerView view(PeerView.Subject subject) {
+    return new OpenView(subject, this);
+  }
+
+  @Override
+  public boolean exchangesRights(PeerId peer) {
+    return true;
+  }
+
+  @Override
+  public boolean allowsBroadcast() {
+    return true;
+  }
+
+  @Override
+  public boolean changesUnlogged() {
+    return false;
+  }
+}

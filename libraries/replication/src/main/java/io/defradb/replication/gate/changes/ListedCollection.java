@@ -1,0 +1,144 @@
+package io.defradb.replication.gate.changes;
+
+import io.defradb.db.Transaction;
+import io.defradb.db.log.LogEntry;
+import io.defradb.document.DocId;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.digest.ChainHeads;
+import io.defradb.replication.digest.HeadSelection;
+import io.defradb.replication.gate.PeerView;
+import io.defradb.replication.scope.Scope;
+import io.defradb.schema.CollectionVersion;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the heads of one collection for a page: those of the documents that the client has
+ * selected and may read. Not thread-safe.
+ */
+final class ListedCollection {
+
+  private final Transaction transaction;
+  private final CollectionVersion collection;
+  private final Scope scope;
+  private final Predicate<DocId> isVisible;
+  private final List<Scope> filters;
+  private final Map<DocId, ChainHeads> matching = new LinkedHashMap<>();
+  private final Map<DocId, ChainHeads> others = new LinkedHashMap<>();
+  private @Nullable DocId unexamined;
+
+  /** Creates an empty list of the documents that match all {@code filters}. */
+  ListedCollection(PeerView view, CollectionVersion collection, List<Scope> filters) {
+    HeadSelection listing = view.listing(collection, false);
+    this.transaction = view.transaction();
+    this.collection = collection;
+    this.scope = view.scope(collection.collectionId());
+    this.isVisible = listing.isVisible().and(listing.isListed());
+    this.filters = filters;
+  }
+
+  /**
+   * Adds existing documents, and returns the DocID at which to continue; {@code null} = all were
+   * examined.
+   */
+  @Nullable DocId addExisting(DocId from, PageBudget budget) {
+    transaction
+        .commits()
+        .scanHeads(
+            collection,
+            from,
+            null,
+            (docId, heads) -> {
+              if (!budget.tryExamine()) {
+                DocId rounded = ChainHeads.roundDown(docId);
+                unexamined = rounded.compareTo(from) > 0 ? rounded : docId;
+                return false;
+              }
+              if (isVisible.test(docId) && matches(docId)) {
+                add(matching, docId, scope.sharedHeads(docId, heads), budget);
+              }
+              return true;
+            });
+    if (unexamined == null) {
+      addOwnChain(budget);
+    }
+    return unexamined;
+  }
+
+  /** Adds the document of a log entry in its current state. */
+  void addChanged(LogEntry entry, OwnCommits omitted, PageBudget budget) {
+    DocId docId = entry.docId();
+    if (docId == null) {
+      addOwnChain(budget);
+    } else if (!matching.containsKey(docId)
+        && !omitted.contains(entry, collection, transaction)
+        && isVisible.test(docId)) {
+      if (matches(docId)) {
+        add(matching, docId, heads(docId), budget);
+      } else if (concernsFormerMatch(entry) && entry.seq() <= scope.lastSharedSeq(docId)) {
+        add(others, docId, heads(docId), budget);
+      }
+    }
+  }
+
+  /** Returns the heads of the visible documents among those named, whether or not they match. */
+  List<ChainHeads> headsOf(List<DocId> docIds) {
+    return docIds.stream()
+        .filter(isVisible)
+        .map(docId -> new ChainHeads(docId, heads(docId)))
+        .filter(chain -> !chain.heads().isEmpty())
+        .toList();
+  }
+
+  PullPage.Part toPart(boolean isAccepted) {
+    return new PullPage.Part(
+        isAccepted, true, "", List.copyOf(matching.values()), List.copyOf(others.values()));
+  }
+
+  /** Adds the commits of a branchable collection itself, which name all its documents. */
+  private void addOwnChain(PageBudget budget) {
+    if (collection.isBranchable()
+        && filters.isEmpty()
+        && scope.isWhole()
+        && isVisible.test(ChainHeads.COLLECTION)) {
+      add(
+          matching,
+          ChainHeads.COLLECTION,
+          transaction.commits().collectionHeads(collection),
+          budget);
+    }
+  }
+
+  private static void add(
+      Map<DocId, ChainHeads> list, DocId docId, List<Cid> heads, PageBudget budget) {
+    if (!heads.isEmpty() && list.put(docId, new ChainHeads(docId, heads)) == null) {
+      budget.listed(heads.size());
+    }
+  }
+
+  private List<Cid> heads(DocId docId) {
+    return transaction
+        .commits()
+        .tip(collection, docId)
+        .map(tip -> scope.sharedHeads(docId, tip.heads()))
+        .orElse(List.of());
+  }
+
+  private boolean matches(DocId docId) {
+    return filters.stream().allMatch(filter -> filter.contains(docId));
+  }
+
+  /** Returns whether an entry deletes its document or changes a field that a filter may test. */
+  private boolean concernsFormerMatch(LogEntry entry) {
+    return entry.op() == LogEntry.Op.DELETE
+        || entry.kind() == LogEntry.Kind.ACCESS
+        || entry.op() == LogEntry.Op.UPDATE && entry.fields().stream().anyMatch(this::isTested);
+  }
+
+  private boolean isTested(String field) {
+    return filters.stream().anyMatch(filter -> filter.filter().contains(field));
+  }
+}

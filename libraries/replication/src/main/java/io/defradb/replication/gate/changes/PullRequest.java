@@ -1,0 +1,130 @@
+package io.defradb.replication.gate.changes;
+
+import io.defradb.db.log.ByteSink;
+import io.defradb.db.log.ByteSource;
+import io.defradb.document.DocId;
+import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.Sharing;
+import io.defradb.replication.digest.ChainCodec;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/** A request of the pull protocol. {@code docs/formats/pull.md} describes its encoding. */
+public sealed interface PullRequest {
+  int BYTES_MAX = 128 << 10;
+  int FILTER_BYTES_MAX = 64 << 10;
+  int COLLECTIONS_MAX = 512;
+  int DOCUMENTS_MAX = 256;
+  int COMMITS_MAX = 512;
+  Duration WAIT_MAX = Duration.ofMinutes(15);
+
+  /**
+   * Selects documents of a collection.
+   *
+   * @param filter conditions as JSON; empty = no documents, only whether pushes are accepted
+   */
+  record Selection(String collectionId, String filter) {}
+
+  /**
+   * Requests the documents that have changed after a position.
+   *
+   * @param position from the last page; empty = all documents
+   * @param timeout how long the server waits for a change, at most {@link #WAIT_MAX}
+   * @param omitsOwn whether to leave out the documents whose heads the client has sent
+   */
+  record Changes(List<Selection> selections, Bytes position, Duration timeout, boolean omitsOwn)
+      implements PullRequest {
+    private static final int KIND = 1;
+
+    /** Creates a request that omits no document. */
+    public Changes(List<Selection> selections, Bytes position, Duration timeout) {
+      this(selections, position, timeout, false);
+    }
+
+    @Override
+    public Bytes encode() {
+      var out = new ByteSink().octet(KIND).varint(selections.size());
+      selections.forEach(next -> out.text(next.collectionId()).text(next.filter()));
+      return Bytes.wrap(
+          out.prefixed(position).varint(timeout.toMillis()).octet(omitsOwn ? 1 : 0).toBytes());
+    }
+
+    private static Changes read(ByteSource in) {
+      List<Selection> selections =
+          list(in, COLLECTIONS_MAX, any -> new Selection(in.text(), in.text()));
+      return new Changes(
+          selections,
+          in.prefixed(),
+          Duration.ofMillis(Math.min(in.small(), WAIT_MAX.toMillis())),
+          !in.isAtEnd() && in.octet() == 1);
+    }
+  }
+
+  /** Requests the heads of at most {@value #DOCUMENTS_MAX} documents. */
+  record Heads(String collectionId, List<DocId> docIds) implements PullRequest {
+    private static final int KIND = 2;
+
+    @Override
+    public List<Selection> selections() {
+      return List.of(new Selection(collectionId, Sharing.UNFILTERED));
+    }
+
+    @Override
+    public Bytes encode() {
+      var out = new ByteSink().octet(KIND).text(collectionId).varint(docIds.size());
+      docIds.forEach(docId -> ChainCodec.write(out, docId));
+      return Bytes.wrap(out.toBytes());
+    }
+  }
+
+  /**
+   * Asks which of at most {@value #COMMITS_MAX} commits the server lacks.
+   *
+   * @param position from an earlier {@link CheckResult}; may be empty
+   */
+  record Check(Bytes position, List<Cid> commits) implements PullRequest {
+    /** Only shows that the server responds. */
+    public static final Check EMPTY = new Check(Bytes.EMPTY, List.of());
+
+    private static final int KIND = 3;
+
+    @Override
+    public List<Selection> selections() {
+      return List.of();
+    }
+
+    @Override
+    public Bytes encode() {
+      var out = new ByteSink().octet(KIND).prefixed(position).varint(commits.size());
+      commits.forEach(out::cid);
+      return Bytes.wrap(out.toBytes());
+    }
+  }
+
+  /** Returns the collections that the request reads. */
+  List<Selection> selections();
+
+  Bytes encode();
+
+  /** Decodes a request. Throws a {@code DefraException} if it is malformed. */
+  static PullRequest decode(Bytes message) {
+    var in = new ByteSource(message.unsafeArray());
+    return switch (in.octet()) {
+      case Changes.KIND -> Changes.read(in);
+      case Heads.KIND -> new Heads(in.text(), list(in, DOCUMENTS_MAX, ChainCodec::docId));
+      case Check.KIND -> new Check(in.prefixed(), list(in, COMMITS_MAX, ByteSource::cid));
+      default -> throw ChainCodec.fault();
+    };
+  }
+
+  private static <T> List<T> list(ByteSource in, int max, Function<ByteSource, T> element) {
+    int count = in.count();
+    if (count > max) {
+      throw ChainCodec.fault();
+    }
+    return IntStream.range(0, count).mapToObj(index -> element.apply(in)).toList();
+  }
+}

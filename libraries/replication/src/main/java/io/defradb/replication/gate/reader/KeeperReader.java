@@ -1,0 +1,177 @@
+package io.defradb.replication.gate.reader;
+
+import io.defradb.db.keeper.Ancestry;
+import io.defradb.db.keeper.Claim;
+import io.defradb.db.keeper.Confirmation;
+import io.defradb.db.keeper.Confirmation.Verdict;
+import io.defradb.db.keeper.ConfirmationRequest;
+import io.defradb.db.keeper.Keeper;
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.LogReader;
+import io.defradb.db.marker.DocumentMarkers;
+import io.defradb.db.marker.Eviction;
+import io.defradb.db.policy.RetentionRecords;
+import io.defradb.document.DocId;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.LogPosition;
+import io.defradb.replication.gate.PeerAccess;
+import io.defradb.replication.gate.PeerView;
+import io.defradb.schema.CollectionVersion;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a peer use this node as its keeper, for the commits that it may know of. All others look
+ * like commits that this node lacks. Thread-safe and non-blocking.
+ */
+public final class KeeperReader {
+  private final Keeper keeper;
+  private final InstantSource clock;
+
+  /**
+   * The response to a request for a confirmation.
+   *
+   * @param isRestored whether this node's log lacks the position of the last confirmation
+   * @param position an end of the log that is on the disk; empty if nothing was confirmed
+   * @param received the collection if the peer's commits of it are applied, otherwise {@code null}
+   */
+  public record Confirmed(
+      Confirmation confirmation,
+      boolean isRestored,
+      Bytes position,
+      @Nullable CollectionVersion received) {}
+
+  public KeeperReader(Keeper keeper, InstantSource clock) {
+    this.keeper = keeper;
+    this.clock = clock;
+  }
+
+  /** Confirms the claims that the peer may make. {@code last} is its last position, or empty. */
+  public CompletionStage<Confirmed> confirm(
+      PeerAccess caller, ConfirmationRequest request, Bytes last) {
+    return caller
+        .read(
+            view -> view.collection(request.collectionId()).map(it -> admitted(view, it, request)))
+        .thenCompose(
+            admitted -> caller.readAs(null, view -> confirm(view, admitted.orElse(null), last)));
+  }
+
+  private Confirmed confirm(PeerView view, @Nullable ConfirmationRequest request, Bytes last) {
+    LogReader log = view.transaction().log();
+    boolean isRestored = !last.isEmpty() && LogPosition.seq(last, log) == 0;
+    if (request == null) {
+      String reason = "it lacks the collection, or does not exchange it with this node";
+      return new Confirmed(Confirmation.refusal(reason), isRestored, Bytes.EMPTY, null);
+    }
+    Confirmation confirmation = keeper.confirm(request);
+    boolean isSynced =
+        !request.isPreview() && !confirmation.verdicts().stream().allMatch(Verdict.MISSING::equals);
+    return new Confirmed(
+        confirmation,
+        isRestored,
+        isSynced ? LogPosition.after(log.newestSeq(), log) : Bytes.EMPTY,
+        view.collection(request.collectionId()).filter(view::receives).orElse(null));
+  }
+
+  private static ConfirmationRequest admitted(
+      PeerView view, CollectionVersion collection, ConfirmationRequest request) {
+    boolean isForgetting = new RetentionRecords(view.transaction(), collection).policy() != null;
+    return new ConfirmationRequest(
+        request.collectionId(),
+        request.connector(),
+        request.isPreview(),
+        request.claims().stream()
+            .map(claim -> admitted(view, collection, claim, isForgetting))
+            .toList());
+  }
+
+  /**
+   * Returns a claim without heads, which is never confirmed, unless the peer may make it. A cut
+   * keeps the document on this node permanently. If the peer may not demand that, a node that
+   * removes nothing still confirms that it has the commits.
+   */
+  private static Claim admitted(
+      PeerView view, CollectionVersion collection, Claim claim, boolean isForgetting) {
+    DocId docId = claim.docId();
+    String id = collection.collectionId();
+    DocumentMarkers markers = view.transaction().markers().of(id, docId);
+    var denied = new Claim(docId, List.of(), false);
+    for (Cid head : claim.heads()) {
+      LogEntry entry = view.transaction().commits().entry(head).orElse(null);
+      Eviction eviction = markers.eviction();
+      boolean isRemoved =
+          markers.fingerprint(head) > 0 || (eviction != null && eviction.contains(head));
+      if (!(entry != null && docId.equals(entry.docId()) && view.mayKnow(collection, entry))
+          && !(isRemoved && view.mayKnowRemoved(collection, docId))) {
+        return denied;
+      }
+    }
+    if (!claim.isCut() || claim.heads().isEmpty()) {
+      return new Claim(docId, claim.heads(), false);
+    }
+    if (view.mayRelyOn(id, docId, claim.heads())) {
+      return claim;
+    }
+    return isForgetting || markers.eviction() != null
+        ? denied
+        : new Claim(docId, claim.heads(), false);
+  }
+
+  /** Returns the heights of the blocks below some heads, see {@link Ancestry#heights}. */
+  public CompletionStage<List<Long>> heights(
+      PeerAccess caller, String collectionId, DocId docId, List<Cid> heads, List<Cid> blocks) {
+    return caller
+        .read(
+            view -> {
+              CollectionVersion collection = require(view, collectionId);
+              return heads.stream().allMatch(head -> known(view, collection, head).isPresent());
+            })
+        .thenCompose(
+            isKnown ->
+                caller.readAs(
+                    null,
+                    view ->
+                        Ancestry.heights(
+                            view.transaction(),
+                            require(view, collectionId),
+                            docId,
+                            isKnown ? heads : List.of(),
+                            blocks)));
+  }
+
+  /** Returns the seconds since each commit was applied; 0 for an unknown commit. */
+  public CompletionStage<List<Long>> ages(
+      PeerAccess caller, String collectionId, List<Cid> commits) {
+    return caller.read(
+        view -> {
+          CollectionVersion collection = require(view, collectionId);
+          return commits.stream()
+              .map(cid -> known(view, collection, cid).map(this::age).orElse(0L))
+              .toList();
+        });
+  }
+
+  private long age(LogEntry entry) {
+    return Math.max(1, Duration.between(entry.time(), clock.instant()).toSeconds() + 1);
+  }
+
+  private static Optional<LogEntry> known(PeerView view, CollectionVersion collection, Cid commit) {
+    return view.transaction()
+        .commits()
+        .entry(commit)
+        .filter(entry -> view.mayKnow(collection, entry));
+  }
+
+  private static CollectionVersion require(PeerView view, String collectionId) {
+    return view.collection(collectionId)
+        .orElseThrow(
+            () -> new DefraException(ErrorCode.COLLECTION_NOT_FOUND, "collection not found"));
+  }
+}

@@ -1,0 +1,152 @@
+package io.defradb.replication.gate.reader;
+
+import io.defradb.acp.DocumentRights;
+import io.defradb.db.Transaction;
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.LogReader;
+import io.defradb.document.DocId;
+import io.defradb.logging.Loggers;
+import io.defradb.multiformats.Bytes;
+import io.defradb.replication.LogPosition;
+import io.defradb.replication.LoggedCollection;
+import io.defradb.replication.digest.ChainHeads;
+import io.defradb.replication.gate.Offer;
+import io.defradb.replication.gate.RightsEntry;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Reads one response of the rights protocol from a snapshot. Not thread-safe. */
+final class RightsPageBuilder {
+
+  private static final Logger LOG = Loggers.get("net");
+  private static final int BYTES_MAX = 128 << 10;
+  private static final int EXAMINED_MAX = 10_000;
+
+  private final Transaction transaction;
+  private final KnownRights known;
+  private final SortedMap<String, Offer> offers;
+  private final List<RightsEntry> entries = new ArrayList<>();
+  private final Set<DocId> added = new HashSet<>();
+  private long bytes;
+  private int examined;
+  private DocId lastExamined = ChainHeads.COLLECTION;
+  private @Nullable DocId unexamined;
+
+  /** Creates a builder for the offers by collection ID. */
+  RightsPageBuilder(Transaction transaction, KnownRights known, SortedMap<String, Offer> offers) {
+    this.transaction = transaction;
+    this.known = known;
+    this.offers = offers;
+  }
+
+  /** Returns the rights of named documents in their order, and also reports closed ones. */
+  RightsPage lookup(String collectionId, List<DocId> docIds) {
+    Offer offer = offers.get(collectionId);
+    for (DocId docId : docIds) {
+      if (isFull()) {
+        return new RightsPage(entries, Bytes.EMPTY, true);
+      }
+      if (offer != null && offer.documents().test(docId)) {
+        add(offer, docId, true);
+      }
+    }
+    return new RightsPage(entries, Bytes.EMPTY, false);
+  }
+
+  RightsPage changes(Bytes after) {
+    if (offers.isEmpty()) {
+      return RightsPage.EMPTY;
+    }
+    LogReader log = transaction.log();
+    RightsPosition position =
+        addExisting(RightsPosition.resume(after, Offer.hash(offers.values()), log));
+    long seq = addChanged(LogPosition.seq(position.log(), log));
+    return new RightsPage(
+        entries,
+        position.after(seq, log).encode(),
+        position.collection() < offers.size() || seq < log.newestSeq());
+  }
+
+  private RightsPosition addExisting(RightsPosition position) {
+    List<Offer> all = List.copyOf(offers.values());
+    DocId from = position.next();
+    for (int i = position.collection(); i < all.size(); i++) {
+      Offer offer = all.get(i);
+      lastExamined = from;
+      transaction
+          .commits()
+          .scanHeads(offer.collection(), from, null, (docId, heads) -> examine(offer, docId));
+      if (unexamined != null) {
+        return position.at(i, unexamined);
+      }
+      from = ChainHeads.COLLECTION;
+    }
+    return position.at(all.size(), from);
+  }
+
+  /** Returns whether to continue. A position names a prefix only, and so no protected document. */
+  private boolean examine(Offer offer, DocId docId) {
+    if (isFull()) {
+      DocId rounded = ChainHeads.roundDown(docId);
+      if (rounded.compareTo(lastExamined) > 0) {
+        unexamined = rounded;
+        return false;
+      }
+    }
+    examined++;
+    lastExamined = docId;
+    if (offer.documents().test(docId)) {
+      add(offer, docId, false);
+    }
+    return true;
+  }
+
+  /** Returns the sequence number of the last log entry that was examined. */
+  private long addChanged(long after) {
+    long seq = after;
+    try (LogReader.Entries log = transaction.log().after(after)) {
+      for (LogEntry entry = log.next(); entry != null && !isFull(); entry = log.next()) {
+        examined++;
+        seq = entry.seq();
+        DocId docId = entry.docId();
+        Offer offer = offers.get(LoggedCollection.id(transaction, entry));
+        if (docId != null && offer != null && !added.contains(docId) && offer.isAffectedBy(entry)) {
+          add(offer, docId, false);
+        }
+      }
+    }
+    return seq;
+  }
+
+  private void add(Offer offer, DocId docId, boolean isClosedIncluded) {
+    added.add(docId);
+    known
+        .find(transaction, offer.collection(), docId)
+        .map(rights -> limited(docId, rights))
+        .filter(rights -> isClosedIncluded || !rights.isClosed())
+        .ifPresent(
+            rights -> {
+              bytes += rights.size();
+              entries.add(new RightsEntry(offer.collection().collectionId(), docId, rights));
+            });
+  }
+
+  private static DocumentRights limited(DocId docId, DocumentRights rights) {
+    if (rights.size() <= RightsPage.RIGHTS_BYTES_MAX) {
+      return rights;
+    }
+    LOG.atWarn()
+        .addKeyValue("DocID", docId)
+        .log("Not sending the rights of a document: it has too many relationships");
+    return new DocumentRights(DocumentRights.CLOSED, rights.creator());
+  }
+
+  private boolean isFull() {
+    return bytes >= BYTES_MAX || examined >= EXAMINED_MAX;
+  }
+}

@@ -1,0 +1,76 @@
+package io.defradb.replication.gate.reader;
+
+import io.defradb.document.DocId;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Bytes;
+import io.defradb.replication.gate.Offer;
+import io.defradb.replication.gate.PeerAccess;
+import io.defradb.replication.gate.PeerView;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+
+/** Reads the rights that are offered to peers. Thread-safe and non-blocking. */
+public final class RightsReader {
+  private final KnownRights known;
+  private final Listener listener;
+
+  /** Learns of the peers that have read all rights. */
+  @FunctionalInterface
+  public interface Listener {
+    /** Reports that a peer has read the offers with this hash, up to the log entry {@code seq}. */
+    void caughtUp(PeerId peer, Bytes offers, long seq);
+  }
+
+  public RightsReader(KnownRights known, Listener listener) {
+    this.known = known;
+    this.listener = listener;
+  }
+
+  /** Returns the rights of named documents. */
+  public CompletionStage<RightsPage> lookUp(
+      PeerAccess caller, String collectionId, List<DocId> docIds) {
+    return read(
+        caller,
+        (view, offers) ->
+            new RightsPageBuilder(view.transaction(), known, offers).lookup(collectionId, docIds));
+  }
+
+  /** Returns the rights that have changed after a position. */
+  public CompletionStage<RightsPage> changes(
+      PeerAccess caller, List<String> collectionIds, Bytes position) {
+    return read(
+        caller,
+        (view, offers) -> {
+          var requested = new TreeMap<>(offers);
+          requested.keySet().retainAll(collectionIds);
+          RightsPage page =
+              new RightsPageBuilder(view.transaction(), known, requested).changes(position);
+          if (!page.isMore()) {
+            listener.caughtUp(view.peer(), Offer.hash(offers.values()), view.version().seq());
+          }
+          return page;
+        });
+  }
+
+  private CompletionStage<RightsPage> read(
+      PeerAccess caller, BiFunction<PeerView, SortedMap<String, Offer>, RightsPage> task) {
+    boolean wasRecording = known.isRecording();
+    return caller
+        .readAs(
+            null,
+            view -> {
+              SortedMap<String, Offer> offers = view.rightsOffers();
+              if (wasRecording || offers.isEmpty()) {
+                return CompletableFuture.completedFuture(task.apply(view, offers));
+              }
+              known
+                  .recordRevocations(); // before the next snapshot, so that no revocation is missed
+              return read(caller, task);
+            })
+        .thenCompose(page -> page);
+  }
+}

@@ -1,0 +1,124 @@
+package io.defradb.replication.gate.reader;
+
+import io.defradb.db.Catalog;
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.LogReader;
+import io.defradb.document.DocId;
+import io.defradb.document.DocIds;
+import io.defradb.ipld.CborReader;
+import io.defradb.ipld.CborWriter;
+import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.LogPosition;
+import io.defradb.replication.LoggedCollection;
+import io.defradb.replication.gate.PeerView;
+import io.defradb.schema.CollectionVersion;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The commits that a node has received from one peer, in one part of its log. It is encoded as the
+ * CBOR array {@code [position, more, [[collection ID, name, DocID, CID]*]]}.
+ *
+ * @param position the end of the part; only the node that has the log can interpret it
+ * @param commits without those that are parents of others in the page
+ */
+public record SentPage(Bytes position, boolean isMore, List<SentCommit> commits) {
+  private static final int ENTRIES_MAX = 10_000;
+  private static final int COMMITS_MAX = 256;
+
+  public SentPage {
+    commits = List.copyOf(commits);
+  }
+
+  /**
+   * Reads the commits that a peer has sent, without the documents that may not be named to it.
+   *
+   * @param positions none for the end of the log, or the beginning of the page and optionally its
+   *     end
+   */
+  public static SentPage read(PeerView view, List<Bytes> positions) {
+    LogReader log = view.transaction().log();
+    long last = positions.isEmpty() ? log.newestSeq() : LogPosition.seq(positions.get(0), log);
+    long limit = positions.size() < 2 ? 0 : LogPosition.seq(positions.get(1), log);
+    long newest = limit == 0 ? log.newestSeq() : limit;
+    long end = Math.min(newest, last + ENTRIES_MAX);
+    Map<Cid, LogEntry> sent = new LinkedHashMap<>();
+    try (LogReader.Entries entries = log.after(last)) {
+      for (LogEntry entry = entries.next();
+          entry != null && last < end && sent.size() < COMMITS_MAX;
+          entry = entries.next()) {
+        last = entry.seq();
+        if (entry.cid() != null && view.hasDelivered(entry)) {
+          entry.heads().forEach(sent::remove);
+          sent.put(entry.cid(), entry);
+        }
+      }
+    }
+    List<SentCommit> commits = new ArrayList<>();
+    sent.forEach(
+        (cid, entry) ->
+            named(view, entry)
+                .ifPresent(
+                    it ->
+                        commits.add(
+                            new SentCommit(it.collectionId(), it.name(), entry.docId(), cid))));
+    return new SentPage(LogPosition.after(last, log), last < newest, commits);
+  }
+
+  /**
+   * Returns an entry's collection if the entry is listed. A protected one's own commits never are.
+   */
+  private static Optional<CollectionVersion> named(PeerView view, LogEntry entry) {
+    Catalog catalog = view.transaction().catalog();
+    DocId docId = entry.docId();
+    if (docId == null) {
+      return catalog
+          .activeById(LoggedCollection.id(view.transaction(), entry))
+          .filter(active -> active.policy() == null);
+    }
+    return view.transaction()
+        .commits()
+        .heads(docId)
+        .filter(heads -> !heads.composite().isEmpty() && view.mayName(heads.collectionId(), docId))
+        .flatMap(heads -> catalog.activeById(heads.collectionId()));
+  }
+
+  public Bytes encode() {
+    var out =
+        new CborWriter(256).arrayHeader(3).bytes(position).bool(isMore).arrayHeader(commits.size());
+    for (SentCommit commit : commits) {
+      out.arrayHeader(4)
+          .text(commit.collectionId())
+          .text(commit.collection())
+          .text(commit.document())
+          .bytes(commit.cid().toBytes());
+    }
+    return Bytes.wrap(out.toBytes());
+  }
+
+  /** Decodes a page. Throws INVALID_CBOR, INVALID_CID or INVALID_DOC_ID. */
+  public static SentPage decode(Bytes message) {
+    var in = new CborReader(message.unsafeArray(), 0, message.length());
+    in.arrayHeader();
+    Bytes position = in.bytes();
+    boolean isMore = in.bool();
+    List<SentCommit> commits = new ArrayList<>();
+    for (int i = in.arrayHeader(); i > 0; i--) {
+      in.arrayHeader();
+      String collectionId = in.text();
+      String collection = in.text();
+      String docId = in.text();
+      commits.add(
+          new SentCommit(
+              collectionId,
+              collection,
+              docId.isEmpty() ? null : DocIds.parse(docId),
+              Cid.fromBytes(in.bytes().toArray())));
+    }
+    return new SentPage(position, isMore, commits);
+  }
+}
