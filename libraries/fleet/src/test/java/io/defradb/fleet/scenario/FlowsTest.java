@@ -36,11 +36,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the links of a fleet's members on a simulated network, without certificates. */
-@Tag("slow")
 class FlowsTest {
   private static final String SDL = "type Note { text: String site: String }";
   private static final Map<String, String> ALL = Map.of("Note", "{}");
