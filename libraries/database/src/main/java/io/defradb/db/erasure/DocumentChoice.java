@@ -74,7 +74,7 @@ record DocumentChoice(Transaction transaction, CollectionVersion collection, Pri
       }
     }
     for (ErasurePeers.Node node : peers.nodes(transaction)) {
-      if (node.obstacle().equals(ErasurePeers.Node.NOT_CAPABLE)) {
+      if (node.blockingReason().equals(ErasurePeers.Node.NOT_CAPABLE)) {
         warnings.add(
             "the peer "
                 + node.peerId()

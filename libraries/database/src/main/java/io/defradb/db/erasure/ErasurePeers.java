@@ -16,10 +16,10 @@ public interface ErasurePeers {
    * A node that may have copies of documents.
    *
    * @param name its name in the fleet; empty outside a fleet
-   * @param obstacle why it cannot confirm an order; empty if it can
+   * @param blockingReason why it cannot confirm an order; empty if it can
    */
-  record Node(String peerId, String name, String obstacle) {
-    /** The obstacle of a node without the protocol. */
+  record Node(String peerId, String name, String blockingReason) {
+    /** The blocking reason of a node without the protocol. */
     public static final String NOT_CAPABLE =
         "it is a Go node, or older than version 0.2: it keeps its copy";
 
@@ -35,7 +35,7 @@ public interface ErasurePeers {
   }
 
   /** Returns why other nodes would ignore the orders of this node; empty if they may not. */
-  default String issuingObstacle(Transaction transaction) {
+  default String reasonAgainstIssuing(Transaction transaction) {
     return transaction.local().list(Space.FLEET, new byte[0], 1).isEmpty()
         ? ""
         : "a member of a fleet issues orders only while its network is running";

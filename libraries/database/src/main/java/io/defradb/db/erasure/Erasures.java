@@ -80,9 +80,9 @@ public final class Erasures {
   }
 
   private DocumentChoice choice(Transaction transaction, String collection, Principal principal) {
-    String obstacle = peers.issuingObstacle(transaction);
-    if (!obstacle.isEmpty()) {
-      throw new DefraException(ErrorCode.UNSUPPORTED, obstacle);
+    String blockingReason = peers.reasonAgainstIssuing(transaction);
+    if (!blockingReason.isEmpty()) {
+      throw new DefraException(ErrorCode.UNSUPPORTED, blockingReason);
     }
     return new DocumentChoice(
         transaction, transaction.catalog().requireByName(collection), principal);

@@ -150,7 +150,7 @@ public final class OrderProcessor {
     SortedMap<String, Boolean> known = new TreeMap<>();
     for (ErasurePeers.Node node : peers.get().nodes(transaction)) {
       if (node.name().isEmpty() && known.size() < RECEIPT_PEERS_MAX) {
-        known.put(node.peerId(), node.obstacle().isEmpty());
+        known.put(node.peerId(), node.blockingReason().isEmpty());
       }
     }
     return new Receipt(

@@ -19,17 +19,20 @@ final class StatusReader {
   private final ErasurePeers peers;
   private final List<ErasurePeers.Node> known;
   private final List<FeedConsumer> consumers;
-  private final String obstacle;
+  private final String blockingReason;
 
-  /** {@code obstacle} says why this node's own work is delayed; it may be empty. */
+  /** {@code blockingReason} says why this node's own work is delayed; it may be empty. */
   StatusReader(
-      Transaction transaction, ErasurePeers peers, List<FeedConsumer> consumers, String obstacle) {
+      Transaction transaction,
+      ErasurePeers peers,
+      List<FeedConsumer> consumers,
+      String blockingReason) {
     this.transaction = transaction;
     this.records = new ErasureRecords(transaction.local());
     this.peers = peers;
     this.known = peers.nodes(transaction);
     this.consumers = consumers;
-    this.obstacle = obstacle;
+    this.blockingReason = blockingReason;
   }
 
   ErasureStatus read(AcceptedOrder stored) {
@@ -42,7 +45,7 @@ final class StatusReader {
     List<Node> nodes = new ArrayList<>();
     nodes.add(
         own == null || records.isWaiting(id)
-            ? new Node(peers.self(), "this node", State.PENDING, null, obstacle)
+            ? new Node(peers.self(), "this node", State.PENDING, null, blockingReason)
             : confirmed(peers.self(), "this node", own, signer));
     for (ErasurePeers.Node node : expected(receipts)) {
       Receipt receipt = receipts.get(node.peerId());
@@ -89,10 +92,10 @@ final class StatusReader {
 
   private Node unconfirmed(ErasurePeers.Node node) {
     State state =
-        !node.obstacle().isEmpty()
+        !node.blockingReason().isEmpty()
             ? State.UNSUPPORTED
             : peers.isConnected(node.peerId()) ? State.PENDING : State.OFFLINE;
-    return new Node(node.peerId(), node.name(), state, null, node.obstacle());
+    return new Node(node.peerId(), node.name(), state, null, node.blockingReason());
   }
 
   private SortedMap<String, Boolean> consumers(ErasureOrder order, String id) {

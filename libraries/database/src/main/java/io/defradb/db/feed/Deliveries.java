@@ -13,9 +13,9 @@ public final class Deliveries {
    * afterSeq < seq <= throughSeq}. A document that was deleted before the connector's first
    * snapshot has no event.
    *
-   * @param obstacle why nothing counts as delivered, for the operator; otherwise empty
+   * @param blockingReason why nothing counts as delivered, for the operator; otherwise empty
    */
-  public record Delivered(long afterSeq, long throughSeq, String obstacle) {}
+  public record Delivered(long afterSeq, long throughSeq, String blockingReason) {}
 
   /**
    * Returns what a connector has delivered. The range never exceeds the position at which the
@@ -45,8 +45,8 @@ public final class Deliveries {
       if (range == null) {
         return blocked(connector, "does not capture " + collection.name());
       }
-      if (!range.obstacle().isEmpty()) {
-        return blocked(connector, range.obstacle());
+      if (!range.blockingReason().isEmpty()) {
+        return blocked(connector, range.blockingReason());
       }
       after = Math.max(after, range.afterSeq());
       through = Math.min(through, Math.min(range.throughSeq(), consumer.seq()));

@@ -42,7 +42,7 @@ public record DeliveryReport(
               range.afterSeq() >= 0 && range.throughSeq() >= 0,
               "afterSeq and throughSeq must not be negative");
           require(
-              name.length() <= CHARS_MAX && range.obstacle().length() <= CHARS_MAX,
+              name.length() <= CHARS_MAX && range.blockingReason().length() <= CHARS_MAX,
               "names and obstacles can have at most 500 characters");
         });
   }

@@ -22,7 +22,7 @@ import java.util.Set;
  * <pre>
  * seq(8), expiry in epoch milliseconds(8), and with a report:
  * connector, feedId, shardCount(4), count(4) * shard(4),
- * count(4) * (collection, afterSeq(8), throughSeq(8), obstacle)
+ * count(4) * (collection, afterSeq(8), throughSeq(8), blockingReason)
  * </pre>
  */
 final class FeedConsumerCodec {
@@ -68,7 +68,7 @@ final class FeedConsumerCodec {
       out.writeUTF(collection.getKey());
       out.writeLong(collection.getValue().afterSeq());
       out.writeLong(collection.getValue().throughSeq());
-      out.writeUTF(collection.getValue().obstacle());
+      out.writeUTF(collection.getValue().blockingReason());
     }
   }
 

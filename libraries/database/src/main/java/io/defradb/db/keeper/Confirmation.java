@@ -6,11 +6,12 @@ import java.util.List;
 /**
  * A keeper's response.
  *
- * @param obstacle why it confirms nothing, or why its connector has delivered nothing; may be empty
+ * @param blockingReason why it confirms nothing, or why its connector has delivered nothing; may be
+ *     empty
  * @param isForgetting whether it removes documents once Kafka has them
  * @param verdicts a verdict for each claim; none if it cannot be a keeper
  */
-public record Confirmation(String obstacle, boolean isForgetting, List<Verdict> verdicts) {
+public record Confirmation(String blockingReason, boolean isForgetting, List<Verdict> verdicts) {
   /** How far a claimed state has come. The ordinals are sent. */
   public enum Progress {
     MISSING,
@@ -22,7 +23,7 @@ public record Confirmation(String obstacle, boolean isForgetting, List<Verdict> 
 
     /** Returns the progress of a stored log entry. */
     public static Progress of(long seq, Deliveries.Delivered delivered) {
-      if (!delivered.obstacle().isEmpty() || seq > delivered.throughSeq()) {
+      if (!delivered.blockingReason().isEmpty() || seq > delivered.throughSeq()) {
         return DELIVERING;
       }
       return seq > delivered.afterSeq() ? DELIVERED : STORED;

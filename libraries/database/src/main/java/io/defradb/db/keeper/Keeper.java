@@ -67,7 +67,7 @@ public record Keeper(Database database, KeyValueStore store, Feed feed) {
       if (!request.isPreview() && !verdicts.stream().allMatch(Verdict.MISSING::equals)) {
         store.write(records.keeperMark(), Durability.SYNC);
       }
-      return new Confirmation(delivered.obstacle(), own != null, verdicts);
+      return new Confirmation(delivered.blockingReason(), own != null, verdicts);
     }
   }
 

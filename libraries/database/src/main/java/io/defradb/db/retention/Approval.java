@@ -122,7 +122,7 @@ final class Approval {
   private Outcome decide(int index, Map<String, Confirmation> responses) {
     Progress best =
         delivered == null ? Progress.STORED : Progress.of(asked.get(index).tip.seq(), delivered);
-    String obstacle = delivered == null ? "" : delivered.obstacle();
+    String blockingReason = delivered == null ? "" : delivered.blockingReason();
     var unconfirmed = new Waiting("too few keepers have responded", true);
     int confirmations = 0;
     boolean isWhole = false;
@@ -132,7 +132,10 @@ final class Approval {
       if (verdict == null) {
         unconfirmed =
             new Waiting(
-                "the keeper " + keeper.getKey() + " cannot confirm them: " + response.obstacle(),
+                "the keeper "
+                    + keeper.getKey()
+                    + " cannot confirm them: "
+                    + response.blockingReason(),
                 true);
       } else if (verdict.progress() == Progress.MISSING) {
         unconfirmed =
@@ -140,10 +143,10 @@ final class Approval {
       } else {
         confirmations++;
         isWhole |= verdict.isWhole();
-        if (!obstacle.isEmpty()
-            || (response.obstacle().isEmpty() && verdict.progress().compareTo(best) > 0)) {
+        if (!blockingReason.isEmpty()
+            || (response.blockingReason().isEmpty() && verdict.progress().compareTo(best) > 0)) {
           best = verdict.progress();
-          obstacle = response.obstacle();
+          blockingReason = response.blockingReason();
         }
       }
     }
@@ -158,7 +161,7 @@ final class Approval {
             ? " has skipped them, or lacks some of their fields: take a snapshot"
             : " has not delivered them to Kafka yet";
     return new Waiting(
-        obstacle.isEmpty() ? "the connector " + policy.connector() + cause : obstacle,
+        blockingReason.isEmpty() ? "the connector " + policy.connector() + cause : blockingReason,
         best == Progress.DELIVERING);
   }
 }

@@ -206,7 +206,7 @@ final class CollectionRetention {
                     responses.values().stream().anyMatch(Confirmation::isForgetting);
                 if (!isKeeperForgetting
                     && responses.values().stream()
-                        .noneMatch(response -> response.obstacle().isEmpty())) {
+                        .noneMatch(response -> response.blockingReason().isEmpty())) {
                   probeRound = round + FAILED_PROBE_ROUNDS;
                 }
               });

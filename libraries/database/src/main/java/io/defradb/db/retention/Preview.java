@@ -98,8 +98,8 @@ final class Preview {
             .join();
     responses.forEach(
         (keeper, response) -> {
-          if (!response.obstacle().isEmpty()) {
-            problems.add("the keeper " + keeper + ": " + response.obstacle());
+          if (!response.blockingReason().isEmpty()) {
+            problems.add("the keeper " + keeper + ": " + response.blockingReason());
           }
         });
   }

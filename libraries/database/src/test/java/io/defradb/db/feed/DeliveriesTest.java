@@ -34,10 +34,10 @@ class DeliveriesTest {
   @Test
   void givenSeveralTasks_whenAllHaveReported_thenTheirCommonRangeCounts() {
     report("a", 2, 7, 0);
-    assertThat(of("User").obstacle()).contains("shard 1/2");
+    assertThat(of("User").blockingReason()).contains("shard 1/2");
     report("b", 0, 5, 1);
     assertThat(of("User")).isEqualTo(new Delivered(2, 5, ""));
-    assertThat(of("Post").obstacle()).contains("does not capture Post");
+    assertThat(of("Post").blockingReason()).contains("does not capture Post");
   }
 
   @Test
@@ -55,10 +55,10 @@ class DeliveriesTest {
   void givenAReport_whenTheFeedIsRenewedOrTheLeaseDeleted_thenNothingCounts() {
     report("both", 0, 9, 0, 1);
     state.renew();
-    assertThat(of("User").obstacle()).contains("renewed");
+    assertThat(of("User").blockingReason()).contains("renewed");
     report("both", 0, 9, 0, 1);
     feed.unregister("both");
-    assertThat(of("User").obstacle()).contains("has not reported to this node");
+    assertThat(of("User").blockingReason()).contains("has not reported to this node");
   }
 
   @Test

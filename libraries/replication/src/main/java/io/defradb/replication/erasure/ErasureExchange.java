@@ -217,8 +217,8 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
   }
 
   @Override
-  public String issuingObstacle(Transaction transaction) {
-    return rules().issuingObstacle(host.id());
+  public String reasonAgainstIssuing(Transaction transaction) {
+    return rules().reasonAgainstIssuing(host.id());
   }
 
   @Override

@@ -15,7 +15,7 @@ public interface ErasureRules {
   ErasureRules OPEN = new OfKnownPeers();
 
   /** Returns why other nodes would ignore the orders of this node; empty if they may not. */
-  String issuingObstacle(PeerId self);
+  String reasonAgainstIssuing(PeerId self);
 
   /**
    * Returns the nodes from which receipts are expected.
@@ -50,7 +50,7 @@ public interface ErasureRules {
   /** See {@link #OPEN}. */
   record OfKnownPeers() implements ErasureRules {
     @Override
-    public String issuingObstacle(PeerId self) {
+    public String reasonAgainstIssuing(PeerId self) {
       return "";
     }
 
@@ -67,7 +67,7 @@ public interface ErasureRules {
 
     @Override
     public boolean isSourceOfOrders(Node node) {
-      return node.obstacle().isEmpty();
+      return node.blockingReason().isEmpty();
     }
 
     @Override
@@ -99,7 +99,7 @@ public interface ErasureRules {
   /** The rules in a fleet, where hubs issue the orders and collect the receipts. */
   record OfFleet(Members fleet) implements ErasureRules {
     @Override
-    public String issuingObstacle(PeerId self) {
+    public String reasonAgainstIssuing(PeerId self) {
       return fleet.isHub(self)
           ? ""
           : "in a fleet only a hub can order an erasure: run the command there";

@@ -14,7 +14,7 @@ import io.defradb.replication.digest.ChainCodec;
  */
 record ConfirmResponse(Confirmation confirmation, boolean isRestored, Bytes position) {
   void write(ByteSink out) {
-    out.text(confirmation.obstacle())
+    out.text(confirmation.blockingReason())
         .bool(confirmation.isForgetting())
         .varint(confirmation.verdicts().size());
     confirmation

@@ -32,7 +32,7 @@ class DeliveryReportsTest {
   void open() {
     node = new RestartingNode(folder);
     node.sendRequest(client -> client.addSchema("type Reading { n: Int } type Idle { n: Int }"));
-    assertThat(delivered().obstacle()).contains("has not reported");
+    assertThat(delivered().blockingReason()).contains("has not reported");
   }
 
   @AfterEach
@@ -71,7 +71,7 @@ class DeliveryReportsTest {
           source.turn();
           return source.offsets().size() == 2;
         });
-    assertThat(delivered().obstacle()).contains("field.exclude.list");
+    assertThat(delivered().blockingReason()).contains("field.exclude.list");
 
     source.reconfigure(Map.of("field.exclude.list", "Idle.n"));
     long complete = create(2);
