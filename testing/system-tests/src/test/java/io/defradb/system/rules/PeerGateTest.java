@@ -62,6 +62,23 @@ class PeerGateTest {
             type -> !type.isInterface() && type.isAssignableTo(REPLICATION + "rpc.ProtocolServer"))
         .forEach(reached::add);
     assertThat(reached).hasSizeGreaterThan(15);
+    assertThat(findRawHandles(reached)).isEmpty();
+  }
+
+  @Test
+  void givenAClassThatReachesTheDatabaseThroughAnother_thenTheRuleFindsIt() {
+    JavaClass lookups =
+        classes.stream()
+            .filter(type -> type.getSimpleName().equals("Lookups"))
+            .findAny()
+            .orElseThrow();
+
+    assertThat(findRawHandles(Set.of(lookups)))
+        .anyMatch(fault -> fault.contains("RightsContext") && fault.contains("Database"));
+  }
+
+  private static Set<String> findRawHandles(Set<JavaClass> roots) {
+    Set<JavaClass> reached = new HashSet<>(roots);
     Set<String> faults = new TreeSet<>();
 
     for (Deque<JavaClass> open = new ArrayDeque<>(reached); !open.isEmpty(); ) {
@@ -79,7 +96,7 @@ class PeerGateTest {
           .forEach(call -> faults.add(call.getDescription()));
     }
 
-    assertThat(faults).isEmpty();
+    return faults;
   }
 
   private static boolean isFollowed(JavaClass type) {
@@ -107,8 +124,7 @@ class PeerGateTest {
             "ProtocolRegistry calls RpcServer.register",
             "ProtocolRegistry calls Bitswap.<init>",
             "ProtocolRegistry calls RequestReplyTopics.join",
-            "RpcServer calls Host.handle", // carries the calls of the registry
-            "CommitTopics calls RequestReplyTopics.join"); // receives announced commits
+            "RpcServer calls Host.handle"); // carries the calls of the registry
   }
 
   @Test
