@@ -45,6 +45,7 @@ final class Reporter {
   private @Nullable MemberReport sent;
   private List<Connection> receivers = List.of();
   private long sentNanos;
+  private Duration heartbeat = HEARTBEAT;
 
   Reporter(
       Membership membership,
@@ -156,6 +157,7 @@ final class Reporter {
         || isDue(sent, report, Duration.ofNanos(now - sentNanos))) {
       sent = report;
       sentNanos = now;
+      heartbeat = links.scheduler().vary(HEARTBEAT);
       receivers = hubs;
       hubs.stream()
           .map(Connection::remotePeer)
@@ -164,7 +166,7 @@ final class Reporter {
     }
   }
 
-  private static boolean isDue(MemberReport last, MemberReport next, Duration since) {
+  private boolean isDue(MemberReport last, MemberReport next, Duration since) {
     boolean hasNews =
         last.description() != next.description()
             || !last.descriptionError().equals(next.descriptionError())
@@ -173,7 +175,7 @@ final class Reporter {
             || isStalled(last) != isStalled(next)
             || (last.backlog() > 0 && next.backlog() == 0);
     boolean isBusy = next.backlog() > 0;
-    return hasNews || since.compareTo(isBusy ? BUSY_INTERVAL : HEARTBEAT) >= 0;
+    return hasNews || since.compareTo(isBusy ? BUSY_INTERVAL : heartbeat) >= 0;
   }
 
   private static boolean isStalled(MemberReport report) {

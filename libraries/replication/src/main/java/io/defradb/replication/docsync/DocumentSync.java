@@ -12,6 +12,10 @@ import io.defradb.replication.FetchedDocument;
 import io.defradb.replication.pushlog.HeadFetcher;
 import io.defradb.replication.rpc.ProtocolServer;
 import io.defradb.replication.topic.RequestReplyTopics;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.Scheduler;
+import io.defradb.schedule.Task;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.Comparator;
@@ -29,14 +33,17 @@ import java.util.function.Function;
 public final class DocumentSync {
   static final String TOPIC = "doc-sync";
 
-  /** Delay before a request is repeated; doubles each time. */
+  /** Delay before a request is repeated, because messages can be lost and new peers lack it. */
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
+
+  private static final Backoff REPEATS =
+      Backoff.doubling(Duration.ofSeconds(2), Duration.ofMinutes(5));
 
   private final Database database;
 
   private final RequestReplyTopics topics;
   private final PeerId self;
-  private final EventLoop loop;
+  private final Scheduler scheduler;
   private final Function<PeerId, Optional<Duration>> sinceProgress;
   private final HeadFetcher fetcher;
   private final HeadFetcher ownersFetcher;
@@ -45,29 +52,26 @@ public final class DocumentSync {
   /**
    * Creates the service; its {@link #server} must be served before a {@link #sync}.
    *
-   * @param loop the host's event loop
    * @param sinceProgress returns the time since data last moved to or from a connected peer
    * @param ownersFetcher fetches documents on behalf of their owner
-   * @param workers reads the store; rejected tasks are reported as failures
    */
   public DocumentSync(
       Database database,
       RequestReplyTopics topics,
       PeerId self,
-      EventLoop loop,
       Function<PeerId, Optional<Duration>> sinceProgress,
       HeadFetcher fetcher,
       HeadFetcher ownersFetcher,
-      Executor workers) {
+      Scheduler scheduler) {
     this.database = database;
 
     this.topics = topics;
     this.self = self;
-    this.loop = loop;
+    this.scheduler = scheduler;
     this.sinceProgress = sinceProgress;
     this.fetcher = fetcher;
     this.ownersFetcher = ownersFetcher;
-    this.workers = workers;
+    this.workers = scheduler.workers();
   }
 
   public ProtocolServer.OfRequests<?, ?> server() {
@@ -84,10 +88,18 @@ public final class DocumentSync {
     var operation = new SyncOperation(collectionId, docIds, fetcher);
     Bytes message = new SyncRequest(docIds).encode();
     RequestReplyTopics.Request request = topics.request(TOPIC, message, operation);
-    awaitAgain(operation, message, FIRST_PAUSE);
+    Task repeats =
+        scheduler.task(
+            "Repeating a document sync",
+            REPEATS,
+            () -> {
+              topics.publish(TOPIC, message);
+              return Outcome.RETRY.now();
+            });
+    repeats.request(FIRST_PAUSE);
     EventLoop.Timer timer =
         ProgressTimeout.start(
-            loop,
+            scheduler.loop(),
             timeout,
             () ->
                 operation.senders().stream()
@@ -99,6 +111,7 @@ public final class DocumentSync {
         .whenComplete(
             (done, failure) -> {
               timer.cancel();
+              repeats.close();
               request.close();
             });
     return operation.end();
@@ -115,17 +128,5 @@ public final class DocumentSync {
       PeerId peer, CollectionVersion collection, List<DocumentHeads> documents, Principal owner) {
     HeadFetcher used = owner.isAnonymous() ? fetcher : ownersFetcher;
     return new PeerFetch(database, used, workers, peer, collection, documents).run(owner);
-  }
-
-  /** Repeats the request, because messages can be lost and new peers have not received it. */
-  private void awaitAgain(SyncOperation operation, Bytes message, Duration pause) {
-    loop.schedule(
-        pause,
-        () -> {
-          if (!operation.end().isDone()) {
-            topics.publish(TOPIC, message);
-            awaitAgain(operation, message, pause.multipliedBy(2));
-          }
-        });
   }
 }

@@ -8,6 +8,10 @@ import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.topic.RequestReplyTopics;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.Scheduler;
+import io.defradb.schedule.Task;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -23,18 +27,17 @@ import java.util.concurrent.CompletionStage;
 public final class PeerHeads {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
 
-  /** Delay before a request is repeated; doubles each time, up to about one second. */
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
-
-  private static final Duration LONG_PAUSE = Duration.ofSeconds(1);
+  private static final Backoff POLLS =
+      Backoff.doubling(Duration.ofMillis(50), Duration.ofSeconds(2));
 
   private final RequestReplyTopics topics;
+  private final Scheduler scheduler;
   private final EventLoop loop;
 
-  /** Creates a client. {@code loop} is the host's event loop. */
-  public PeerHeads(RequestReplyTopics topics, EventLoop loop) {
+  public PeerHeads(RequestReplyTopics topics, Scheduler scheduler) {
     this.topics = topics;
-    this.loop = loop;
+    this.scheduler = scheduler;
+    this.loop = scheduler.loop();
   }
 
   /**
@@ -96,30 +99,22 @@ public final class PeerHeads {
   public CompletionStage<Void> await(PeerId peer, DocId docId, Cid head, Duration limit) {
     var merged = new CompletableFuture<Void>();
     long end = loop.nanoTime() + limit.toNanos();
-    repeatUntilMerged(peer, docId, head, end, FIRST_PAUSE, merged);
+    Task.Job poll =
+        () ->
+            request(peer, List.of(docId))
+                .thenApply(
+                    heads -> {
+                      if (heads.getOrDefault(docId, List.of()).contains(head)) {
+                        merged.complete(null);
+                      } else if (loop.nanoTime() - end >= 0) {
+                        merged.completeExceptionally(
+                            new DefraException(
+                                ErrorCode.PEER_TIMEOUT,
+                                "the peer has not merged the commit in time"));
+                      }
+                      return merged.isDone() ? Outcome.DONE : Outcome.RETRY;
+                    });
+    scheduler.task("Awaiting a merge", peer, POLLS, poll).request();
     return merged;
-  }
-
-  private void repeatUntilMerged(
-      PeerId peer,
-      DocId docId,
-      Cid head,
-      long end,
-      Duration pause,
-      CompletableFuture<Void> merged) {
-    request(peer, List.of(docId))
-        .whenComplete(
-            (heads, failure) -> {
-              if (heads != null && heads.getOrDefault(docId, List.of()).contains(head)) {
-                merged.complete(null);
-              } else if (loop.nanoTime() - end >= 0) {
-                merged.completeExceptionally(
-                    new DefraException(
-                        ErrorCode.PEER_TIMEOUT, "the peer has not merged the commit in time"));
-              } else {
-                Duration next = pause.compareTo(LONG_PAUSE) < 0 ? pause.multipliedBy(2) : pause;
-                loop.schedule(pause, () -> repeatUntilMerged(peer, docId, head, end, next, merged));
-              }
-            });
   }
 }

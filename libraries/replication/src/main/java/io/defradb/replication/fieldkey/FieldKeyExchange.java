@@ -30,7 +30,6 @@ public final class FieldKeyExchange implements RightsSource, AutoCloseable {
 
   private final KeyContext context;
   private final RightsSource rights;
-  private @Nullable KeySearch search;
   private @Nullable KeyWatch watch;
   private boolean isClosed;
 
@@ -111,8 +110,8 @@ public final class FieldKeyExchange implements RightsSource, AutoCloseable {
       return false;
     }
     synchronized (this) {
-      if (search == null && !isClosed) {
-        search = new KeySearch(context);
+      if (watch == null && !isClosed) {
+        var search = new KeySearch(context);
         watch = new KeyWatch(context, search, transaction.log().newestSeq());
         search.start();
       }
@@ -123,8 +122,7 @@ public final class FieldKeyExchange implements RightsSource, AutoCloseable {
   @Override
   public synchronized void close() {
     isClosed = true;
-    if (search != null && watch != null) {
-      search.close();
+    if (watch != null) {
       watch.close();
     }
   }

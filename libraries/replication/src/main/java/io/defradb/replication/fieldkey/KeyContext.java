@@ -11,6 +11,7 @@ import io.defradb.replication.gate.Gate;
 import io.defradb.replication.gate.PeerRights;
 import io.defradb.replication.rpc.RpcClient;
 import io.defradb.replication.subdag.SubDags;
+import io.defradb.schedule.Scheduler;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +24,8 @@ import java.util.function.Function;
  *
  * @param did this node's identity; empty if it has none
  */
-public record KeyContext(Host host, Gate gate, EventBus events, RpcClient client, String did) {
+public record KeyContext(
+    Host host, Gate gate, Scheduler scheduler, EventBus events, RpcClient client, String did) {
   Database database() {
     return gate.database();
   }

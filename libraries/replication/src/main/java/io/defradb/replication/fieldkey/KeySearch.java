@@ -6,6 +6,9 @@ import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.subdag.SubDags;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.PeerTasks;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,26 +16,29 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
 
 /**
  * Requests all missing keys from each peer that connects, and periodically from the connected
  * peers. The periodic search requests one page at a time, because a node without the permission
  * lacks keys permanently. Thread-safe and non-blocking.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // a failed search is repeated
-final class KeySearch implements ConnectionListener, AutoCloseable {
+final class KeySearch implements ConnectionListener {
   private static final int PEERS_MAX = 8;
 
   /** The pause of the periodic search after a page of which no key has arrived. */
   private static final Duration PAUSE = Duration.ofSeconds(30);
 
+  private static final String NAME = "Searching for keys";
+  private static final Backoff BACKOFF = Backoff.of(PAUSE);
+
   private final KeyContext context;
-  private final Set<PeerId> searched = ConcurrentHashMap.newKeySet();
+  private final PeerTasks searches;
   private final AtomicInteger turn = new AtomicInteger();
-  private volatile boolean isClosed;
+
+  /** The last page of the periodic search. */
+  private Page polled = Page.NONE;
 
   /** Some missing keys of one collection. An empty page marks the beginning and the end. */
   private record Page(String collectionId, List<FieldKeys.Missing> keys) {
@@ -41,12 +47,19 @@ final class KeySearch implements ConnectionListener, AutoCloseable {
 
   KeySearch(KeyContext context) {
     this.context = context;
+    this.searches =
+        new PeerTasks(
+            context.scheduler(),
+            NAME,
+            BACKOFF,
+            context.host()::isConnected,
+            peer -> search(peer, Page.NONE));
   }
 
   void start() {
     context.host().listen(this);
-    context.peers().forEach(this::searchAt);
-    context.host().loop().schedule(PAUSE, () -> poll(Page.NONE));
+    context.peers().forEach(searches::request);
+    context.scheduler().task(NAME, BACKOFF, this::poll).request(PAUSE);
   }
 
   /** Returns the peers for one request. Hubs come first, and the other peers take turns. */
@@ -61,58 +74,37 @@ final class KeySearch implements ConnectionListener, AutoCloseable {
   @Override
   public void identified(Connection connection, Set<String> protocols) {
     if (protocols.contains(SubDags.PROTOCOL)) {
-      searchAt(connection.remotePeer());
+      searches.request(connection.remotePeer());
     }
   }
 
-  private void searchAt(PeerId peer) {
-    if (!isClosed && searched.add(peer)) {
-      continueAt(peer, Page.NONE);
+  private CompletionStage<Outcome> search(PeerId peer, Page last) {
+    return context
+        .read(transaction -> after(transaction, last))
+        .thenCompose(
+            page ->
+                page.keys.isEmpty() || !context.host().isConnected(peer)
+                    ? Outcome.DONE.now()
+                    : fetch(List.of(peer), page).thenCompose(hasArrived -> search(peer, page)));
+  }
+
+  private CompletionStage<Outcome> poll() {
+    Page last = polled;
+    try (Transaction transaction = context.database().begin(true)) {
+      polled = after(transaction, last);
     }
+    boolean isPassOver = polled.keys.isEmpty() && !last.keys.isEmpty();
+    return fetch(nextPeers(), polled)
+        .thenApply(
+            hasArrived ->
+                hasArrived || isPassOver
+                    ? Outcome.AGAIN
+                    : new Outcome.Repeat(context.scheduler().vary(PAUSE)));
   }
 
-  private void continueAt(PeerId peer, Page last) {
-    fetchNext(
-        List.of(peer),
-        last,
-        (page, hasArrived) -> {
-          if (page.keys.isEmpty() || !context.host().isConnected(peer)) {
-            searched.remove(peer);
-          } else {
-            continueAt(peer, page);
-          }
-        });
-  }
-
-  private void poll(Page last) {
-    fetchNext(
-        nextPeers(),
-        last,
-        (page, hasArrived) ->
-            context
-                .host()
-                .loop()
-                .schedule(
-                    hasArrived || (page.keys.isEmpty() && !last.keys.isEmpty())
-                        ? Duration.ZERO
-                        : PAUSE,
-                    () -> poll(page)));
-  }
-
-  /**
-   * Fetches the page after {@code last}, and reports it with whether any of its keys has arrived.
-   */
-  private void fetchNext(List<PeerId> peers, Page last, BiConsumer<Page, Boolean> next) {
-    if (!isClosed) {
-      context
-          .read(transaction -> after(transaction, last))
-          .exceptionally(unavailable -> Page.NONE)
-          .thenAccept(
-              page ->
-                  new KeyClient(context)
-                      .fetch(peers, page.collectionId, page.keys)
-                      .thenAccept(hasArrived -> next.accept(page, hasArrived)));
-    }
+  /** Returns whether any key of a page has arrived. */
+  private CompletionStage<Boolean> fetch(List<PeerId> peers, Page page) {
+    return new KeyClient(context).fetch(peers, page.collectionId, page.keys);
   }
 
   private static Page after(Transaction transaction, Page last) {
@@ -136,10 +128,5 @@ final class KeySearch implements ConnectionListener, AutoCloseable {
       }
     }
     return Page.NONE;
-  }
-
-  @Override
-  public void close() {
-    isClosed = true;
   }
 }

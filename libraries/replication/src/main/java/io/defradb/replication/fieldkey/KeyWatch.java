@@ -13,6 +13,9 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.gate.Members;
 import io.defradb.replication.gate.PeerRights;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.Task;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,21 +24,20 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Follows the log, and searches for keys when a commit arrives without them or the rights of a
  * document change. Thread-safe and non-blocking.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // the periodic search makes up for a failure
 final class KeyWatch implements AutoCloseable {
   private final KeyContext context;
   private final KeySearch search;
   private final EventBus.Subscription subscription;
-  private final AtomicBoolean isRunning = new AtomicBoolean();
+  private final Task task;
   private final AtomicLong newestSeq = new AtomicLong();
-  private volatile long readSeq;
+  private long readSeq;
 
   /** The work that a page of the log causes in one collection. */
   private record Work(Set<DocId> granted, List<FieldKeys.Missing> missing) {}
@@ -44,30 +46,25 @@ final class KeyWatch implements AutoCloseable {
     this.context = context;
     this.search = search;
     this.readSeq = sinceSeq;
+    this.task =
+        context.scheduler().task("Requesting the keys of new commits", Backoff.LOCAL, this::step);
     this.subscription =
         context
             .events()
             .subscribe(
                 event -> {
                   newestSeq.accumulateAndGet(event.lastSeq(), Math::max);
-                  wake();
+                  task.request();
                 });
   }
 
-  private void wake() {
+  private CompletionStage<Outcome> step() {
     long target = newestSeq.get();
-    if (readSeq < target && isRunning.compareAndSet(false, true)) {
-      context
-          .read(transaction -> nextPage(transaction, target))
-          .thenCompose(this::run)
-          .whenComplete(
-              (done, failure) -> {
-                isRunning.set(false);
-                if (failure == null) {
-                  wake();
-                }
-              });
+    Map<String, Work> page;
+    try (Transaction transaction = context.database().begin(true)) {
+      page = nextPage(transaction, target);
     }
+    return run(page).thenApply(done -> readSeq < target ? Outcome.AGAIN : Outcome.DONE);
   }
 
   private Map<String, Work> nextPage(Transaction transaction, long target) {

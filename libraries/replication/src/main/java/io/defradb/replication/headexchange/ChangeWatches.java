@@ -11,12 +11,18 @@ import io.defradb.replication.gate.PeerAccess;
 import io.defradb.replication.gate.PeerView;
 import io.defradb.replication.rpc.Protocol;
 import io.defradb.replication.rpc.ProtocolServer;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.Scheduler;
+import io.defradb.schedule.Task;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a peer learn without polling that this node has changed: it opens a stream, which this node
@@ -31,6 +37,7 @@ final class ChangeWatches implements ProtocolServer.OfStreams<PeerAccess, Bytes>
   private static final PeerView.Version UNKNOWN = new PeerView.Version(-1, -1);
 
   private final Host host;
+  private final Task checks;
 
   /** The watches of peers. Like the fields below, used on the host's event loop only. */
   private final Map<Stream, CompletableFuture<Void>> served = new LinkedHashMap<>();
@@ -38,7 +45,8 @@ final class ChangeWatches implements ProtocolServer.OfStreams<PeerAccess, Bytes>
   /** The state at the last check. A new watch is compared with it, and so misses nothing. */
   private PeerView.Version checked = UNKNOWN;
 
-  private boolean isChecking;
+  /** The access of any watching peer. All peers see the same version, so one serves all watches. */
+  private volatile @Nullable PeerAccess access;
 
   /** Completes a future when its stream ends in any way. */
   private record End(CompletableFuture<Void> ended) implements StreamReader {
@@ -58,8 +66,9 @@ final class ChangeWatches implements ProtocolServer.OfStreams<PeerAccess, Bytes>
     }
   }
 
-  ChangeWatches(Host host) {
+  ChangeWatches(Host host, Scheduler scheduler) {
     this.host = host;
+    this.checks = scheduler.task("Checking for watched changes", Backoff.LOCAL, this::check);
   }
 
   /** Completes when a peer has changed or cannot report that. Completing it ends the watch. */
@@ -99,7 +108,8 @@ final class ChangeWatches implements ProtocolServer.OfStreams<PeerAccess, Bytes>
     return CompletableFuture.runAsync(
             () -> {
               served.put(stream, ended);
-              checkLater(caller);
+              access = caller;
+              checks.request(CHECK_PAUSE);
             },
             host.loop())
         .thenCompose(added -> ended)
@@ -111,21 +121,14 @@ final class ChangeWatches implements ProtocolServer.OfStreams<PeerAccess, Bytes>
             host.loop());
   }
 
-  /** Schedules a check. Every peer sees the same version, so one access serves all watches. */
-  private void checkLater(PeerAccess any) {
-    if (!isChecking && !served.isEmpty()) {
-      isChecking = true;
-      host.loop().schedule(CHECK_PAUSE, () -> check(any));
-    }
-  }
-
-  private void check(PeerAccess any) {
-    any.read(PeerView::version)
+  private CompletionStage<Outcome> check() {
+    return Objects.requireNonNull(access)
+        .read(PeerView::version)
         .exceptionally(failure -> UNKNOWN)
-        .thenAcceptAsync(now -> endChanged(now, any), host.loop());
+        .thenApplyAsync(this::endChanged, host.loop());
   }
 
-  private void endChanged(PeerView.Version now, PeerAccess any) {
+  private Outcome endChanged(PeerView.Version now) {
     boolean isSchemaChanged = now.generation() != checked.generation() || now.equals(UNKNOWN);
     boolean isLogChanged = isSchemaChanged || now.seq() != checked.seq();
     checked = now;
@@ -135,7 +138,6 @@ final class ChangeWatches implements ProtocolServer.OfStreams<PeerAccess, Bytes>
             ended.complete(null);
           }
         });
-    isChecking = false;
-    checkLater(any);
+    return served.isEmpty() ? Outcome.DONE : new Outcome.Repeat(CHECK_PAUSE);
   }
 }

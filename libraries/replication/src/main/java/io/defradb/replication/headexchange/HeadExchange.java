@@ -6,7 +6,6 @@ import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.replication.FlowSettings;
 import io.defradb.replication.digest.HeadSelection;
 import io.defradb.replication.digest.HeadSets;
@@ -16,6 +15,11 @@ import io.defradb.replication.replicator.PushProgress;
 import io.defradb.replication.replicator.ReplicatorTargets;
 import io.defradb.replication.rpc.ProtocolServer;
 import io.defradb.replication.topic.SubscribedTopics;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.RetryTimer;
+import io.defradb.schedule.Scheduler;
+import io.defradb.schedule.Task;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,11 +28,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs anti-entropy with connected peers: on connection and then periodically, compares the newest
@@ -43,10 +47,24 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
   /** Pause before changed documents are read again, so that their fingerprints are up to date. */
   private static final Duration READ_PAUSE = Duration.ofMinutes(1);
 
+  /** Pause between the exchanges with a peer. */
+  private static final Duration PAUSE = Duration.ofMinutes(1);
+
+  private static final Duration PAUSE_MAX = Duration.ofMinutes(15);
+  private static final Backoff FAILED = Backoff.doubling(Duration.ofSeconds(10), PAUSE_MAX);
+
+  /**
+   * The longer pauses while collections differ in documents that neither side can use, such as
+   * those of a collection that only one node follows.
+   */
+  private static final Backoff FRUITLESS =
+      Backoff.intervals(Backoff.doubling(Duration.ofMinutes(2), PAUSE_MAX).steps());
+
   /** Maximum number of collections that are read before a peer connects. */
   private static final int COLLECTIONS_READ = 128;
 
   private final Host host;
+  private final Scheduler scheduler;
   private final SubscribedTopics subscriptions;
   private final HeadSets sets;
   private final Gate gate;
@@ -56,13 +74,8 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
   private final ExchangeProtocol protocol;
   private final DocumentCollections documentCollections = new DocumentCollections();
 
-  /** The schedules of the connected peers. Used on the host's event loop only. */
-  private final Map<PeerId, ExchangeSchedule> schedules = new HashMap<>();
-
-  /** Used on the host's event loop only. */
-  private EventLoop.@Nullable Timer readTimer;
-
-  private volatile boolean isClosed;
+  /** The tasks of the connected peers. Used on the host's event loop only. */
+  private final Map<PeerId, Task> tasks = new HashMap<>();
 
   /** Creates the service before the host listens. Both its servers must be served. */
   public HeadExchange(
@@ -70,7 +83,9 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
       Gate gate,
       SubscribedTopics subscriptions,
       HeadSets sets,
-      DocumentFetcher fetcher) {
+      DocumentFetcher fetcher,
+      Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.host = host;
     this.subscriptions = subscriptions;
     this.sets = sets;
@@ -78,7 +93,7 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
     this.gate = gate;
     this.missing = new MissingDocuments(gate.database(), fetcher, gate.workers(), host.loop());
     this.protocol = new ExchangeProtocol(host, heads, this::fetch);
-    this.watches = new ChangeWatches(host);
+    this.watches = new ChangeWatches(host, scheduler);
     host.listen(this);
   }
 
@@ -100,16 +115,32 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
     PeerId peer = connection.remotePeer();
     if (!protocols.contains(PROTOCOL)) {
       stop(peer);
-    } else if (!isClosed && !schedules.containsKey(peer)) {
+    } else if (!tasks.containsKey(peer)) {
       Set<String> offered = ConcurrentHashMap.newKeySet();
       var rounds =
           new CollectionRounds(host.loop(), collection -> exchange(peer, collection, offered));
       var quiet = new QuietRounds(watches, host.loop(), peer);
-      var schedule = new ExchangeSchedule(host.loop(), () -> exchange(peer, rounds, quiet));
-      schedules.put(peer, schedule);
+      var fruitless = new RetryTimer(scheduler, FRUITLESS);
+      Task task =
+          scheduler.task(
+              "Exchanging heads",
+              peer,
+              FAILED,
+              () ->
+                  exchange(peer, rounds, quiet)
+                      .thenApply(isFruitless -> next(isFruitless, fruitless)));
+      tasks.put(peer, task);
       missing.retryFailed();
-      schedule.start();
+      task.request();
     }
+  }
+
+  private Outcome next(boolean isFruitless, RetryTimer fruitless) {
+    if (isFruitless) {
+      return new Outcome.Repeat(fruitless.backOff());
+    }
+    fruitless.reset();
+    return new Outcome.Repeat(scheduler.vary(PAUSE));
   }
 
   @Override
@@ -121,10 +152,7 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
   }
 
   private void stop(PeerId peer) {
-    ExchangeSchedule schedule = schedules.remove(peer);
-    if (schedule != null) {
-      schedule.stop();
-    }
+    Optional.ofNullable(tasks.remove(peer)).ifPresent(Task::close);
   }
 
   /**
@@ -132,16 +160,19 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
    * that a peer that connects does not have to wait for it.
    */
   public void start() {
-    var unused =
-        sets.query(HeadExchange::comparedCollections)
-            .thenCompose(
-                found ->
-                    CompletableFuture.allOf(
-                        found.stream()
-                            .map(id -> sets.read(transaction -> all(transaction, id), any -> true))
-                            .map(CompletionStage::toCompletableFuture)
-                            .toArray(CompletableFuture[]::new)))
-            .whenComplete((done, failure) -> host.loop().execute(this::startLater));
+    scheduler.task("Reading heads", Backoff.of(READ_PAUSE), this::readAhead).request();
+  }
+
+  private CompletionStage<Outcome> readAhead() {
+    return sets.query(HeadExchange::comparedCollections)
+        .thenCompose(
+            found ->
+                CompletableFuture.allOf(
+                    found.stream()
+                        .map(id -> sets.read(transaction -> all(transaction, id), any -> true))
+                        .map(CompletionStage::toCompletableFuture)
+                        .toArray(CompletableFuture[]::new)))
+        .thenApply(done -> new Outcome.Repeat(READ_PAUSE));
   }
 
   private static List<String> comparedCollections(Transaction transaction) {
@@ -174,12 +205,6 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
 
   private static HeadSelection all(Transaction transaction, String collectionId) {
     return HeadSelection.all(transaction.catalog().activeById(collectionId).orElseThrow());
-  }
-
-  private void startLater() {
-    if (!isClosed) {
-      readTimer = host.loop().schedule(READ_PAUSE, this::start);
-    }
   }
 
   /**
@@ -312,18 +337,9 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
                     .toList());
   }
 
-  /** Ends running scans and starts no further exchange. */
+  /** Ends running scans. */
   @Override
   public void close() {
     sets.close();
-    isClosed = true;
-    host.loop()
-        .execute(
-            () -> {
-              if (readTimer != null) {
-                readTimer.cancel();
-              }
-              List.copyOf(schedules.keySet()).forEach(this::stop);
-            });
   }
 }

@@ -11,6 +11,7 @@ import io.defradb.multiformats.Cid;
 import io.defradb.replication.pushlog.KeySource;
 import io.defradb.replication.rpc.ProtocolServer;
 import io.defradb.replication.topic.RequestReplyTopics;
+import io.defradb.schedule.Backoff;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -45,7 +46,8 @@ public final class KeyExchange implements KeySource, AutoCloseable {
 
   private static final int READ_MAX = 8;
   private static final Duration LIMIT = Duration.ofSeconds(10);
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
+  private static final Backoff REPEATS =
+      Backoff.intervals(Backoff.doubling(Duration.ofMillis(250), LIMIT).steps());
 
   private final RequestReplyTopics topics;
   private final PeerId self;
@@ -162,14 +164,12 @@ public final class KeyExchange implements KeySource, AutoCloseable {
     topics.leave(TOPIC);
   }
 
-  /**
-   * A request that is repeated with growing delays until all keys have arrived or the time is up.
-   */
+  /** A request that is repeated with backoff until all keys have arrived or the time is up. */
   private final class KeyQuery implements RequestReplyTopics.Listener {
     private final CompletableFuture<Boolean> end = new CompletableFuture<>();
     private final Set<Cid> keys;
     private final KeyFetchState state;
-    private Duration pause = FIRST_PAUSE;
+    private int attempts;
     private int reading;
     private RequestReplyTopics.@Nullable Request request;
     private EventLoop.@Nullable Timer repeat;
@@ -201,8 +201,7 @@ public final class KeyExchange implements KeySource, AutoCloseable {
       } catch (DefraException busy) {
         LOG.debug("Too many open requests, requesting keys later", busy);
       }
-      repeat = loop.schedule(pause, this::request);
-      pause = pause.multipliedBy(2);
+      repeat = loop.schedule(REPEATS.delay(attempts++, random), this::request);
     }
 
     @Override

@@ -6,10 +6,13 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.Scheduler;
+import io.defradb.schedule.Task;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -28,19 +31,20 @@ final class CommitRetries {
   private final EncryptedCommits encrypted;
   private final Executor workers;
   private final PostponedCommits postponedCommits = new PostponedCommits();
-  private final AtomicBoolean isScheduled = new AtomicBoolean();
+  private final Task rounds;
 
   CommitRetries(
       IncomingCommits incoming,
       MergeQueue merges,
       RetryRoundRobin roundRobin,
       EncryptedCommits encrypted,
-      Executor workers) {
+      Scheduler scheduler) {
     this.incoming = incoming;
     this.merges = merges;
     this.roundRobin = roundRobin;
     this.encrypted = encrypted;
-    this.workers = workers;
+    this.workers = scheduler.workers();
+    this.rounds = scheduler.task("Retrying pending commits", Backoff.LOCAL, this::runRound);
   }
 
   /** Queues a commit for a later round if it failed with BUSY, and returns whether it did. */
@@ -52,30 +56,18 @@ final class CommitRetries {
     return isBusy;
   }
 
-  /** Schedules a round of retries, unless one is scheduled that has not started yet. */
+  /** Requests a round of retries. */
   void schedule() {
-    if (isScheduled.compareAndSet(false, true)) {
-      try {
-        workers.execute(this::runRound);
-      } catch (RejectedExecutionException full) {
-        isScheduled.set(false); // the next call retries them
-      }
-    }
+    rounds.request();
   }
 
-  private void runRound() {
-    isScheduled.set(false);
-    try {
-      nextPendingCommits().forEach(this::retry);
-      encrypted.retry();
-      for (int i = 0; i < RetryRoundRobin.LENGTH; i++) {
-        receiveNextPostponed();
-      }
-    } catch (DefraException unavailable) {
-      LOG.atWarn()
-          .addKeyValue("Error", unavailable.getMessage())
-          .log("Retrying pending commits failed");
+  private CompletionStage<Outcome> runRound() {
+    nextPendingCommits().forEach(this::retry);
+    encrypted.retry();
+    for (int i = 0; i < RetryRoundRobin.LENGTH; i++) {
+      receiveNextPostponed();
     }
+    return Outcome.DONE.now();
   }
 
   /**

@@ -6,12 +6,14 @@ import io.defradb.db.merge.MergeRequest;
 import io.defradb.db.merge.PendingCommit;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Cid;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.Scheduler;
+import io.defradb.schedule.Task;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 
@@ -19,7 +21,6 @@ import org.slf4j.Logger;
  * Requests the missing keys of encrypted commits from peers, and merges those commits once the keys
  * arrive. The commits are already stored completely. Thread-safe and non-blocking.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // failures are retried
 final class EncryptedCommits {
   private static final Logger LOG = Loggers.get("net");
 
@@ -30,20 +31,19 @@ final class EncryptedCommits {
   private final PeerMerges peerMerges;
   private final RetryRoundRobin roundRobin;
   private final KeySource keys;
-  private final Executor workers;
-  private final AtomicBoolean isRetrying = new AtomicBoolean();
+  private final Task retries;
 
   EncryptedCommits(
       MergeQueue merges,
       PeerMerges peerMerges,
       RetryRoundRobin roundRobin,
       KeySource keys,
-      Executor workers) {
+      Scheduler scheduler) {
     this.merges = merges;
     this.peerMerges = peerMerges;
     this.roundRobin = roundRobin;
     this.keys = keys;
-    this.workers = workers;
+    this.retries = scheduler.task("Retrying encrypted commits", Backoff.LOCAL, this::runRound);
   }
 
   /**
@@ -51,18 +51,12 @@ final class EncryptedCommits {
    * immediately, because many may have waited for the first peer with keys.
    */
   void retry() {
-    if (isRetrying.compareAndSet(false, true)) {
-      CompletableFuture.completedFuture(PendingCommit.Reason.KEYS)
-          .thenApplyAsync(reason -> roundRobin.next(reason, RetryRoundRobin.LENGTH), workers)
-          .thenCompose(this::mergeAll)
-          .whenComplete(
-              (isAnyApplied, failure) -> {
-                isRetrying.set(false);
-                if (failure == null && isAnyApplied) {
-                  retry();
-                }
-              });
-    }
+    retries.request();
+  }
+
+  private CompletionStage<Outcome> runRound() {
+    return mergeAll(roundRobin.next(PendingCommit.Reason.KEYS, RetryRoundRobin.LENGTH))
+        .thenApply(isAnyApplied -> isAnyApplied ? Outcome.AGAIN : Outcome.DONE);
   }
 
   /** Merges commits and returns whether any of them is applied now. */

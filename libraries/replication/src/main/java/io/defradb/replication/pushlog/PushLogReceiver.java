@@ -15,6 +15,7 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
 import io.defradb.replication.subdag.SubDags;
+import io.defradb.schedule.Scheduler;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -23,7 +24,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,8 +61,8 @@ public final class PushLogReceiver {
       KeySource keys,
       PeerProof proof,
       RemovedHistory history,
-      Executor workers) {
-    this(database, merges, exchange, subDags, keys, proof, history, workers, CIDS_MAX);
+      Scheduler scheduler) {
+    this(database, merges, exchange, subDags, keys, proof, history, scheduler, CIDS_MAX);
   }
 
   /**
@@ -77,7 +77,7 @@ public final class PushLogReceiver {
       KeySource keys,
       PeerProof proof,
       RemovedHistory history,
-      Executor workers,
+      Scheduler scheduler,
       int cidsMax) {
     this.merges = merges;
     this.exchange = exchange;
@@ -85,15 +85,16 @@ public final class PushLogReceiver {
     this.problems = new ReceivedProblems(database);
     var roundRobin = new RetryRoundRobin(merges);
     var peerMerges = new PeerMerges(merges, proof, unauthorized);
-    var encrypted = new EncryptedCommits(merges, peerMerges, roundRobin, keys, workers);
+    var encrypted = new EncryptedCommits(merges, peerMerges, roundRobin, keys, scheduler);
     this.fetching =
-        new DagFetch.Services(database, subDags, workers, new FetchMemoryBudget(cidsMax));
+        new DagFetch.Services(
+            database, subDags, scheduler.workers(), new FetchMemoryBudget(cidsMax));
     var services =
         new IncomingCommit.Services(
             fetching, exchange, merges, peerMerges, encrypted, problems, history);
     this.incoming = new IncomingCommits(services);
     this.bundles = new BundleIntake(services);
-    this.retries = new CommitRetries(incoming, merges, roundRobin, encrypted, workers);
+    this.retries = new CommitRetries(incoming, merges, roundRobin, encrypted, scheduler);
   }
 
   /**

@@ -13,12 +13,15 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.replication.gate.Offer;
 import io.defradb.replication.gate.PeerRights;
 import io.defradb.replication.gate.reader.RightsPage;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.Task;
 import io.defradb.schema.CollectionVersion;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,25 +34,24 @@ import org.slf4j.Logger;
  * 'p' | peer ID text -> hash of the requested collections, prefixed | position
  * </pre>
  */
-@SuppressWarnings("FutureReturnValueIgnored") // a failed round is repeated by poll
 final class Follower {
   private static final Logger LOG = Loggers.get("net");
-  private static final int SKIPPED_POLLS_MAX = 12;
+  private static final Backoff BACKOFF =
+      Backoff.doubling(Duration.ofSeconds(5), Duration.ofMinutes(1));
+
+  /** Number of failures in a row after which a warning is logged. */
+  private static final int WARNED_FAILURES = 3;
 
   private final RightsContext context;
   private final RightsReceiver receiver;
   private final PeerId peer;
+  private final Task task;
 
-  /** The hash of the request that was last read to its end; {@code null} after a failure. */
-  private @Nullable Bytes completed;
-
-  private boolean isRunning;
-  private boolean isRepeated;
-  private int failures;
-  private int skippedPolls;
+  /** The hash of the last successful request; {@code null} before the first. */
+  private volatile @Nullable Bytes completed;
 
   /** The number of requests that were begun. */
-  private long requests;
+  private final AtomicLong requests = new AtomicLong();
 
   /** The number of the last request whose response was the last page. */
   private volatile long caughtUp;
@@ -61,60 +63,48 @@ final class Follower {
     this.context = context;
     this.receiver = receiver;
     this.peer = peer;
+    this.task =
+        context.scheduler().task("Reading the rights of documents", peer, BACKOFF, this::run);
   }
 
-  /** Reads the changes if other collections are wanted, or after a failure and its backoff. */
+  /** Reads the changes if other collections are wanted than before. */
   void poll(Transaction transaction) {
-    Bytes hash = wanted(transaction).hash;
-    synchronized (this) {
-      if (isRunning || Objects.equals(hash, completed) || skippedPolls++ < failures - 1) {
-        return;
-      }
+    if (task.isIdle() && !wanted(transaction).hash.equals(completed)) {
+      task.request();
     }
-    follow();
   }
 
   /** Reads all changes, and returns the condition that those made before this call are stored. */
   BooleanSupplier refresh() {
-    long begun;
-    synchronized (this) {
-      begun = requests;
-    }
+    long begun = requests.get();
     follow();
     return () -> caughtUp > begun;
   }
 
-  private synchronized void noteCaughtUp() {
-    caughtUp = requests;
-  }
-
   /** Reads all changes, at once or after the running request. */
   void follow() {
-    synchronized (this) {
-      isRepeated = isRunning;
-      if (isRunning) {
-        return;
-      }
-      isRunning = true;
-      requests++;
-    }
-    context.later(this::request).thenCompose(next -> next).whenComplete(this::ended);
+    task.requestUrgently(Duration.ZERO);
   }
 
-  private CompletionStage<Wanted> request() {
+  void close() {
+    task.close();
+  }
+
+  private CompletionStage<Outcome> run() {
+    requests.incrementAndGet();
     try (Transaction transaction = context.database().begin(true)) {
       Wanted wanted = wanted(transaction);
       if (wanted.collectionIds.isEmpty()) {
-        noteCaughtUp();
-        return CompletableFuture.completedFuture(wanted);
+        return completed(wanted, false).now();
       }
       return new RightsRequest.Changes(wanted.collectionIds, position(transaction, wanted))
           .send(context.host(), peer)
-          .thenApplyAsync(page -> apply(page, wanted), context.workers());
+          .thenApplyAsync(page -> apply(page, wanted), context.workers())
+          .exceptionally(this::failed);
     }
   }
 
-  private Wanted apply(RightsPage page, Wanted wanted) {
+  private Outcome apply(RightsPage page, Wanted wanted) {
     if (!receiver.receive(peer, page.entries())) {
       throw new DefraException(ErrorCode.BUSY, "the peer's rights in the fleet have changed");
     }
@@ -122,32 +112,26 @@ final class Follower {
     if (page.position().length() > 0) { // a peer that offers nothing leaves no record
       context.write(Origin.LOCAL, next -> next.local().put(LocalState.Space.RIGHTS, key(), value));
     }
-    if (page.isMore()) {
-      follow();
-    } else {
-      noteCaughtUp();
-    }
-    return wanted;
+    return completed(wanted, page.isMore());
   }
 
-  private void ended(@Nullable Wanted wanted, @Nullable Throwable failure) {
-    boolean isAgain;
-    synchronized (this) {
-      completed = wanted == null ? null : wanted.hash;
-      failures = failure == null ? 0 : Math.min(failures + 1, SKIPPED_POLLS_MAX);
-      skippedPolls = 0;
-      isRunning = false;
-      isAgain = isRepeated;
-      if (failure != null && failures == 3) {
-        LOG.atWarn()
-            .addKeyValue("Peer", peer)
-            .addKeyValue("Error", failure.getMessage())
-            .log("Reading the rights of documents failed repeatedly");
-      }
+  private Outcome completed(Wanted wanted, boolean isMore) {
+    completed = wanted.hash;
+    if (isMore) {
+      return Outcome.AGAIN;
     }
-    if (isAgain) {
-      follow();
+    caughtUp = requests.get();
+    return Outcome.DONE;
+  }
+
+  private Outcome failed(Throwable failure) {
+    if (task.failures() + 1 == WARNED_FAILURES) {
+      LOG.atWarn()
+          .addKeyValue("Peer", peer)
+          .addKeyValue("Error", failure.getMessage())
+          .log("Reading the rights of documents failed repeatedly");
     }
+    return Outcome.failed(failure);
   }
 
   private Wanted wanted(Transaction transaction) {

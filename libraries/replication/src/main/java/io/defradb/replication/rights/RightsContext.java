@@ -11,6 +11,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.gate.PeerRights;
 import io.defradb.replication.gate.Views;
 import io.defradb.replication.gate.reader.KnownRights;
+import io.defradb.schedule.Scheduler;
 import io.defradb.schema.CollectionVersion;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
@@ -22,17 +23,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The resources that all parts of the rights exchange share.
- *
- * @param workers run the tasks that read or write the store
- */
+/** The resources that all parts of the rights exchange share. */
 record RightsContext(
     Host host,
     Database database,
     Views views,
     KnownRights known,
-    Executor workers,
+    Scheduler scheduler,
     InstantSource clock) {
   /** Returns whether a stage has failed with this code. */
   static boolean hasCode(@Nullable Throwable failure, ErrorCode code) {
@@ -53,9 +50,14 @@ record RightsContext(
     return views.rules().members().isAuthority(node);
   }
 
+  /** Returns the executor for tasks that read or write the store. */
+  Executor workers() {
+    return scheduler.workers();
+  }
+
   /** Runs a task on a worker. The result fails if no worker is available. */
   <T> CompletionStage<T> later(Supplier<T> task) {
-    return CompletableFuture.completedFuture(task).thenApplyAsync(Supplier::get, workers);
+    return CompletableFuture.completedFuture(task).thenApplyAsync(Supplier::get, workers());
   }
 
   <T> T read(Function<Transaction, T> task) {

@@ -17,6 +17,7 @@ import io.defradb.replication.gate.reader.KnownRights;
 import io.defradb.replication.gate.reader.RightsReader;
 import io.defradb.replication.pushlog.HeadFetcher;
 import io.defradb.replication.rpc.ProtocolServer;
+import io.defradb.schedule.Scheduler;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -28,7 +29,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -39,12 +39,12 @@ import java.util.random.RandomGenerator;
  * node reads the changed rights of its peers, which send a notice when there are new ones. For the
  * merge queue, it stores the rights of a document before its commits. Thread-safe and non-blocking.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // a failed poll is repeated
+@SuppressWarnings("FutureReturnValueIgnored") // failures complete the merge
 public final class RightsExchange implements RightsSource, AutoCloseable {
   /** The ID of the protocol. */
   public static final String PROTOCOL = RightsRequest.PROTOCOL;
 
-  /** Pause between the checks for changed decisions, failed requests and deferred changes. */
+  /** Pause between the checks for changed decisions, failed notices and deferred changes. */
   private static final Duration POLL_PAUSE = Duration.ofSeconds(5);
 
   private final RightsContext context;
@@ -55,24 +55,19 @@ public final class RightsExchange implements RightsSource, AutoCloseable {
   private final DeliveredRights.Services merging;
   private final EventBus.Subscription subscription;
   private final Map<PeerId, Follower> followers = new ConcurrentSkipListMap<>();
-  private volatile boolean isClosed;
 
-  /**
-   * Creates the exchange, whose {@link #server} must be served.
-   *
-   * @param workers run the tasks that read or write the store
-   */
+  /** Creates the exchange, whose {@link #server} must be served. */
   public RightsExchange(
       Host host,
       Database database,
       EventBus events,
       Views views,
-      Executor workers,
+      Scheduler scheduler,
       InstantSource clock,
       RandomGenerator random) {
     context =
         new RightsContext(
-            host, database, views, new KnownRights(database, host.id(), random), workers, clock);
+            host, database, views, new KnownRights(database, host.id(), random), scheduler, clock);
     receiver = new RightsReceiver(context);
     subscribers = new Subscribers(context);
     retries = new DeferredRetries(context, receiver);
@@ -98,7 +93,10 @@ public final class RightsExchange implements RightsSource, AutoCloseable {
     if (context.read(RightsExchange::isShared)) {
       context.known().recordRevocations();
     }
-    awaitPoll(fetcher);
+    context
+        .scheduler()
+        .periodic("Checking the rights of documents", POLL_PAUSE, () -> poll(fetcher))
+        .request(POLL_PAUSE);
   }
 
   private static boolean isShared(Transaction transaction) {
@@ -142,26 +140,13 @@ public final class RightsExchange implements RightsSource, AutoCloseable {
 
   private void follow(PeerId peer) {
     Follower follower = followers.get(peer);
-    if (follower != null && !isClosed && context.views().rules().exchangesRights(peer)) {
+    if (follower != null && context.views().rules().exchangesRights(peer)) {
       follower.follow();
     }
   }
 
-  private void awaitPoll(HeadFetcher fetcher) {
-    context
-        .host()
-        .loop()
-        .schedule(
-            POLL_PAUSE,
-            () -> {
-              if (!isClosed) {
-                subscribers.poll();
-                context.later(() -> poll(fetcher)).whenComplete((any, e) -> awaitPoll(fetcher));
-              }
-            });
-  }
-
-  private boolean poll(HeadFetcher fetcher) {
+  private void poll(HeadFetcher fetcher) {
+    subscribers.poll();
     if (!followers.isEmpty()) {
       try (Transaction transaction = context.database().begin(true)) {
         followers.values().forEach(follower -> follower.poll(transaction));
@@ -170,14 +155,11 @@ public final class RightsExchange implements RightsSource, AutoCloseable {
     if (context.known().isRecording()) {
       retries.runRound(fetcher);
     }
-    return true;
   }
 
   @Override
   public void close() {
-    isClosed = true;
     subscription.close();
-    subscribers.close();
   }
 
   /** Follows each connected peer that serves the protocol. */
@@ -202,7 +184,7 @@ public final class RightsExchange implements RightsSource, AutoCloseable {
       if (support.disconnected(connection)) {
         follow(peer); // the peer may have seen a moment without any connection
       } else {
-        followers.remove(peer);
+        Optional.ofNullable(followers.remove(peer)).ifPresent(Follower::close);
         subscribers.remove(peer);
       }
     }

@@ -8,6 +8,9 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.gate.Offer;
 import io.defradb.replication.gate.PeerRights;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.Task;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -15,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -22,17 +26,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Sends a notice to the peers that have read all rights, when there are new ones for them. One pass
  * over new log entries serves all peers. Thread-safe and non-blocking.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // a failed pass or notice is repeated periodically
+@SuppressWarnings("FutureReturnValueIgnored") // a failed notice is repeated periodically
 final class Subscribers {
   private static final Duration DELAY = Duration.ofMillis(10);
   private static final int ENTRIES_MAX = 2_000;
 
   private final RightsContext context;
   private final Map<PeerId, Subscriber> waiting = new ConcurrentSkipListMap<>();
-  private final AtomicBoolean isScheduled = new AtomicBoolean();
+  private final Task passes;
   private final AtomicBoolean isPeriodic = new AtomicBoolean();
-  private final AtomicBoolean isRunning = new AtomicBoolean();
-  private volatile boolean isClosed;
 
   /** A peer that waits for a notice. Only the running pass uses its plain fields. */
   private static final class Subscriber {
@@ -52,6 +54,8 @@ final class Subscribers {
 
   Subscribers(RightsContext context) {
     this.context = context;
+    this.passes =
+        context.scheduler().task("Notifying peers of changed rights", Backoff.LOCAL, this::pass);
   }
 
   /** Adds a peer that has read the offers with this hash, up to the log entry {@code seq}. */
@@ -75,30 +79,12 @@ final class Subscribers {
 
   /** Examines the new log entries after a short delay. */
   void schedule() {
-    if (!isClosed && !waiting.isEmpty() && isScheduled.compareAndSet(false, true)) {
-      context.host().loop().schedule(DELAY, this::start);
+    if (!waiting.isEmpty()) {
+      passes.request(DELAY);
     }
   }
 
-  private void start() {
-    isScheduled.set(false);
-    if (!isRunning.compareAndSet(false, true)) {
-      schedule();
-      return;
-    }
-    context
-        .later(this::pass)
-        .whenComplete(
-            (isMore, failure) -> {
-              isRunning.set(false);
-              if (failure == null && isMore) {
-                schedule();
-              }
-            });
-  }
-
-  /** Returns whether log entries are left. */
-  private boolean pass() {
+  private CompletionStage<Outcome> pass() {
     boolean isComplete = isPeriodic.getAndSet(false);
     var subscribers = new TreeMap<>(waiting);
     try (Transaction transaction = context.database().begin(true)) {
@@ -122,7 +108,7 @@ final class Subscribers {
               sendNotice(peer, subscriber);
             }
           });
-      return to < newest;
+      return (to < newest ? new Outcome.Repeat(DELAY) : Outcome.DONE).now();
     }
   }
 
@@ -168,9 +154,5 @@ final class Subscribers {
                 subscriber.isSending = false;
               }
             });
-  }
-
-  void close() {
-    isClosed = true;
   }
 }

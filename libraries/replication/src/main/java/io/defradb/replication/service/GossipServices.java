@@ -34,7 +34,7 @@ final class GossipServices implements AutoCloseable {
     topics = new RequestReplyTopics(pubSub, host.id(), context.workers());
     commitTopics =
         new CommitTopics(topics, settings.subnet(), peer -> HeadExchange.isSupportedBy(host, peer));
-    heads = new PeerHeads(topics, host.loop());
+    heads = new PeerHeads(topics, context.scheduler());
   }
 
   private static GossipSub newGossip(PeerContext context) {

@@ -32,6 +32,7 @@ import io.defradb.replication.rights.RightsExchange;
 import io.defradb.replication.rpc.RpcServer;
 import io.defradb.replication.topic.SubscribedTopics;
 import io.defradb.replication.used.UsedDocuments;
+import io.defradb.schedule.Scheduler;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.Set;
@@ -61,7 +62,6 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
   final RightsExchange rights;
   private final Views views;
   private final FieldKeyExchange fieldKeys;
-  private volatile boolean isClosed;
 
   /** Creates the services. {@code isSelective} is true if an application names its collections. */
   ReceivingServices(
@@ -69,15 +69,17 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
     Host host = context.host();
     Database database = context.database();
     Executor workers = context.workers();
+    Scheduler scheduler = context.scheduler();
     views = blocks.views;
     ProtocolRegistry protocols = blocks.protocols;
     String did = context.settings().policy().did();
     rights =
         new RightsExchange(
-            host, database, context.events(), views, workers, context.clock(), context.random());
+            host, database, context.events(), views, scheduler, context.clock(), context.random());
     fieldKeys =
         new FieldKeyExchange(
-            new KeyContext(host, blocks.gate, context.events(), blocks.client, did), rights);
+            new KeyContext(host, blocks.gate, scheduler, context.events(), blocks.client, did),
+            rights);
     merges =
         new MergeQueue(
             database,
@@ -98,7 +100,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             blocks.keySource(),
             blocks.identities::prove,
             new KeptHistory(returns),
-            workers);
+            scheduler);
     unshown = new UnshownDocuments(blocks.client);
     sentCommits = new SentCommits(blocks.client);
     var received = new ReceivedCollections(context);
@@ -117,13 +119,13 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             database,
             gossip.topics,
             host.id(),
-            host.loop(),
             host::sinceProgress,
             receiver.fetcher(Principal.ANONYMOUS),
             receiver.fetcher(Principal.NODE),
-            workers);
+            scheduler);
     var headSets = new HeadSets(database, workers);
-    headExchange = new HeadExchange(host, blocks.gate, subscriptions, headSets, this::fetch);
+    headExchange =
+        new HeadExchange(host, blocks.gate, subscriptions, headSets, this::fetch, scheduler);
     reports = new HeadReports(headSets, headExchange, unshown);
     used =
         new UsedDocuments(
@@ -135,7 +137,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
                 gossip.commitTopics,
                 gossip.heads,
                 this::fetch,
-                workers),
+                scheduler),
             context.events(),
             gossip.settings.documentsMax());
     var pushes =
@@ -192,14 +194,13 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
   /** Retries pending commits, since the peer may have what they wait for. */
   @Override
   public void identified(Connection connection, Set<String> protocols) {
-    if (!isClosed && protocols.contains(RpcServer.PROTOCOL)) {
+    if (protocols.contains(RpcServer.PROTOCOL)) {
       receiver.retryPendingCommits();
     }
   }
 
   @Override
   public void close() {
-    isClosed = true;
     rights.close();
     used.close();
     fieldKeys.close();

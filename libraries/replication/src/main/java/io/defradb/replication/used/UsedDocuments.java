@@ -5,32 +5,33 @@ import io.defradb.db.Database;
 import io.defradb.db.ReadListener;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
-import io.defradb.error.DefraException;
 import io.defradb.event.EventBus;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.gossipsub.PubSub;
-import io.defradb.logging.Loggers;
 import io.defradb.replication.docsync.PeerHeads;
 import io.defradb.replication.gate.Views;
 import io.defradb.replication.headexchange.DocumentFetcher;
 import io.defradb.replication.topic.CommitTopics;
 import io.defradb.replication.topic.SubscribedTopics;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.Scheduler;
+import io.defradb.schedule.Task;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Keeps the documents that users have read or written last up to date, in the collections for which
@@ -40,7 +41,6 @@ import org.slf4j.Logger;
  */
 public final class UsedDocuments
     implements ReadListener, PubSub.NewPeerListener, ConnectionListener, AutoCloseable {
-  private static final Logger LOG = Loggers.get("net");
   private static final Duration PERIOD = Duration.ofSeconds(30);
   private static final Duration PAUSE_MIN = Duration.ofMillis(100);
   private static final Duration PAUSE_PER_DOCUMENT = Duration.ofMillis(50);
@@ -56,17 +56,14 @@ public final class UsedDocuments
   /** The reads since the last round, the most recent one at the end. Guarded by itself. */
   private final Map<DocId, Use> reads;
 
-  /** Whether a round or the pause after it is under way. */
-  private final AtomicBoolean isRunning = new AtomicBoolean();
-
-  private final AtomicBoolean isWoken = new AtomicBoolean();
+  private final Task rounds;
   private final AtomicBoolean isPeriodic = new AtomicBoolean();
   private volatile boolean isClosed;
 
   /** Used by the running round only; {@code null} until a collection needs it. */
   private @Nullable RecentDocuments recent;
 
-  /** The services that the subscriptions use. {@code workers} read and write the store. */
+  /** The services that the subscriptions use. */
   public record Services(
       Database database,
       Host host,
@@ -75,13 +72,19 @@ public final class UsedDocuments
       CommitTopics topics,
       PeerHeads heads,
       DocumentFetcher fetcher,
-      Executor workers) {}
+      Scheduler scheduler) {
+    Executor workers() {
+      return scheduler.workers();
+    }
+  }
 
   /** Creates the service for at most {@code documentsMax} documents, before the host listens. */
   public UsedDocuments(Services services, EventBus events, int documentsMax) {
     this.services = services;
     this.documentsMax = Math.min(documentsMax, DOCUMENTS_MAX);
     this.reads = new LruMap<>(this.documentsMax);
+    this.rounds =
+        services.scheduler.task("Subscribing to used documents", Backoff.LOCAL, this::run);
     this.subscription = events.subscribe(advanced -> wake());
     services.database.onRead(this);
     services.pubSub.listen(this);
@@ -127,53 +130,22 @@ public final class UsedDocuments
 
   /** Starts the periodic rounds, which apply changed rights and repeat failed fetches. */
   public void start() {
-    if (!isClosed) {
-      isPeriodic.set(true);
-      wake();
-      services.host.loop().schedule(PERIOD, this::start);
-    }
+    services.scheduler.periodic("Checking used documents", PERIOD, this::poll).request();
+  }
+
+  private void poll() {
+    isPeriodic.set(true);
+    wake();
   }
 
   private void wake() {
-    if (!isListening()) {
-      return;
-    }
-    isWoken.set(true);
-    if (isRunning.compareAndSet(false, true)) {
-      try {
-        services.workers.execute(this::run);
-      } catch (RejectedExecutionException full) {
-        pause(PAUSE_MIN);
-      }
+    if (isListening()) {
+      rounds.request();
     }
   }
 
-  private void run() {
-    isWoken.set(false);
-    int added = 0;
-    try {
-      added = update();
-    } catch (DefraException failure) {
-      LOG.atDebug()
-          .addKeyValue("Error", failure.getMessage())
-          .log("Subscribing to used documents failed");
-    } finally {
-      pause(PAUSE_MIN.plus(PAUSE_PER_DOCUMENT.multipliedBy(added)));
-    }
-  }
-
-  private void pause(Duration pause) {
-    services
-        .host
-        .loop()
-        .schedule(
-            pause,
-            () -> {
-              isRunning.set(false);
-              if (isWoken.get()) {
-                wake();
-              }
-            });
+  private CompletionStage<Outcome> run() {
+    return new Outcome.Pause(PAUSE_MIN.plus(PAUSE_PER_DOCUMENT.multipliedBy(update()))).now();
   }
 
   /** Runs a round, and returns the number of documents that were added. */

@@ -19,6 +19,7 @@ import io.defradb.replication.pushlog.HeadFetcher;
 import io.defradb.replication.service.ProtocolRegistry;
 import io.defradb.replication.testing.TestGates;
 import io.defradb.replication.topic.RequestReplyTopics;
+import io.defradb.schedule.Scheduler;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -49,11 +50,10 @@ class DocumentSyncTest {
               replica.database(),
               topics,
               host.id(),
-              host.loop(),
               host::sinceProgress,
               fetcher,
               fetcher,
-              Runnable::run);
+              new Scheduler(host.loop(), Runnable::run, new Random(1)));
       new ProtocolRegistry(host, TestGates.of(replica, host, Principal.ANONYMOUS), topics)
           .serve(sync.server());
     }

@@ -19,6 +19,7 @@ import io.defradb.replication.pushlog.HeadFetcher;
 import io.defradb.replication.service.ProtocolRegistry;
 import io.defradb.replication.testing.TestGates;
 import io.defradb.replication.topic.RequestReplyTopics;
+import io.defradb.schedule.Scheduler;
 import io.defradb.storage.memory.MemoryStore;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,7 +56,8 @@ class PeerHeadsTest {
   private final DocId docId = replica.create("User", "{\"name\":\"u\"}", EncryptionChoice.NONE);
   private final NetworkHost requester = hosts.host("requester");
   private final NetworkHost holder = hosts.host("holder");
-  private final PeerHeads heads = new PeerHeads(join(requester), requester.loop());
+  private final PeerHeads heads =
+      new PeerHeads(join(requester), new Scheduler(requester.loop(), Runnable::run, new Random(1)));
 
   /** Joins the topic. All hosts share one database, so their responses are equal. */
   private RequestReplyTopics join(NetworkHost host) {
@@ -71,11 +73,10 @@ class PeerHeadsTest {
             replica.database(),
             topics,
             host.id(),
-            host.loop(),
             host::sinceProgress,
             fetcher,
             fetcher,
-            Runnable::run);
+            new Scheduler(host.loop(), Runnable::run, new Random(1)));
     Views views = TestGates.of(replica, host, known).views();
     var gate =
         new Gate(

@@ -97,7 +97,7 @@ public final class MemoryNode {
             keys.apply(host),
             identities::prove,
             RemovedHistory.NONE,
-            workers,
+            scheduler,
             cidsMax);
     protocols.serve(identities);
     protocols.serve(
