@@ -1,8 +1,8 @@
 package io.defradb.schedule;
 
+import io.defradb.error.Causes;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +30,7 @@ public sealed interface Outcome {
    */
   record Failed(@Nullable Throwable cause, Duration elapsed) implements Outcome {
     public Failed {
-      cause = cause instanceof CompletionException ? cause.getCause() : cause;
+      cause = Causes.ofNullable(cause);
     }
   }
 

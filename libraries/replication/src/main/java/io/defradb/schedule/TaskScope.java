@@ -1,10 +1,10 @@
 package io.defradb.schedule;
 
+import io.defradb.error.Causes;
 import io.defradb.libp2p.transport.EventLoop;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -98,8 +98,7 @@ public final class TaskScope implements Executor, AutoCloseable {
   public void fail(Throwable failure) {
     if (!isClosed) {
       close();
-      Throwable cause = failure.getCause();
-      onFailure.accept(failure instanceof CompletionException && cause != null ? cause : failure);
+      onFailure.accept(Causes.of(failure));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.defradb.fleet.peer;
 
+import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.file.OpenFileLimits;
@@ -29,7 +30,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -164,7 +164,7 @@ public final class Admission
         .whenComplete((admitted, failure) -> noteVerdict(connection, hello, failure))
         .exceptionallyCompose(
             failure ->
-                cause(failure) instanceof DefraException error
+                Causes.of(failure) instanceof DefraException error
                         && error.code() == ErrorCode.PROTOCOL_NOT_SPOKEN
                     ? reject(
                         connection, "the peer belongs to no fleet, and is not listed in `peers`")
@@ -175,7 +175,7 @@ public final class Admission
     if (hello.has("join") || isHub(connection.remotePeer())) {
       if (failure == null) {
         rejection = null;
-      } else if (cause(failure) instanceof RejectedException reason) {
+      } else if (Causes.of(failure) instanceof RejectedException reason) {
         if (rejection == null && !hello.has("join")) {
           LOG.atError()
               .addKeyValue("Hub", connection.remotePeer())
@@ -185,12 +185,6 @@ public final class Admission
         rejection = reason;
       }
     }
-  }
-
-  private static Throwable cause(Throwable failure) {
-    return failure instanceof CompletionException && failure.getCause() != null
-        ? failure.getCause()
-        : failure;
   }
 
   private CompletionStage<Void> expect(Connection connection) {
@@ -265,7 +259,7 @@ public final class Admission
 
   @Override
   public void failed(Attempt attempt, Throwable failure) {
-    count(attempt.connection, String.valueOf(cause(failure).getMessage()));
+    count(attempt.connection, String.valueOf(Causes.of(failure).getMessage()));
     attempt.verdict.completeExceptionally(failure);
   }
 

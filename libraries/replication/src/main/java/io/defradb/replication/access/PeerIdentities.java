@@ -2,6 +2,7 @@ package io.defradb.replication.access;
 
 import io.defradb.acp.Principal;
 import io.defradb.cache.LruMap;
+import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.identity.BearerTokens;
@@ -136,8 +137,7 @@ public final class PeerIdentities
               if (failure == null) {
                 return principal(peer, reply);
               }
-              Throwable cause =
-                  failure instanceof CompletionException ? failure.getCause() : failure;
+              Throwable cause = Causes.of(failure);
               if (cause instanceof RpcException) { // the peer does not reveal its identity
                 return Principal.ANONYMOUS;
               }

@@ -1,5 +1,6 @@
 package io.defradb.replication.batch;
 
+import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.FairShareLimiter;
@@ -14,7 +15,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
@@ -147,7 +147,7 @@ final class BatchQueue {
     synchronized (this) {
       running--;
     }
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = Causes.ofNullable(failure);
     if (receipts != null) {
       finished.increment();
       batch.response.complete(BatchMessages.encode(receipts));

@@ -8,6 +8,7 @@ import io.defradb.db.Transaction;
 import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
+import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -233,15 +233,10 @@ final class PeerFetch {
   }
 
   private static String text(Throwable failure) {
-    return String.valueOf(cause(failure).getMessage());
+    return String.valueOf(Causes.of(failure).getMessage());
   }
 
   private static boolean isBusy(Throwable failure) {
-    return cause(failure) instanceof DefraException known && known.code() == ErrorCode.BUSY;
-  }
-
-  private static Throwable cause(Throwable failure) {
-    Throwable cause = failure.getCause();
-    return failure instanceof CompletionException && cause != null ? cause : failure;
+    return Causes.hasCode(failure, ErrorCode.BUSY);
   }
 }

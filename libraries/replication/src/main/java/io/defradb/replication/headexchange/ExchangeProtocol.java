@@ -1,6 +1,6 @@
 package io.defradb.replication.headexchange;
 
-import io.defradb.error.DefraException;
+import io.defradb.error.Causes;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
@@ -14,7 +14,6 @@ import io.defradb.replication.rpc.SingleMessages;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
@@ -90,9 +89,7 @@ final class ExchangeProtocol implements ProtocolServer.OfRequests<PeerAccess, Ex
   static <T> CompletionStage<T> unlessUnknown(CompletionStage<T> comparison, T otherwise) {
     return comparison.exceptionallyCompose(
         failure ->
-            (failure instanceof CompletionException ? failure.getCause() : failure)
-                        instanceof DefraException known
-                    && known.code() == ErrorCode.COLLECTION_NOT_FOUND
+            Causes.hasCode(failure, ErrorCode.COLLECTION_NOT_FOUND)
                 ? CompletableFuture.completedFuture(otherwise)
                 : CompletableFuture.failedFuture(failure));
   }

@@ -1,6 +1,7 @@
 package io.defradb.replication.keeper;
 
 import io.defradb.db.log.ByteSource;
+import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.address.Multiaddr;
@@ -13,7 +14,6 @@ import io.defradb.replication.rpc.SingleMessages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /** Sends the requests of the keeper protocol. Thread-safe and non-blocking. */
@@ -51,13 +51,9 @@ record KeeperClient(Host host) {
 
   /** Returns the message of a stage's failure. */
   static String describe(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
-    return cause instanceof DefraException known && known.code() == ErrorCode.PROTOCOL_NOT_SPOKEN
+    return Causes.hasCode(failure, ErrorCode.PROTOCOL_NOT_SPOKEN)
         ? "it is a Go node, or older than version 0.2"
-        : String.valueOf(cause.getMessage());
+        : String.valueOf(Causes.of(failure).getMessage());
   }
 
   /** Sends a request whose response has a number for each of {@code count} blocks. */

@@ -7,6 +7,7 @@ import io.defradb.db.Transaction;
 import io.defradb.db.marker.ForgottenCommits;
 import io.defradb.db.merge.MergeQueue;
 import io.defradb.document.DocId;
+import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
@@ -23,7 +24,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -334,7 +334,7 @@ final class IncomingCommit {
           if (failure == null) {
             step(() -> next.accept(value));
           } else {
-            onFailure(cause(failure));
+            onFailure(Causes.of(failure));
           }
         });
   }
@@ -375,10 +375,5 @@ final class IncomingCommit {
           case INVALID, REFUSED, TOO_LARGE -> true;
           case NOT_FOUND, GONE, FORBIDDEN, RETRY, INTERNAL -> false;
         };
-  }
-
-  private static Throwable cause(Throwable failure) {
-    Throwable cause = failure.getCause();
-    return failure instanceof CompletionException && cause != null ? cause : failure;
   }
 }

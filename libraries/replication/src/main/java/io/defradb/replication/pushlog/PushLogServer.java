@@ -1,6 +1,7 @@
 package io.defradb.replication.pushlog;
 
 import io.defradb.db.merge.Rejections;
+import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.ipld.CborWriter;
@@ -67,7 +68,7 @@ public record PushLogServer(
    */
   private static Bytes answer(
       List<Problem> problems, @Nullable Throwable failure, boolean isMember) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = Causes.ofNullable(failure);
     if (cause == null && problems.isEmpty()) {
       return PushLogSender.EMPTY_MAP;
     }

@@ -1,5 +1,6 @@
 package io.defradb.replication.replicator;
 
+import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
@@ -19,7 +20,6 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -210,7 +210,7 @@ final class BatchDelivery {
       return; // another head of the document has failed
     }
     if (receipt == null) {
-      noteFailure(item, cause(Objects.requireNonNull(thrown)));
+      noteFailure(item, Causes.of(Objects.requireNonNull(thrown)));
     } else if (receipt.status() == Receipt.Status.STORED) {
       note(item, receipt.problems());
     } else {
@@ -324,7 +324,7 @@ final class BatchDelivery {
         deliveryProgress.logs.remove(); // the peer has it already
       }
       if (thrown != null && item.isPush()) {
-        noteFailure(item, cause(thrown));
+        noteFailure(item, Causes.of(thrown));
       }
       if (deliveryProgress.stages.isEmpty()
           && deliveryProgress.openStages == 0
@@ -349,13 +349,6 @@ final class BatchDelivery {
       failed.add(deliveryProgress.name);
       deliveryProgress.logs.clear();
     }
-  }
-
-  /** Returns the exception with which a stage failed, without its wrapper. */
-  static Throwable cause(Throwable thrown) {
-    return thrown instanceof CompletionException && thrown.getCause() != null
-        ? thrown.getCause()
-        : thrown;
   }
 
   /**

@@ -4,6 +4,7 @@ import io.defradb.acp.Principal;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
+import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
@@ -16,7 +17,6 @@ import io.defradb.replication.scope.Scope;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -97,10 +97,10 @@ final class PushRecipient {
   }
 
   private static DefraException unavailable(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    return cause instanceof DefraException expected
+    return Causes.of(failure) instanceof DefraException expected
         ? expected
-        : new DefraException(ErrorCode.PEER_UNREACHABLE, "cannot identify the peer", cause);
+        : new DefraException(
+            ErrorCode.PEER_UNREACHABLE, "cannot identify the peer", Causes.of(failure));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.defradb.replication.replicator;
 
+import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
@@ -170,7 +171,7 @@ final class ReplicatorTask {
   private CompletionStage<Outcome> step() {
     return CompletableFuture.completedFuture(window)
         .thenCompose(same -> storeResults())
-        .exceptionallyAsync(failure -> failed(BatchDelivery.cause(failure)), scheduler);
+        .exceptionallyAsync(failure -> failed(Causes.of(failure)), scheduler);
   }
 
   private CompletionStage<Outcome> storeResults() {

@@ -1,6 +1,7 @@
 package io.defradb.replication.replicator;
 
 import io.defradb.document.DocId;
+import io.defradb.error.Causes;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.schedule.Backoff;
@@ -235,7 +236,7 @@ final class RetryTask {
   }
 
   private Outcome failed(Throwable failure) {
-    retryQueue.unreachable(BatchDelivery.cause(failure));
+    retryQueue.unreachable(Causes.of(failure));
     return Outcome.failed(failure);
   }
 }

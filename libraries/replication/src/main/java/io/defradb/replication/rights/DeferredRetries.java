@@ -6,6 +6,7 @@ import io.defradb.db.Transaction;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
+import io.defradb.error.Causes;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
@@ -90,8 +91,7 @@ final class DeferredRetries {
           .whenComplete((done, failure) -> fetching.remove(commit))
           .whenCompleteAsync(
               (done, failure) -> {
-                if (context.host().isConnected(peer)
-                    && !RightsContext.hasCode(failure, ErrorCode.BUSY)) {
+                if (context.host().isConnected(peer) && !Causes.hasCode(failure, ErrorCode.BUSY)) {
                   remove(stored);
                 }
               },

@@ -20,6 +20,7 @@ import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -69,7 +70,7 @@ final class Follower {
 
   /** Reads the changes if other collections are wanted than before. */
   void poll(Transaction transaction) {
-    if (task.isIdle() && !wanted(transaction).hash.equals(completed)) {
+    if (task.isIdle() && !Objects.equals(wanted(transaction).hash, completed)) {
       task.request();
     }
   }

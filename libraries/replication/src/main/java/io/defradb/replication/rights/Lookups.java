@@ -1,6 +1,7 @@
 package io.defradb.replication.rights;
 
 import io.defradb.document.DocId;
+import io.defradb.error.Causes;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.gate.RightsEntry;
@@ -112,7 +113,7 @@ final class Lookups {
   }
 
   private static CompletionStage<RightsPage> emptyIfUnsupported(Throwable failure) {
-    return RightsContext.hasCode(failure, ErrorCode.PROTOCOL_NOT_SPOKEN)
+    return Causes.hasCode(failure, ErrorCode.PROTOCOL_NOT_SPOKEN)
         ? CompletableFuture.completedFuture(RightsPage.EMPTY)
         : CompletableFuture.failedFuture(failure);
   }

@@ -4,8 +4,6 @@ import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.Origin;
-import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.gate.PeerRights;
@@ -15,13 +13,11 @@ import io.defradb.schedule.Scheduler;
 import io.defradb.schema.CollectionVersion;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** The resources that all parts of the rights exchange share. */
 record RightsContext(
@@ -31,15 +27,6 @@ record RightsContext(
     KnownRights known,
     Scheduler scheduler,
     InstantSource clock) {
-  /** Returns whether a stage has failed with this code. */
-  static boolean hasCode(@Nullable Throwable failure, ErrorCode code) {
-    return cause(failure) instanceof DefraException known && known.code() == code;
-  }
-
-  /** Returns the exception with which a stage has failed, without its wrapper. */
-  static @Nullable Throwable cause(@Nullable Throwable failure) {
-    return failure instanceof CompletionException ? failure.getCause() : failure;
-  }
 
   PeerRights rights(Transaction transaction, PeerId peer, CollectionVersion collection) {
     return views.of(transaction, peer).rights(collection);

@@ -1,8 +1,8 @@
 package io.defradb.replication.rpc;
 
+import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import java.util.concurrent.CompletionException;
 
 /** Thrown when a peer responds to a gRPC call with an error status. */
 public final class RpcException extends DefraException {
@@ -24,7 +24,6 @@ public final class RpcException extends DefraException {
 
   /** Returns whether a stage failed because the peer does not serve the method. */
   public static boolean isUnknownMethod(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    return cause instanceof RpcException rejected && rejected.status == UNIMPLEMENTED;
+    return Causes.of(failure) instanceof RpcException rejected && rejected.status == UNIMPLEMENTED;
   }
 }

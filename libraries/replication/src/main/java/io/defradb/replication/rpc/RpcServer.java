@@ -1,5 +1,6 @@
 package io.defradb.replication.rpc;
 
+import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.Host;
@@ -12,7 +13,6 @@ import io.netty.handler.codec.http2.Http2Headers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,10 +144,7 @@ public final class RpcServer {
         return;
       }
       if (reply == null) {
-        Throwable cause =
-            failure instanceof CompletionException && failure.getCause() != null
-                ? failure.getCause()
-                : failure;
+        Throwable cause = Causes.ofNullable(failure);
         String text = cause == null ? null : cause.getMessage();
         refuse(call, UNKNOWN, text == null ? "internal error" : text);
         return;

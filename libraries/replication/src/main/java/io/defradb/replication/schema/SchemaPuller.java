@@ -2,6 +2,7 @@ package io.defradb.replication.schema;
 
 import io.defradb.db.Database;
 import io.defradb.ddl.SchemaImport;
+import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.Host;
@@ -10,7 +11,6 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.replication.rpc.SingleMessages;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 
 /** Imports the types of a peer with their version history. Thread-safe and non-blocking. */
@@ -44,8 +44,7 @@ public final class SchemaPuller {
   }
 
   private static Throwable explained(Throwable failure, PeerId peer) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    return cause instanceof DefraException known && known.code() == ErrorCode.PROTOCOL_NOT_SPOKEN
+    return Causes.hasCode(failure, ErrorCode.PROTOCOL_NOT_SPOKEN)
         ? new DefraException(
             ErrorCode.UNSUPPORTED,
             "the peer does not serve its types to peers: pull from the URL of its HTTP API",

@@ -1,5 +1,6 @@
 package io.defradb.replication.subdag;
 
+import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.Host;
@@ -13,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -173,10 +173,7 @@ final class PeerDownloads {
               running--;
               runningBytes -= weight;
               gainedBytes += download.received().position() - offset;
-              ended(
-                  download,
-                  block,
-                  failure instanceof CompletionException ? failure.getCause() : failure);
+              ended(download, block, Causes.ofNullable(failure));
               proceed();
             },
             host.loop());

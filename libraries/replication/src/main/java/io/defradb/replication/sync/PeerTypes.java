@@ -5,6 +5,7 @@ import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
 import io.defradb.ddl.SchemaImport;
+import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
@@ -40,7 +41,7 @@ record PeerTypes(SyncContext context, Executor steps, PeerId peer) {
         .pullType(peer, name, this::mayMove)
         .handle(
             (result, thrown) -> {
-              Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+              Throwable cause = Causes.ofNullable(thrown);
               if (cause == null) {
                 result.collections().forEach(this::log);
               } else if (!(cause instanceof DefraException failure)

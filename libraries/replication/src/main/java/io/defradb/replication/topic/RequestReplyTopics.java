@@ -1,5 +1,6 @@
 package io.defradb.replication.topic;
 
+import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
@@ -15,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -229,11 +229,9 @@ public final class RequestReplyTopics implements AutoCloseable {
   }
 
   private static String text(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
-    return cause instanceof DefraException known ? known.getMessage() : "internal error";
+    return Causes.of(failure) instanceof DefraException known
+        ? known.getMessage()
+        : "internal error";
   }
 
   private void received(TopicMessage message) {

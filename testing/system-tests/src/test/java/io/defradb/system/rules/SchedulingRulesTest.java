@@ -45,7 +45,7 @@ class SchedulingRulesTest {
         .doNotHaveSimpleName(
             "TurnExecutor") // a queue for requests, which rejects them when it is full
         .should()
-        .haveNameMatching("is(Step|Update)?(Running|Scheduled|Queued|Retrying|Repeated|Stopped)")
+        .haveNameMatching("is(Step|Update)?(Running|Scheduled|Queued|Retrying|Repeated)")
         .because("io.defradb.schedule.Task runs a job once at a time, and again on request")
         .check(classes);
   }
