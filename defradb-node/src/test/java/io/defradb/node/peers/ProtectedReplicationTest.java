@@ -158,7 +158,7 @@ class ProtectedReplicationTest {
   }
 
   @Test
-  void givenACopyOnAnotherNode_whenNobodyChangesItThere_thenTheOwnersTextStays() throws Exception {
+  void givenACopyOnAReadersNode_whenItIsChangedThere_thenTheOwnersTextStays() throws Exception {
     try (DefraNode owner = start("owner", List.of());
         DefraNode copy = start("copy", List.of())) {
       String docId = create(owner, ann, "mine");
@@ -166,8 +166,9 @@ class ProtectedReplicationTest {
       push(owner, copy, "");
       await().atMost(PATIENCE).until(() -> names(copy).contains("mine"));
       push(copy, owner, "");
+      assertThat(Person.NOBODY.graphql(copy, "{User{name}}")).doesNotContain("mine");
       assertThat(
-              Person.NOBODY.graphql(
+              ann.graphql(
                   copy, "mutation{update_User(docID:'" + docId + "',input:{name:'theirs'}){name}}"))
           .contains("theirs");
       await()
@@ -179,6 +180,8 @@ class ProtectedReplicationTest {
       assertThat(names(owner)).contains("mine").doesNotContain("theirs");
       assertThat(ann.sendRequest(owner, "GET", "/metrics", "").body())
           .containsPattern("defradb_peer_commits_refused_total [1-9]");
+      assertThat(get(copy, "/api/v0/acp/document/unknown-rights?collection=User").toString())
+          .isEqualTo("[]");
     }
   }
 }

@@ -65,6 +65,13 @@ public record DocumentRights(
     return new DocumentRights(owner, peerId, relationships);
   }
 
+  /** Returns the owner and the revoked relationships, without those that are granted. */
+  public DocumentRights withoutGrants() {
+    var revoked = new TreeMap<>(relationships);
+    revoked.values().removeIf(RelationshipState::isGranted);
+    return new DocumentRights(owner, creator, revoked);
+  }
+
   /**
    * Combines the rights that two nodes have recorded. An owner prevails over none, and a smaller
    * DID over a greater one. The relationships of the other owner are discarded.

@@ -49,6 +49,10 @@ public final class RightsStore {
    * @param isConfirmed whether an authority has sent rights of the document
    */
   public record Ownership(String owner, String creator, boolean isConfirmed) {
+    public boolean isPublic() {
+      return owner.equals(DocumentRights.PUBLIC);
+    }
+
     public boolean isClosed() {
       return owner.equals(DocumentRights.CLOSED);
     }

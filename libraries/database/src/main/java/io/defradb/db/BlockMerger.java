@@ -94,10 +94,6 @@ public interface BlockMerger {
       int commitsMax,
       CommitAdmission admission);
 
-  /** Merges a history that this node has accepted before. */
-  MergeOutcome merge(
-      CollectionVersion collection, Cid tip, Map<Cid, Bytes> fetched, int commitsMax);
-
   /**
    * Applies changes of a field that arrived before the collection had the field, and writes the
    * documents to the log again.
@@ -109,13 +105,13 @@ public interface BlockMerger {
       CollectionVersion collection, String fieldName, @Nullable DocId after, int documentsMax);
 
   /** Returns the fields of a document whose received values this node does not show. */
-  List<UnshownField> unshownFields(CollectionVersion collection, DocId docId);
+  List<UnappliedField> unappliedFields(CollectionVersion collection, DocId docId);
 
   /**
-   * Passes the unshown fields of all documents of a collection to {@code visitor}, until it returns
-   * false. Their order is equal on all nodes.
+   * Passes the unapplied fields of all documents of a collection to {@code visitor}, until it
+   * returns false. Their order is equal on all nodes.
    */
-  void scanUnshownFields(CollectionVersion collection, Predicate<UnshownField> visitor);
+  void scanUnappliedFields(CollectionVersion collection, Predicate<UnappliedField> visitor);
 
   /** Returns the decrypted CBOR value of an applied field block; CBOR null for a secret field. */
   Bytes value(Cid fieldBlock);

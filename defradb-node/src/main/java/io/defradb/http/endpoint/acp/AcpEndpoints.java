@@ -25,6 +25,7 @@ public final class AcpEndpoints {
         new AddPolicyEndpoint(),
         new DocumentRelationshipEndpoint(Method.POST),
         new DocumentRelationshipEndpoint(Method.DELETE),
+        new UnknownRightsEndpoint(),
         new NodeRelationshipEndpoint(Method.POST),
         new NodeRelationshipEndpoint(Method.DELETE),
         new NodeAccessStatusEndpoint(),

@@ -10,7 +10,7 @@ import io.defradb.db.BlockMerger;
 import io.defradb.db.CommitAccess;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
-import io.defradb.db.UnshownField;
+import io.defradb.db.UnappliedField;
 import io.defradb.db.backup.BackupWarnings.Kind;
 import io.defradb.db.secret.FieldKeys;
 import io.defradb.document.DocId;
@@ -287,8 +287,8 @@ public final class HistoryRestore {
       warnings.noteCreated(collection, principal);
     }
     if (docId != null) {
-      for (UnshownField unshown : merger.unshownFields(collection, docId)) {
-        warnings.add(Kind.UNSHOWN, collection.name() + "." + unshown.field());
+      for (UnappliedField unapplied : merger.unappliedFields(collection, docId)) {
+        warnings.add(Kind.UNSHOWN, collection.name() + "." + unapplied.field());
       }
     }
     if (docId != null && !fieldKeysExpected.isEmpty()) {

@@ -138,7 +138,7 @@ public record Keeper(Database database, KeyValueStore store, Feed feed) {
       }
       Progress progress = Progress.of(seq, delivered);
       if (progress == Progress.DELIVERED
-          && !merger.unshownFields(collection, claim.docId()).isEmpty()) {
+          && !merger.unappliedFields(collection, claim.docId()).isEmpty()) {
         progress = Progress.STORED; // Kafka lacks these values
       }
       return new Verdict(progress, claim.isCut() && seq <= markers.number(MarkerIndex.PROMISE));

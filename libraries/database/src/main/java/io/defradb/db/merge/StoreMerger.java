@@ -9,7 +9,7 @@ import io.defradb.db.CommitAdmission;
 import io.defradb.db.CommitReader;
 import io.defradb.db.LocalState;
 import io.defradb.db.MergeOutcome;
-import io.defradb.db.UnshownField;
+import io.defradb.db.UnappliedField;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.keys.BlockLocation;
 import io.defradb.db.keys.ColumnFamilies;
@@ -152,12 +152,6 @@ public final class StoreMerger implements BlockMerger {
   }
 
   @Override
-  public MergeOutcome merge(
-      CollectionVersion collection, Cid tip, Map<Cid, Bytes> fetched, int commitsMax) {
-    return merge(collection, tip, fetched, commitsMax, AcceptedHistory.RECOVERED);
-  }
-
-  @Override
   public @Nullable DocId applyLate(
       CollectionVersion collection, String fieldName, @Nullable DocId after, int documentsMax) {
     int shortId = target.catalog().shortId(collection.collectionId());
@@ -185,7 +179,7 @@ public final class StoreMerger implements BlockMerger {
   }
 
   @Override
-  public List<UnshownField> unshownFields(CollectionVersion collection, DocId docId) {
+  public List<UnappliedField> unappliedFields(CollectionVersion collection, DocId docId) {
     UnappliedFields unapplied = unapplied(collection);
     return context.deferredFields().of(unapplied.shortId(), docId).stream()
         .flatMap(chain -> unapplied.of(chain).stream())
@@ -193,7 +187,7 @@ public final class StoreMerger implements BlockMerger {
   }
 
   @Override
-  public void scanUnshownFields(CollectionVersion collection, Predicate<UnshownField> visitor) {
+  public void scanUnappliedFields(CollectionVersion collection, Predicate<UnappliedField> visitor) {
     UnappliedFields unapplied = unapplied(collection);
     context
         .deferredFields()

@@ -3,7 +3,7 @@ package io.defradb.db.merge;
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.SealedBlocks;
-import io.defradb.db.UnshownField;
+import io.defradb.db.UnappliedField;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.DocumentRecord;
@@ -54,7 +54,7 @@ record UnappliedFields(MergeContext context, CollectionVersion collection, int s
   }
 
   /** Returns the field of a chain if it is not shown. */
-  Optional<UnshownField> of(DeferredFields.Chain chain) {
+  Optional<UnappliedField> of(DeferredFields.Chain chain) {
     byte[] key = Objects.requireNonNull(DocumentKey.of(shortId, chain.docId()));
     byte[] stored = context.overlay().getUntracked(ColumnFamilies.STATE, key);
     DocumentRecord record = stored == null ? null : DocumentRecord.decode(stored);
@@ -64,32 +64,32 @@ record UnappliedFields(MergeContext context, CollectionVersion collection, int s
     for (Cid cid : chain.heads()) {
       Block block = context.source().requireBlock(cid);
       String name = MergeSource.fieldName(block.delta());
-      UnshownField.Reason reason = reason(record, name, block);
+      UnappliedField.Reason reason = reason(record, name, block);
       if (reason != null) {
-        return Optional.of(new UnshownField(chain.docId(), name, reason, cid));
+        return Optional.of(new UnappliedField(chain.docId(), name, reason, cid));
       }
     }
     return Optional.empty();
   }
 
-  private UnshownField.@Nullable Reason reason(DocumentRecord record, String name, Block block) {
+  private UnappliedField.@Nullable Reason reason(DocumentRecord record, String name, Block block) {
     boolean isCounter = block.delta() instanceof Delta.Counter;
     Bytes value = context.value(block);
     CollectionField field = collection.field(name).orElse(null);
     if (field != null && field.crdt().isCounter() != isCounter) {
-      return UnshownField.Reason.MERGE_TYPE;
+      return UnappliedField.Reason.MERGE_TYPE;
     }
     DocumentRecord.Field current = record.fields().get(StoredFields.number(collection, name));
     if (!isCounter && current != null && current.priority() > block.delta().priority()) {
       return null;
     }
     if (field != null && !fits(StoredFields.kind(field), value)) {
-      return UnshownField.Reason.KIND;
+      return UnappliedField.Reason.KIND;
     }
     boolean isShown =
         !isCounter
             && !SealedBlocks.isSealed(block)
             && value.equals(current == null ? ValueCbor.NULL : current.value());
-    return isShown ? null : UnshownField.Reason.MISSING;
+    return isShown ? null : UnappliedField.Reason.MISSING;
   }
 }

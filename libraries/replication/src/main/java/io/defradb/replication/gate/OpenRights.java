@@ -1,6 +1,7 @@
 package io.defradb.replication.gate;
 
 import io.defradb.acp.DocumentRights;
+import io.defradb.db.merge.FirstCommit;
 import io.defradb.db.secret.FieldKeys;
 import io.defradb.document.DocId;
 import io.defradb.replication.DocumentSources;
@@ -76,7 +77,7 @@ final class OpenRights extends PeerRights {
   @Override
   public boolean acceptProposed(DocId docId) {
     Optional<DocumentRights> rights = proposed(docId).find();
-    rights.ifPresent(proposed(docId)::accept);
+    rights.ifPresent(found -> accept(docId, found));
     return rights.isPresent();
   }
 
@@ -87,7 +88,7 @@ final class OpenRights extends PeerRights {
 
   @Override
   public void close(DocId docId) {
-    proposed(docId).accept(closed());
+    proposed(docId).accept(closed(), true);
   }
 
   @Override
@@ -99,7 +100,7 @@ final class OpenRights extends PeerRights {
         && FieldKeys.of(transaction, collection).hasThirdParty(docId)) {
       return false;
     } else if (isStored(docId)) {
-      proposed(docId).accept(merged);
+      accept(docId, merged);
     } else {
       proposed(docId).put(merged);
     }
@@ -139,6 +140,23 @@ final class OpenRights extends PeerRights {
   @Override
   boolean isHomeOfCopy(DocId docId) {
     return provenance(docId).isEmpty() && isFirstSigner(docId, view.identity().did());
+  }
+
+  /** A reader that returns a lost document of this node stays a reader. */
+  private void accept(DocId docId, DocumentRights rights) {
+    boolean isReturnedByReader = rights.creator().equals(view.views.self) && !isCustodian(docId);
+    proposed(docId).accept(rights, !isReturnedByReader);
+    if (isReturnedByReader) {
+      copies().add(docId);
+    }
+  }
+
+  /** Excludes a source that has only passed the document on, because it may be a reader. */
+  @Override
+  boolean holdsKeys(DocId docId) {
+    return isCustodian(docId)
+        && (creator(docId).equals(view.peer.toString())
+            || (view.pushed().isTrusted() && view.pushed().contains(id, docId)));
   }
 
   private boolean isFirstSigner(DocId docId, @Nullable String did) {

@@ -2,6 +2,7 @@ package io.defradb.replication.gate;
 
 import io.defradb.db.erasure.PeerRecords;
 import io.defradb.db.log.LogEntry;
+import io.defradb.db.merge.FirstCommit;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.Sharing;

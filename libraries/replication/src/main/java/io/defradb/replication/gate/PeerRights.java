@@ -5,6 +5,7 @@ import io.defradb.acp.RightsStore;
 import io.defradb.dag.EncryptionBlock;
 import io.defradb.db.Catalog;
 import io.defradb.db.Transaction;
+import io.defradb.db.merge.PeerCopies;
 import io.defradb.db.secret.FieldKeys;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +58,43 @@ public abstract sealed class PeerRights permits OpenRights, FleetRights {
 
   /** Returns the documents whose rights are sent to the peer; empty if there can be none. */
   public abstract Optional<Offer> offer();
+
+  /**
+   * Returns the {@link #offer}, extended by the documents of which the peer has a reader's copy.
+   */
+  Optional<Offer> offerWithCopies() {
+    Optional<Offer> offer = offer();
+    PeerCopies copies = copies();
+    if (view.sharesRights() || copies.isEmpty()) {
+      return offer;
+    }
+    Predicate<DocId> offered = offer.map(Offer::documents).orElse(docId -> false);
+    return Optional.of(
+        new Offer(
+            collection,
+            offer.map(Offer::selection).orElse("") + "+",
+            offered.or(copies::contains)));
+  }
+
+  /** Returns whether the peer may learn all rights of a document, and not only revocations. */
+  public boolean maySeeGrants(DocId docId) {
+    return view.sharesRights()
+        || view.isEntrusted(id, docId)
+        || (isInScope(docId) && view.isReader(collection, docId));
+  }
+
+  /** Returns whether the peer may take a reader's copy of a document, and has none yet. */
+  public boolean isNewReader(DocId docId) {
+    return !view.sharesRights()
+        && !view.isEntrusted(id, docId)
+        && transaction.access().owner(collection, docId) != null
+        && !copies().contains(docId)
+        && maySeeGrants(docId);
+  }
+
+  PeerCopies copies() {
+    return new PeerCopies(transaction.local(), view.peer.toString(), id);
+  }
 
   /** Returns whether any rights that the peer sends may be accepted. */
   public boolean areAccepted() {
@@ -125,6 +164,11 @@ public abstract sealed class PeerRights permits OpenRights, FleetRights {
 
   abstract boolean isCustodian(DocId docId);
 
+  /** Returns whether the peer obtains all keys of a document, whatever its identity may read. */
+  boolean holdsKeys(DocId docId) {
+    return isCustodian(docId);
+  }
+
   /** Names the owner of a document; empty without one. */
   abstract String provenance(DocId docId);
 
@@ -156,7 +200,7 @@ public abstract sealed class PeerRights permits OpenRights, FleetRights {
   private boolean mayReadField(DocId docId, String field) {
     return isStored(docId)
         && view.collection(id).isPresent()
-        && (isCustodian(docId)
+        && (holdsKeys(docId)
             || (isInScope(docId)
                 && (view.sharesRights() || view.isReader(collection, docId))
                 && transaction.fields(view.identity()).mayRead(collection, docId, field)));

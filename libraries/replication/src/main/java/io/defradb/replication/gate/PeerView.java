@@ -320,7 +320,9 @@ public abstract sealed class PeerView permits OpenView, FleetView {
   public SortedMap<String, Offer> rightsOffers() {
     SortedMap<String, Offer> offers = new TreeMap<>();
     for (CollectionVersion collection : PeerRights.protectedCollections(transaction)) {
-      rights(collection).offer().ifPresent(offer -> offers.put(collection.collectionId(), offer));
+      rights(collection)
+          .offerWithCopies()
+          .ifPresent(offer -> offers.put(collection.collectionId(), offer));
     }
     return offers;
   }
@@ -343,7 +345,8 @@ public abstract sealed class PeerView permits OpenView, FleetView {
     return lacksIdentity;
   }
 
-  boolean sharesRights() {
+  /** Returns whether the peer is a member of the fleet that enforces the policies itself. */
+  public boolean sharesRights() {
     return rules.members().sharesRights(peer);
   }
 
@@ -381,10 +384,17 @@ public abstract sealed class PeerView permits OpenView, FleetView {
       return true; // a signature
     }
     Delta delta = BlockCodec.decode(block.unsafeArray()).delta();
+    DocId docId = CommitAccess.docId(delta);
     return transaction
         .catalog()
         .byVersionId(delta.schemaVersionId())
-        .filter(collection -> passesPolicy(collection, CommitAccess.docId(delta)))
+        // The rights of a document whose blocks are only pending may not have arrived.
+        .filter(
+            it ->
+                it.policy() == null
+                    || docId == null
+                    || transaction.commits().collectionOf(docId).isPresent())
+        .filter(collection -> passesPolicy(collection, docId))
         .isPresent();
   }
 

@@ -36,10 +36,12 @@ public record ProposedRights(
   }
 
   /** Applies the rights, and records the document's sources. */
-  void accept(DocumentRights rights) {
+  void accept(DocumentRights rights, boolean isPeerSource) {
     transaction.local().delete(Space.RIGHTS, key());
     transaction.rights().put(collection, docId, rights, false);
-    DocumentSources.add(transaction.local(), peer.toString(), collection.collectionId(), docId);
+    if (isPeerSource) {
+      DocumentSources.add(transaction.local(), peer.toString(), collection.collectionId(), docId);
+    }
     DocumentSources.add(transaction.local(), rights.creator(), collection.collectionId(), docId);
   }
 

@@ -61,7 +61,7 @@ public final class HeadReports {
     var hash = new StringBuilder();
     transaction
         .merger()
-        .scanUnshownFields(
+        .scanUnappliedFields(
             collection,
             field -> {
               String text = hash + " " + field.docId().text() + " " + field.field();

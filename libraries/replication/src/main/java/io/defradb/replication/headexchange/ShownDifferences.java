@@ -32,7 +32,7 @@ record ShownDifferences(Transaction transaction, CollectionVersion collection) {
     for (Problem problem : peerProblems) {
       unappliedOnPeer.add(List.of(problem.docId(), problem.field()));
       DocId docId = DocIds.parse(problem.docId());
-      if (transaction.merger().unshownFields(collection, docId).stream()
+      if (transaction.merger().unappliedFields(collection, docId).stream()
           .noneMatch(field -> field.field().equals(problem.field()))) {
         add(all, problem, "the peer");
       }
@@ -41,7 +41,7 @@ record ShownDifferences(Transaction transaction, CollectionVersion collection) {
     int sizeMax = all.size() + max;
     transaction
         .merger()
-        .scanUnshownFields(
+        .scanUnappliedFields(
             collection,
             field -> {
               if (!unappliedOnPeer.contains(List.of(field.docId().text(), field.field()))) {

@@ -7,7 +7,7 @@ import io.defradb.db.BlockMerger;
 import io.defradb.db.CommitReader;
 import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
-import io.defradb.db.UnshownField;
+import io.defradb.db.UnappliedField;
 import io.defradb.db.log.Conflict;
 import io.defradb.db.log.LogEntry;
 import io.defradb.document.DocId;
@@ -45,7 +45,7 @@ public record CommitProblems(
 
   /**
    * Returns the problems of a commit that is applied, or completely stored and waiting for a key.
-   * They include the unshown fields of its document, whichever commit has written them.
+   * They include the unapplied fields of its document, whichever commit has written them.
    *
    * @param docId {@code null} for a commit of the collection's own chain
    */
@@ -67,7 +67,7 @@ public record CommitProblems(
       return List.of();
     }
     List<Problem> problems = new ArrayList<>();
-    merger.unshownFields(collection, docId).stream()
+    merger.unappliedFields(collection, docId).stream()
         .filter(this::isProblem)
         .forEach(field -> problems.add(of(field)));
     List<Cid> heads =
@@ -106,34 +106,35 @@ public record CommitProblems(
   }
 
   /**
-   * Returns whether an unshown field is reported. A fleet's types need not have the field that a
+   * Returns whether an unapplied field is reported. A fleet's types need not have the field that a
    * typed collection adds by itself: it has no value of the application.
    */
-  public boolean isProblem(UnshownField unshown) {
-    return unshown.reason() != UnshownField.Reason.MISSING
-        || !unshown.field().equals(TypeText.GENERATED_ID)
+  public boolean isProblem(UnappliedField unapplied) {
+    return unapplied.reason() != UnappliedField.Reason.MISSING
+        || !unapplied.field().equals(TypeText.GENERATED_ID)
         || transaction.local().list(Space.FLEET, new byte[0], 1).isEmpty();
   }
 
   /** Describes a field that this node does not show. */
-  public Problem of(UnshownField unshown) {
-    DocId docId = unshown.docId();
-    String field = unshown.field();
-    return switch (unshown.reason()) {
+  public Problem of(UnappliedField unapplied) {
+    DocId docId = unapplied.docId();
+    String field = unapplied.field();
+    return switch (unapplied.reason()) {
       case MISSING ->
           problem(
               Cause.MISSING_FIELD,
               docId,
               field,
-              unshown.block(),
+              unapplied.block(),
               "the receiving node lacks the field. Add it there");
-      case MERGE_TYPE -> problem(Cause.MERGE_TYPE, docId, field, unshown.block(), OTHER_MERGE_TYPE);
+      case MERGE_TYPE ->
+          problem(Cause.MERGE_TYPE, docId, field, unapplied.block(), OTHER_MERGE_TYPE);
       case KIND ->
           problem(
               Cause.FIELD_KIND,
               docId,
               field,
-              unshown.block(),
+              unapplied.block(),
               "the receiving node has the field with the kind "
                   + collection.field(field).orElseThrow().kind().text()
                   + ", which cannot hold the value. Give it the same kind on both nodes");

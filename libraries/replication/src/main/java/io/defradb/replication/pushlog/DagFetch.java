@@ -24,6 +24,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -84,6 +85,7 @@ final class DagFetch {
   private int underWay;
   private boolean isTooLong;
   private boolean isReleased;
+  private volatile boolean hasFetched;
 
   /** The services shared by all fetches. */
   record Services(
@@ -183,6 +185,16 @@ final class DagFetch {
                     isResumable && totalBytes() > before ? this::fetchSubDag : this::fetchMore));
   }
 
+  /**
+   * Returns the peer that has sent the fetched blocks, preferring a third party; empty without any.
+   */
+  Optional<PeerId> supplier() {
+    return session.suppliers().stream()
+        .filter(peer -> !peer.equals(from))
+        .findFirst()
+        .or(() -> Optional.of(from).filter(any -> hasFetched));
+  }
+
   private synchronized long totalBytes() {
     return totalBytes;
   }
@@ -219,6 +231,7 @@ final class DagFetch {
 
   /** Processes a new block. Called on a worker. */
   private void arrived(Cid cid, Bytes block) {
+    hasFetched = true;
     synchronized (this) {
       keep(cid, block);
     }

@@ -91,12 +91,13 @@ final class IncomingCommit {
 
   private final IncomingCommits registry;
   private final Services services;
-  private final ReportedCommit commit;
+  private ReportedCommit commit;
   private final PeerId from;
   private final List<Bytes> bundled;
   private final CompletableFuture<List<Problem>> result = new CompletableFuture<>();
   private State state = State.QUEUED;
   private boolean isReturning;
+  private boolean isNewUnderPolicy;
   private int returns;
   private int prunedBlocksMax = PRUNED_BLOCKS_MIN;
   private @Nullable CollectionVersion collection;
@@ -149,6 +150,7 @@ final class IncomingCommit {
         return;
       }
       heads = heads(transaction.commits(), version, commit.docId());
+      isNewUnderPolicy = version.policy() != null && heads.isEmpty();
     }
     CollectionVersion version = Objects.requireNonNull(collection);
     if (forgotten == null || docId == null || !forgotten.needsReturn(commit.cid())) {
@@ -198,7 +200,20 @@ final class IncomingCommit {
         });
   }
 
+  /** Merges the commit. The peer that has supplied a new document is asked for its rights. */
   private void merge(Map<Cid, Bytes> fetched) {
+    if (isNewUnderPolicy) {
+      commit =
+          Objects.requireNonNull(transfer)
+              .fetch
+              .supplier()
+              .filter(
+                  peer ->
+                      services.merges.admitsSender(
+                          peer.toString(), Objects.requireNonNull(collection)))
+              .map(commit::from)
+              .orElse(commit);
+    }
     await(
         State.MERGING,
         services.peerMerges.submit(commit.merge(fetched)),

@@ -35,6 +35,10 @@ record ReportedCommit(
         request.assumedAuthor());
   }
 
+  ReportedCommit from(PeerId supplier) {
+    return new ReportedCommit(collectionId, docId, cid, supplier, assumedAuthor);
+  }
+
   ReportedCommit below(Cid part) {
     return new ReportedCommit(collectionId, docId, part, owner, assumedAuthor);
   }

@@ -196,7 +196,7 @@ final class PushRecipient {
           .addKeyValue("Collection", collection.name())
           .addKeyValue("DocID", docId)
           .log(
-              "Pushing protected documents. They stay protected on a trusted Java node with the"
+              "Pushing protected documents. They stay protected on a Java node with the"
                   + " same policy; on any other peer they are public");
     }
     if (!mayRead && replicators != null) {

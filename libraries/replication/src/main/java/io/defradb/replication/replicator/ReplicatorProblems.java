@@ -218,7 +218,7 @@ final class ReplicatorProblems {
     if (isOfValue
         && docId != null
         && (!hasCommit(problem, transaction)
-            || transaction.merger().unshownFields(collection, docId).stream()
+            || transaction.merger().unappliedFields(collection, docId).stream()
                 .anyMatch(field -> field.field().equals(problem.field())))) {
       return Optional.empty();
     }

@@ -17,14 +17,17 @@ import io.defradb.replication.gate.Views;
 import io.defradb.replication.gate.reader.SentCommit;
 import io.defradb.replication.headexchange.DocumentFetcher;
 import io.defradb.replication.replicator.Replicators;
+import io.defradb.replication.rights.RightsExchange;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -38,6 +41,7 @@ public final class CommitReturn {
   private final Database database;
   private final Views views;
   private final DocumentFetcher fetcher;
+  private final RightsExchange rights;
   private final Replicators replicators;
   private final LostWrites lostWrites;
   private final String self;
@@ -48,12 +52,14 @@ public final class CommitReturn {
       Database database,
       Views views,
       DocumentFetcher fetcher,
+      RightsExchange rights,
       Replicators replicators,
       String self,
       Executor workers) {
     this.database = database;
     this.views = views;
     this.fetcher = fetcher;
+    this.rights = rights;
     this.replicators = replicators;
     this.lostWrites = new LostWrites(database, self);
     this.self = self;
@@ -62,6 +68,34 @@ public final class CommitReturn {
 
   /** Fetches the lost commits, and returns whether no later attempt is needed. Reads the store. */
   CompletionStage<Boolean> fetch(PeerId peer, List<SentCommit> sent) {
+    Map<SentCommit, CompletableFuture<Boolean>> isSafe = new HashMap<>();
+    try (Transaction transaction = database.begin(true)) {
+      for (SentCommit commit : sent) {
+        DocId docId = commit.docId();
+        if (!views.rules().members().sharesRights(peer)
+            && transaction
+                .catalog()
+                .activeById(commit.collectionId())
+                .filter(it -> lacksOwner(it, docId, transaction))
+                .isPresent()) {
+          isSafe.put(
+              commit,
+              docId == null
+                  ? CompletableFuture.completedFuture(false)
+                  : rights.isStated(peer, commit.collectionId(), docId));
+        }
+      }
+    }
+    return CompletableFuture.allOf(isSafe.values().toArray(CompletableFuture<?>[]::new))
+        .thenComposeAsync(
+            done ->
+                fetch(
+                    peer, sent, commit -> isSafe.containsKey(commit) && !isSafe.get(commit).join()),
+            workers);
+  }
+
+  private CompletionStage<Boolean> fetch(
+      PeerId peer, List<SentCommit> sent, Predicate<SentCommit> wouldBePublic) {
     Map<CollectionVersion, List<SentCommit>> lost = new LinkedHashMap<>();
     Map<SentCommit, String> unavailable = new LinkedHashMap<>();
     boolean isComplete = true;
@@ -78,8 +112,7 @@ public final class CommitReturn {
           unavailable.put(
               commit, "this node lacks its collection. Add the type, and set the replicator again");
           isComplete = false;
-        } else if (!views.rules().members().sharesRights(peer)
-            && wouldBePublic(collection, commit.docId(), transaction)) {
+        } else if (wouldBePublic.test(commit)) {
           unavailable.put(
               commit,
               "the document would have no owner and be public. Let its owner fetch it with POST"
@@ -114,7 +147,7 @@ public final class CommitReturn {
         && transaction.merger().isApplied(commit.cid());
   }
 
-  private static boolean wouldBePublic(
+  private static boolean lacksOwner(
       CollectionVersion collection, @Nullable DocId docId, Transaction transaction) {
     return collection.policy() != null
         && (docId == null

@@ -1,5 +1,6 @@
 package io.defradb.replication.rights;
 
+import io.defradb.acp.DocumentRights;
 import io.defradb.db.LocalState;
 import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
@@ -22,7 +23,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Examines the {@link Deferred} entries in turn. It applies rights once their peer may change the
- * document, and fetches a rejected commit again once the rights have changed. Thread-safe.
+ * document, requests the rights of closed documents, and fetches a rejected commit again once the
+ * rights have changed. Thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // an entry that is not removed is examined again
 final class DeferredRetries {
@@ -30,11 +32,13 @@ final class DeferredRetries {
 
   private final RightsContext context;
   private final RightsReceiver receiver;
-  private final Set<Cid> fetching = ConcurrentHashMap.newKeySet();
+  private final Lookups lookups;
+  private final Set<Object> fetching = ConcurrentHashMap.newKeySet();
   private byte[] next = Deferred.PREFIX;
 
-  DeferredRetries(RightsContext context, RightsReceiver receiver) {
+  DeferredRetries(RightsContext context, RightsReceiver receiver, Lookups lookups) {
     this.context = context;
+    this.lookups = lookups;
     this.receiver = receiver;
   }
 
@@ -75,6 +79,17 @@ final class DeferredRetries {
         || Deferred.isExpired(stored, context.clock().instant())
         || (commit != null && transaction.merger().isApplied(commit))) {
       remove(stored);
+    } else if (commit == null && deferred.rights().rights().isClosed()) {
+      DocId docId = deferred.docId();
+      if (!DocumentRights.CLOSED.equals(transaction.access().owner(collection, docId))) {
+        remove(stored);
+      } else if (context.host().isConnected(peer)
+          && fetching.size() < ROUND_ENTRIES
+          && fetching.add(docId)) {
+        lookups
+            .request(peer, deferred.collectionId(), docId)
+            .whenComplete((rights, failure) -> fetching.remove(docId));
+      }
     } else if (commit == null) {
       if (context.rights(transaction, peer, collection).areAccepted()
           && !receiver.isDeferred(transaction, peer, collection, deferred.docId())) {

@@ -1,5 +1,6 @@
 package io.defradb.replication.rights;
 
+import io.defradb.acp.DocumentRights;
 import io.defradb.acp.RightsStore;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.OfferedCommit;
@@ -7,24 +8,27 @@ import io.defradb.db.Transaction;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.log.Origin;
 import io.defradb.db.merge.MergeRequest;
+import io.defradb.db.merge.RightsWarnings;
+import io.defradb.db.merge.RightsWarnings.Kind;
 import io.defradb.db.merge.SenderRights;
+import io.defradb.db.merge.UnknownRights;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.gate.PeerRights;
+import io.defradb.replication.gate.RightsEntry;
 import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Obtains the rights for one delivery of a peer. Before a new document of a protected collection is
@@ -32,11 +36,10 @@ import org.slf4j.Logger;
  * protected document whose rights do not arrive. Its steps run one after another.
  */
 final class DeliveredRights implements SenderRights {
-  private static final Logger LOG = Loggers.get("net");
 
   /** The services that all merges share. */
   record Services(
-      RightsContext context, Lookups lookups, PeerSupport support, AtomicBoolean isClosingLogged) {}
+      RightsContext context, Lookups lookups, PeerSupport support, RightsWarnings warnings) {}
 
   private record Document(String collectionId, DocId docId) {}
 
@@ -46,7 +49,11 @@ final class DeliveredRights implements SenderRights {
   private final Set<Document> missing = new LinkedHashSet<>();
 
   /** The results of {@link Lookups#request}. */
-  private final Map<Document, CompletableFuture<Boolean>> requested = new HashMap<>();
+  private final Map<Document, CompletableFuture<Optional<DocumentRights>>> requested =
+      new HashMap<>();
+
+  /** The new documents whose rights this delivery has brought. */
+  private final Set<DocId> introduced = new HashSet<>();
 
   /** The rights by which the commits of the request's document were judged. */
   private @Nullable Deferred judged;
@@ -114,13 +121,22 @@ final class DeliveredRights implements SenderRights {
         .thenCompose(next -> next);
   }
 
+  /** Does nothing in a fleet, which closes every unknown document when it is applied. */
   @Override
   public void storeForWaiting(Transaction transaction, OfferedCommit first, DocId docId) {
-    // A fleet closes every unknown document when it is applied, and serves no waiting blocks.
+    if (!rights(transaction, first.collection()).mustClose(false)
+        && UnknownRights.isAbsent(transaction, first.collection(), docId)) {
+      store(transaction, first, docId, true);
+    }
   }
 
   @Override
   public void store(Transaction transaction, OfferedCommit first, DocId docId) {
+    store(transaction, first, docId, false);
+  }
+
+  private void store(Transaction transaction, OfferedCommit first, DocId docId, boolean isWaiting) {
+    introduced.remove(docId);
     if (!hasStoredRights(transaction, docId)) {
       return;
     }
@@ -128,22 +144,63 @@ final class DeliveredRights implements SenderRights {
     PeerRights rights = rights(transaction, collection);
     RightsStore.Ownership ownership = transaction.rights().ownership(collection, docId);
     boolean isNew = transaction.commits().tip(collection, docId).isEmpty();
+    if (isNew && ownership != null && ownership.isPublic() && !rights.mustClose(false)) {
+      ownership = null; // it belongs to a document that was dropped
+    }
     boolean isUnknown = ownership == null && isNew;
     if (isUnknown && rights.acceptProposed(docId)) {
+      introduced.add(docId);
       return;
     }
     var document = new Document(collection.collectionId(), docId);
-    CompletableFuture<Boolean> isProtected = requested.get(document);
-    if (isProtected == null
+    CompletableFuture<Optional<DocumentRights>> stated = requested.get(document);
+    if (stated == null
         ? needsLookup(rights, ownership, isNew)
-        : isProtected.isCompletedExceptionally()) {
+        : stated.isCompletedExceptionally()) {
       missing.add(document);
       if (request.docId() != null) { // a collection's commit can have further documents below it
         requireComplete();
       }
-    } else if (isUnknown && rights.mustClose(isProtected != null && isProtected.join())) {
+    } else if (isUnknown) {
+      storeUnknown(
+          transaction, first, docId, stated == null ? Optional.empty() : stated.join(), isWaiting);
+    } else if (ownership == null) {
+      services.warnings.warn(
+          Kind.STORED,
+          request.peerId(),
+          collection,
+          docId,
+          () -> UnknownRights.of(transaction, collection, docId).isPresent());
+    }
+  }
+
+  /** Closes a new document whose owner has not arrived, or records that it is public. */
+  private void storeUnknown(
+      Transaction transaction,
+      OfferedCommit first,
+      DocId docId,
+      Optional<DocumentRights> stated,
+      boolean isWaiting) {
+    CollectionVersion collection = first.collection();
+    PeerRights rights = rights(transaction, collection);
+    if (rights.mustClose(stated.filter(it -> !it.isPublic()).isPresent())) {
       rights.close(docId);
-      logClosing(collection, docId);
+      if (!rights.mustClose(false)) { // otherwise the changes of the peer bring the rights
+        var closed = new DocumentRights(DocumentRights.CLOSED, request.peerId());
+        Deferred.ofRights(peer(), new RightsEntry(collection.collectionId(), docId, closed))
+            .put(transaction.local(), context.clock().instant());
+      }
+      services.warnings.warn(Kind.CLOSED, request.peerId(), collection, docId, () -> true);
+    } else if (stated.isEmpty()) {
+      if (!context.host().isConnected(peer())
+          && UnknownRights.needsSender(transaction, first, docId)) {
+        throw busy();
+      }
+      services.warnings.warn(Kind.PUBLIC, request.peerId(), collection, docId, () -> true);
+    } else if (!isWaiting) {
+      transaction
+          .rights()
+          .put(collection, docId, stated.get(), false); // no peer can claim it later
     }
   }
 
@@ -152,14 +209,14 @@ final class DeliveredRights implements SenderRights {
    */
   @Override
   public boolean isTrusted(Transaction transaction, CollectionVersion collection, DocId docId) {
-    if (!missing.isEmpty()) {
-      return true; // the transaction is discarded
+    if (!missing.isEmpty() || introduced.contains(docId)) {
+      return true; // with missing rights, the transaction is discarded
     }
     RightsStore.Ownership ownership =
         hasStoredRights(transaction, docId)
             ? transaction.rights().ownership(collection, docId)
             : null;
-    if (ownership == null) {
+    if (ownership == null || ownership.isPublic()) {
       return false;
     }
     PeerRights rights = rights(transaction, collection);
@@ -210,7 +267,12 @@ final class DeliveredRights implements SenderRights {
         (ownership == null || !ownership.isConfirmed())
             && rights.areAccepted()
             && context.isAuthority(peer);
-    return (isUnconfirmed || (ownership == null && isNew))
+    boolean isClosed =
+        ownership != null
+            && ownership.isClosed()
+            && !rights.mustClose(false)
+            && ownership.creator().equals(request.peerId());
+    return (isUnconfirmed || isClosed || (ownership == null && isNew))
         && rights.areRequested(services.support.mayHaveRights(peer));
   }
 
@@ -219,16 +281,6 @@ final class DeliveredRights implements SenderRights {
    */
   private static boolean hasStoredRights(Transaction transaction, DocId docId) {
     return !transaction.access().isExternal() && DocumentKey.of(0, docId) != null;
-  }
-
-  private void logClosing(CollectionVersion collection, DocId docId) {
-    if (!services.isClosingLogged.getAndSet(true)) {
-      LOG.atWarn()
-          .addKeyValue("Peer", request.peerId())
-          .addKeyValue("Collection", collection.name())
-          .addKeyValue("DocID", docId)
-          .log("Received documents without their rights. They are closed until these arrive");
-    }
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.defradb.replication.rights;
 
+import io.defradb.acp.DocumentRights;
 import io.defradb.document.DocId;
 import io.defradb.error.Causes;
 import io.defradb.error.ErrorCode;
@@ -10,11 +11,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -32,7 +32,8 @@ final class Lookups {
   /** The lookups of each peer that has a running request. Guarded by itself. */
   private final Map<PeerId, Deque<Waiting>> queues = new HashMap<>();
 
-  private record Waiting(String collectionId, DocId docId, CompletableFuture<Boolean> result) {}
+  private record Waiting(
+      String collectionId, DocId docId, CompletableFuture<Optional<DocumentRights>> result) {}
 
   Lookups(RightsContext context, RightsReceiver receiver) {
     this.context = context;
@@ -40,10 +41,11 @@ final class Lookups {
   }
 
   /**
-   * Stores the peer's rights of a document if they are accepted, and returns whether the peer
-   * protects the document.
+   * Stores the peer's rights of a document if they are accepted, and returns them; empty if the
+   * peer states none.
    */
-  CompletableFuture<Boolean> request(PeerId peer, String collectionId, DocId docId) {
+  CompletableFuture<Optional<DocumentRights>> request(
+      PeerId peer, String collectionId, DocId docId) {
     var waiting = new Waiting(collectionId, docId, new CompletableFuture<>());
     boolean isFirst;
     synchronized (queues) {
@@ -72,13 +74,13 @@ final class Lookups {
       }
     }
     List<DocId> docIds = batch.stream().map(Waiting::docId).distinct().toList();
-    send(peer, batch.get(0).collectionId, docIds, new HashSet<>())
+    send(peer, batch.get(0).collectionId, docIds, new HashMap<>())
         .whenComplete(
-            (guarded, failure) -> {
+            (stated, failure) -> {
               context.host().loop().execute(() -> sendNext(peer));
               for (Waiting waiting : batch) {
                 if (failure == null) {
-                  waiting.result.complete(guarded.contains(waiting.docId));
+                  waiting.result.complete(Optional.ofNullable(stated.get(waiting.docId)));
                 } else {
                   waiting.result.completeExceptionally(failure);
                 }
@@ -86,9 +88,9 @@ final class Lookups {
             });
   }
 
-  /** Adds the protected documents to {@code guarded}, and returns it. */
-  private CompletionStage<Set<DocId>> send(
-      PeerId peer, String collectionId, List<DocId> docIds, Set<DocId> guarded) {
+  /** Adds the rights that the peer states to {@code stated}, and returns it. */
+  private CompletionStage<Map<DocId, DocumentRights>> send(
+      PeerId peer, String collectionId, List<DocId> docIds, Map<DocId, DocumentRights> stated) {
     return new RightsRequest.Lookup(collectionId, docIds)
         .send(context.host(), peer)
         .exceptionallyCompose(Lookups::emptyIfUnsupported)
@@ -100,14 +102,12 @@ final class Lookups {
                       .filter(entry -> docIds.contains(entry.docId()))
                       .toList();
               receiver.receive(peer, entries);
-              entries.stream()
-                  .filter(entry -> !entry.rights().isPublic())
-                  .forEach(entry -> guarded.add(entry.docId()));
+              entries.forEach(entry -> stated.put(entry.docId(), entry.rights()));
               if (!page.isMore() || entries.isEmpty()) {
-                return CompletableFuture.completedFuture(guarded);
+                return CompletableFuture.completedFuture(stated);
               }
               int next = docIds.indexOf(entries.get(entries.size() - 1).docId()) + 1;
-              return send(peer, collectionId, docIds.subList(next, docIds.size()), guarded);
+              return send(peer, collectionId, docIds.subList(next, docIds.size()), stated);
             },
             context.workers());
   }

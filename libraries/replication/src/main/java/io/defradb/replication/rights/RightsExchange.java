@@ -5,7 +5,9 @@ import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
 import io.defradb.db.merge.MergeRequest;
 import io.defradb.db.merge.RightsSource;
+import io.defradb.db.merge.RightsWarnings;
 import io.defradb.db.merge.SenderRights;
+import io.defradb.document.DocId;
 import io.defradb.event.EventBus;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
@@ -29,7 +31,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -70,11 +71,10 @@ public final class RightsExchange implements RightsSource, AutoCloseable {
             host, database, views, new KnownRights(database, host.id(), random), scheduler, clock);
     receiver = new RightsReceiver(context);
     subscribers = new Subscribers(context);
-    retries = new DeferredRetries(context, receiver);
+    var lookups = new Lookups(context, receiver);
+    retries = new DeferredRetries(context, receiver, lookups);
     support = new PeerSupport(host.loop());
-    merging =
-        new DeliveredRights.Services(
-            context, new Lookups(context, receiver), support, new AtomicBoolean());
+    merging = new DeliveredRights.Services(context, lookups, support, new RightsWarnings());
     subscription = events.subscribe(advanced -> subscribers.schedule());
 
     host.listen(new Listener());
@@ -136,6 +136,11 @@ public final class RightsExchange implements RightsSource, AutoCloseable {
    */
   public Optional<BooleanSupplier> refresh(PeerId peer) {
     return Optional.ofNullable(followers.get(peer)).map(Follower::refresh);
+  }
+
+  /** Returns whether a peer says if a document is protected, so that fetching it is safe. */
+  public CompletableFuture<Boolean> isStated(PeerId peer, String collectionId, DocId docId) {
+    return merging.lookups().request(peer, collectionId, docId).thenApply(Optional::isPresent);
   }
 
   private void follow(PeerId peer) {

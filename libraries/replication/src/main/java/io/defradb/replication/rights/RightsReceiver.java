@@ -4,10 +4,10 @@ import io.defradb.acp.DocumentRights;
 import io.defradb.acp.RightsStore;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.Origin;
+import io.defradb.db.merge.FirstCommit;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
-import io.defradb.replication.gate.FirstCommit;
 import io.defradb.replication.gate.PeerRights;
 import io.defradb.replication.gate.ProposedRights;
 import io.defradb.replication.gate.RightsEntry;
@@ -127,12 +127,15 @@ record RightsReceiver(RightsContext context) {
     DocumentRights sent = entry.rights();
     DocId docId = entry.docId();
     PeerRights rights = context.rights(transaction, peer, collection);
+    RightsStore store = transaction.rights();
+    RightsStore.Ownership ownership = store.ownership(collection, docId);
     if (rights.areVoid(sent)) {
+      if (sent.isPublic() && ownership != null && ownership.isClosed() && rights.mayChange(docId)) {
+        store.put(collection, docId, sent, false);
+      }
       return Outcome.DONE;
     }
-    RightsStore store = transaction.rights();
     DocumentRights known = known(transaction, collection, docId);
-    RightsStore.Ownership ownership = store.ownership(collection, docId);
     boolean isConfirmed = ownership != null && ownership.isConfirmed();
     boolean isOtherOwner = known != null && !known.owner().equals(sent.owner());
 

@@ -86,7 +86,13 @@ final class PushingServices implements AutoCloseable {
             new SignedHeads(
                 database, blocks.views, gossip.heads, blocks.bitswap, replicators, did, workers),
             new CommitReturn(
-                database, blocks.views, receiving::fetchOwn, replicators, did, workers),
+                database,
+                blocks.views,
+                receiving::fetchOwn,
+                receiving.rights,
+                replicators,
+                did,
+                workers),
             context.scheduler());
     host.listen(recovery);
     changes =

@@ -66,7 +66,7 @@ final class Findings {
   private void checkLocal(Transaction transaction, CollectionVersion collection) {
     transaction
         .merger()
-        .scanUnshownFields(
+        .scanUnappliedFields(
             collection,
             field -> {
               warnings.add(

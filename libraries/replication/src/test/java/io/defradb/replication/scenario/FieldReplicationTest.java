@@ -24,6 +24,7 @@ import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.document.DocId;
 import io.defradb.document.Value;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
+import io.defradb.replication.rights.RightsExchange;
 import io.defradb.replication.testing.PeerPair;
 import io.defradb.replication.testing.SimulatedNode;
 import io.defradb.replication.testing.SimulatedStaff;
@@ -31,6 +32,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -83,14 +85,18 @@ class FieldReplicationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"replicator", "subscription", "sync"})
+  @ValueSource(strings = {"replicator", "subscription", "sync", "without rights"})
   void givenAPeerWithoutThePermission_whenItGetsTheDocument_thenNoByteHasTheValueOrItsKey(
       String way) {
+    boolean isPublicCopy = way.equals("without rights");
+    if (isPublicCopy) {
+      home.host().removeHandler(RightsExchange.PROTOCOL);
+    }
     grant(home, ann, "colleague", peer);
     set(home, ann, "{'review':'outstanding'}");
     connect(peer, home);
     switch (way) {
-      case "replicator" -> push(home, peer, false);
+      case "replicator", "without rights" -> push(home, peer, false);
       case "subscription" -> peer.replication().collections().add(List.of("Employee"));
       default -> peer.replication().sync("Employee", List.of(ann.text()), Duration.ofSeconds(5));
     }
@@ -115,7 +121,8 @@ class FieldReplicationTest {
     run(2);
     assertThat(shown(peer, "review")).containsExactly("outstanding");
     assertThat(wire()).contains(keys);
-    assertThat(review(peer, Principal.ANONYMOUS, ann)).contains(Value.NULL);
+    assertThat(review(peer, Principal.ANONYMOUS, ann))
+        .isEqualTo(isPublicCopy ? Optional.of(Value.NULL) : Optional.empty());
   }
 
   @Test

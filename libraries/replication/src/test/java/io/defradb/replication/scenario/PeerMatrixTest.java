@@ -114,7 +114,7 @@ class PeerMatrixTest {
           switch (probe) {
             case KEEPER -> mayRead;
             case PULL -> kind == Kind.PUBLIC ? isTrusted : mayRead; // it can be protected elsewhere
-            case RIGHTS -> isTrusted && kind != Kind.WITHOUT_POLICY;
+            case RIGHTS -> mayRead && kind != Kind.WITHOUT_POLICY;
             case FIELD_KEYS -> kind == Kind.PROTECTED && (role.mayUpdate() || isTrusted);
             case ERASURE,
                 PROBLEMS,

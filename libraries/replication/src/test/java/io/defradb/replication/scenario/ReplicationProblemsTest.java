@@ -374,7 +374,7 @@ class ReplicationProblemsTest {
   }
 
   @Test
-  void givenAProtectedDocumentWithAnUnshownField_whenAStrangerAsks_thenItIsNotNamed() {
+  void givenAProtectedDocumentWithAnUnappliedField_whenAStrangerAsks_thenItIsNotNamed() {
 
     DocId docId =
         hub.replica().create(new Principal(edge.did()), "Note", "{}", EncryptionChoice.NONE);

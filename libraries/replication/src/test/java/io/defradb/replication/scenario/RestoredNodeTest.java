@@ -9,6 +9,7 @@ import io.defradb.libp2p.transport.memory.MemoryNetwork;
 import io.defradb.replication.PeerStatus;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Problem.Cause;
+import io.defradb.replication.rights.RightsExchange;
 import io.defradb.replication.testing.PeerPair;
 import io.defradb.replication.testing.ProtectedNotes;
 import io.defradb.replication.testing.SimulatedDisk;
@@ -197,8 +198,9 @@ class RestoredNodeTest {
   }
 
   @Test
-  void givenALostProtectedDocument_thenItDoesNotReturnWithoutItsOwner() {
+  void givenALostProtectedDocument_whenThePeerStatesNoRights_thenItDoesNotReturn() {
     begin(Proof.SIGNED, false);
+    hub.host().removeHandler(RightsExchange.PROTOCOL);
     edge.replica().create(PeerPair.ANN, ProtectedNotes.COLLECTION, "{}", EncryptionChoice.NONE);
     restore();
     run(5);

@@ -87,6 +87,14 @@ class TravellingRightsTest {
     assertThat(network.schedule().runUntil(condition, PROMPTLY)).isTrue();
   }
 
+  /** Leaves a copy without an owner on the target, as an earlier release does. */
+  private void pushWithoutRights(RightsNode source, RightsNode target, DocId note) {
+    source.host().removeHandler(RightsExchange.PROTOCOL);
+    source.pushTo(target, false);
+    promptly(() -> target.shows(ANONYMOUS, note));
+    source.restart();
+  }
+
   private void settle() {
     network.schedule().runFor(Duration.ofSeconds(40));
   }
@@ -270,8 +278,7 @@ class TravellingRightsTest {
     RightsNode one = outsider("one");
     DocId note = device.create(ANN, "north", "secret");
     device.grant(ANN, note, "reader", new Principal(one.identity.did()));
-    device.pushTo(one, false);
-    promptly(() -> one.shows(ANONYMOUS, note));
+    pushWithoutRights(device, one, note);
     one.isHub = true;
     one.isMember = true;
     RightsNode two = hub("two");
@@ -304,7 +311,7 @@ class TravellingRightsTest {
     settle();
     part(device, hub);
     device.grant(ANN, note, "editor", signer);
-    listed.write(ANONYMOUS, note, "text", "edited");
+    listed.write(ANN, note, "text", "edited");
     settle();
     assertThat(hub.text(ANN, note)).isEqualTo("secret");
 
@@ -378,8 +385,7 @@ class TravellingRightsTest {
     RightsNode hub = outsider("hub");
     DocId note = edge.create(ANN, "north", "secret");
     edge.grant(ANN, note, "reader", new Principal(hub.identity.did()));
-    edge.pushTo(hub, false);
-    promptly(() -> hub.shows(ANONYMOUS, note));
+    pushWithoutRights(edge, hub, note);
     edge.pushTo(hub, true);
     settle();
     assertThat(hub.shows(ANN, note)).isTrue();

@@ -11,6 +11,7 @@ import io.defradb.db.ReadListener;
 import io.defradb.db.Transaction;
 import io.defradb.db.json.JsonDocuments;
 import io.defradb.db.log.Origin;
+import io.defradb.db.merge.AcceptedHistory;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.service.ReplicationSettings.Topics;
@@ -46,7 +47,11 @@ class UsedDocumentsTest {
         transaction
             .merger()
             .merge(
-                transaction.catalog().requireByName("Note"), head, hub.replica().below(head), 10);
+                transaction.catalog().requireByName("Note"),
+                head,
+                hub.replica().below(head),
+                10,
+                AcceptedHistory.RECOVERED);
         transaction.commit();
       }
     }

@@ -37,10 +37,24 @@ public enum PeerProbe {
     }
   },
   RIGHTS("/defradb-jvm/rights/1.0.0") {
+    /** A response repeats the DocID, so it is compared with that for an absent document. */
     @Override
     Result send(Exchange exchange) {
+      Optional<String> absent = lookUp(exchange, Bytes.hex("0123456789ab5def8123456789abcdef"));
+      return lookUp(exchange, exchange.uuid())
+          .map(response -> absent.orElseThrow().equals(response) ? Result.SILENT : Result.REVEALED)
+          .orElse(Result.REJECTED);
+    }
+
+    private Optional<String> lookUp(Exchange exchange, Bytes uuid) {
       ByteSink lookup = new ByteSink().octet(2).text(exchange.collectionId()).varint(1);
-      return exchange.message(this, bytes(lookup.prefixed(exchange.uuid())));
+      return PeerCalls.message(
+              exchange.network(),
+              exchange.peer(),
+              exchange.home(),
+              carriers().get(0),
+              bytes(lookup.prefixed(uuid)))
+          .map(response -> response.toHex().replace(uuid.toHex(), "UUID"));
     }
   },
   /** Reads the orders. An order names its documents. */

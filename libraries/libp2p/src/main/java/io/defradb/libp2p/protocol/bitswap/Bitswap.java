@@ -114,6 +114,11 @@ public final class Bitswap implements BlockExchange, AutoCloseable {
     }
 
     @Override
+    public List<PeerId> suppliers() {
+      return group.suppliers();
+    }
+
+    @Override
     public void close() {
       isSessionClosed = true;
       loop.execute(() -> updateWants(() -> wantList.cancel(group)));

@@ -1,8 +1,10 @@
 package io.defradb.libp2p.protocol.bitswap;
 
+import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -21,6 +23,11 @@ public interface BlockSession extends AutoCloseable {
    *     closed, {@code BUSY} if too many fetches are queued
    */
   CompletionStage<Bytes> fetch(Cid cid, Duration limit);
+
+  /** Returns the first peers that have delivered blocks of this session. */
+  default List<PeerId> suppliers() {
+    return List.of();
+  }
 
   /** Cancels the running fetches and notifies the peers. Idempotent. */
   @Override

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * A caller's pending request to fetch one block with bitswap: its CID, timeout, preferred peers and
@@ -22,6 +23,9 @@ record Fetch(Cid cid, Duration limit, Group group, CompletableFuture<Bytes> resu
     private final List<PeerId> origin;
     private final List<PeerId> preferred;
 
+    /** Is read by other threads, too. */
+    private final CopyOnWriteArrayList<PeerId> suppliers = new CopyOnWriteArrayList<>();
+
     Group(List<PeerId> preferred) {
       this.preferred = new ArrayList<>(preferred.stream().limit(PREFERRED_MAX).toList());
       this.origin = List.copyOf(this.preferred);
@@ -36,8 +40,15 @@ record Fetch(Cid cid, Duration limit, Group group, CompletableFuture<Bytes> resu
       return preferred;
     }
 
+    List<PeerId> suppliers() {
+      return List.copyOf(suppliers);
+    }
+
     /** Moves a peer that sent a block to the front. */
     void prefer(PeerId peer) {
+      if (suppliers.size() < PREFERRED_MAX) {
+        suppliers.addIfAbsent(peer);
+      }
       if (preferred.isEmpty() || !preferred.get(0).equals(peer)) {
         preferred.remove(peer);
         preferred.add(0, peer);

@@ -6,10 +6,12 @@ import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.Origin;
+import io.defradb.db.merge.FirstCommit;
+import io.defradb.db.merge.PeerCopies;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.replication.gate.FirstCommit;
 import io.defradb.schema.CollectionVersion;
+import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
@@ -45,6 +47,22 @@ public final class KnownRights {
           });
       isRecording = true;
     }
+  }
+
+  /** Makes the later changes of the rights of documents go to a peer. Writes the store. */
+  void recordCopies(PeerId peer, String collectionId, List<DocId> docIds) {
+    ConflictRetry.OWN.execute(
+        () -> {
+          try (Transaction transaction = database.begin(false)) {
+            docIds.forEach(new PeerCopies(transaction.local(), peer.toString(), collectionId)::add);
+            transaction.commit();
+          }
+        });
+  }
+
+  /** Returns the response for a document that is protected from the peer, or does not exist. */
+  DocumentRights closed() {
+    return new DocumentRights(DocumentRights.CLOSED, self);
   }
 
   public boolean isRecording() {

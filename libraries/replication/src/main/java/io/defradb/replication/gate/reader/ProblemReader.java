@@ -41,7 +41,7 @@ public final class ProblemReader {
     var examined = new AtomicInteger();
     transaction
         .merger()
-        .scanUnshownFields(
+        .scanUnappliedFields(
             collection,
             field -> {
               if (problems.isProblem(field)

@@ -11,10 +11,13 @@ import io.defradb.replication.LogPosition;
 import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.digest.ChainHeads;
 import io.defradb.replication.gate.Offer;
+import io.defradb.replication.gate.PeerView;
 import io.defradb.replication.gate.RightsEntry;
+import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +30,7 @@ final class RightsPageBuilder {
   private static final int BYTES_MAX = 128 << 10;
   private static final int EXAMINED_MAX = 10_000;
 
+  private final PeerView view;
   private final Transaction transaction;
   private final KnownRights known;
   private final SortedMap<String, Offer> offers;
@@ -38,8 +42,9 @@ final class RightsPageBuilder {
   private @Nullable DocId unexamined;
 
   /** Creates a builder for the offers by collection ID. */
-  RightsPageBuilder(Transaction transaction, KnownRights known, SortedMap<String, Offer> offers) {
-    this.transaction = transaction;
+  RightsPageBuilder(PeerView view, KnownRights known, SortedMap<String, Offer> offers) {
+    this.view = view;
+    this.transaction = view.transaction();
     this.known = known;
     this.offers = offers;
   }
@@ -53,9 +58,33 @@ final class RightsPageBuilder {
       }
       if (offer != null && offer.documents().test(docId)) {
         add(offer, docId, true);
+      } else if (!view.sharesRights()) {
+        mark(collectionId, docId).ifPresent(rights -> add(collectionId, docId, rights));
       }
     }
     return new RightsPage(entries, Bytes.EMPTY, false);
+  }
+
+  /**
+   * Says whether a document outside the offers is protected; empty if this node has it without
+   * rights. A hidden document and an absent one get the same response.
+   */
+  private Optional<DocumentRights> mark(String collectionId, DocId docId) {
+    CollectionVersion collection = view.collection(collectionId).orElse(null);
+    if (collection != null && collection.policy() == null) {
+      return Optional.empty();
+    }
+    if (collection == null
+        || (transaction.commits().tip(collection, docId).isEmpty()
+            && transaction.markers().of(collectionId, docId).eviction() == null)
+        || !view.rights(collection).maySeeGrants(docId)) {
+      return Optional.of(known.closed());
+    }
+    if (transaction.access().isExternal()) {
+      return Optional.ofNullable(transaction.access().owner(collection, docId))
+          .map(owner -> known.closed());
+    }
+    return known.find(transaction, collection, docId).map(rights -> limited(docId, rights));
   }
 
   RightsPage changes(Bytes after) {
@@ -129,11 +158,17 @@ final class RightsPageBuilder {
         .find(transaction, offer.collection(), docId)
         .map(rights -> limited(docId, rights))
         .filter(rights -> isClosedIncluded || !rights.isClosed())
-        .ifPresent(
-            rights -> {
-              bytes += rights.size();
-              entries.add(new RightsEntry(offer.collection().collectionId(), docId, rights));
-            });
+        .map(
+            rights ->
+                view.rights(offer.collection()).maySeeGrants(docId)
+                    ? rights
+                    : rights.withoutGrants())
+        .ifPresent(rights -> add(offer.collection().collectionId(), docId, rights));
+  }
+
+  private void add(String collectionId, DocId docId, DocumentRights rights) {
+    bytes += rights.size();
+    entries.add(new RightsEntry(collectionId, docId, rights));
   }
 
   private static DocumentRights limited(DocId docId, DocumentRights rights) {

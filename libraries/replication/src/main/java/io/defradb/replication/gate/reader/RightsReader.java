@@ -30,13 +30,38 @@ public final class RightsReader {
     this.listener = listener;
   }
 
-  /** Returns the rights of named documents. */
+  /**
+   * Returns the rights of named documents, and records the copies that the caller takes as a
+   * reader.
+   */
   public CompletionStage<RightsPage> lookUp(
       PeerAccess caller, String collectionId, List<DocId> docIds) {
-    return read(
-        caller,
-        (view, offers) ->
-            new RightsPageBuilder(view.transaction(), known, offers).lookup(collectionId, docIds));
+    return caller
+        .read(
+            view ->
+                view
+                    .collection(collectionId)
+                    .filter(it -> it.policy() != null && !view.transaction().access().isExternal())
+                    .stream()
+                    .flatMap(
+                        collection -> docIds.stream().filter(view.rights(collection)::isNewReader))
+                    .toList())
+        .thenCompose(
+            copies ->
+                copies.isEmpty()
+                    ? CompletableFuture.completedFuture(null)
+                    : caller.readAs(
+                        null,
+                        view -> {
+                          known.recordCopies(view.peer(), collectionId, copies);
+                          return copies;
+                        }))
+        .thenCompose(
+            recorded ->
+                read(
+                    caller,
+                    (view, offers) ->
+                        new RightsPageBuilder(view, known, offers).lookup(collectionId, docIds)));
   }
 
   /** Returns the rights that have changed after a position. */
@@ -47,8 +72,7 @@ public final class RightsReader {
         (view, offers) -> {
           var requested = new TreeMap<>(offers);
           requested.keySet().retainAll(collectionIds);
-          RightsPage page =
-              new RightsPageBuilder(view.transaction(), known, requested).changes(position);
+          RightsPage page = new RightsPageBuilder(view, known, requested).changes(position);
           if (!page.isMore()) {
             listener.caughtUp(view.peer(), Offer.hash(offers.values()), view.version().seq());
           }
@@ -60,8 +84,7 @@ public final class RightsReader {
       PeerAccess caller, BiFunction<PeerView, SortedMap<String, Offer>, RightsPage> task) {
     boolean wasRecording = known.isRecording();
     return caller
-        .readAs(
-            null,
+        .read(
             view -> {
               SortedMap<String, Offer> offers = view.rightsOffers();
               if (wasRecording || offers.isEmpty()) {

@@ -9,7 +9,7 @@ import io.defradb.multiformats.Cid;
  *
  * @param block CID of a field block with such a value
  */
-public record UnshownField(DocId docId, String field, Reason reason, Cid block) {
+public record UnappliedField(DocId docId, String field, Reason reason, Cid block) {
   /** The way in which the schema differs from that of the value's author. */
   public enum Reason {
     /** The collection lacks the field, or has had it for a moment only. */

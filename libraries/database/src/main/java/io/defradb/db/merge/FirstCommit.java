@@ -1,4 +1,4 @@
-package io.defradb.replication.gate;
+package io.defradb.db.merge;
 
 import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
@@ -27,7 +27,7 @@ public final class FirstCommit {
    * Returns the log entry of a document's first commit on this node; empty if it is not stored.
    * Several nodes can create the same document, so its history can have several roots.
    */
-  static Optional<LogEntry> entry(
+  public static Optional<LogEntry> entry(
       Transaction transaction, CollectionVersion collection, DocId docId) {
     CommitReader commits = transaction.commits();
     List<Cid> parents = new ArrayList<>();
