@@ -57,7 +57,7 @@ public final class EmbeddedFleetProvider implements FleetProvider {
       fleet.progress().onChange(changes::raise);
       connect(fleet, services, token);
       return new RunningSync(
-          services, new FleetDriver(database.database(), fleet, changes), changes, onClose);
+          services, new FleetDriver(database.database(), fleet), changes, onClose);
     } catch (RuntimeException | Error failure) {
       fleet.close();
       services.close();

@@ -5,54 +5,37 @@ import io.defradb.db.Transaction;
 import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.embedded.sync.SyncStatus;
 import io.defradb.fleet.flow.FlowStatus;
+import io.defradb.fleet.flow.Flows;
+import io.defradb.fleet.flow.HubLink;
 import io.defradb.fleet.service.FleetServices;
 import io.defradb.fleet.service.MemberProgress;
+import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.replication.sync.Signal;
 import io.defradb.replication.sync.SyncDriver;
-import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Presents the flows of a device as a sync. Its lock keeps readers from the store after the close.
- */
-final class FleetDriver implements SyncDriver {
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
-
+/** Presents the flows of a device as a sync. */
+final class FleetDriver extends SyncDriver {
   private final Database database;
   private final FleetServices fleet;
   private final MemberProgress progress;
-  private final Signal changes;
-  private @Nullable SyncStatus closed;
 
-  FleetDriver(Database database, FleetServices fleet, Signal changes) {
+  FleetDriver(Database database, FleetServices fleet) {
     this.database = database;
     this.fleet = fleet;
     this.progress = fleet.progress();
-    this.changes = changes;
   }
 
   @Override
-  public synchronized SyncStatus status() {
-    if (closed != null) {
-      return closed;
-    }
+  protected SyncStatus readStatus() {
     boolean isDescribed = progress.isDescribed();
     FlowStatus flows = fleet.flows().status();
     List<SyncProblem> problems = progress.problems(flows);
-    SyncStatus.State state;
-    if (flows.connected().isEmpty()) {
-      state = SyncStatus.State.OFFLINE;
-    } else if (!problems.isEmpty()) {
-      state = SyncStatus.State.FAILING;
-    } else if (isDescribed && flows.isCaughtUp() && flows.backlog() == 0) {
-      state = SyncStatus.State.SYNCED;
-    } else {
-      state = SyncStatus.State.SYNCING;
-    }
+    boolean isComplete = isDescribed && flows.isCaughtUp() && flows.backlog() == 0;
     return new SyncStatus(
-        state,
+        state(!flows.connected().isEmpty(), problems, isComplete),
         (int) Math.min(flows.backlog(), SyncStatus.PENDING_MAX),
         flows.connected().stream().map(PeerId::toString).toList(),
         problems,
@@ -60,52 +43,71 @@ final class FleetDriver implements SyncDriver {
   }
 
   @Override
-  public void awaitSynced(Duration timeout) throws InterruptedException {
-    long start = System.nanoTime();
-    HubWait wait = beginWait();
-    while (true) {
-      long count = changes.count();
-      if (advance(wait)) {
-        return;
-      }
-      if (timeout.minusNanos(System.nanoTime() - start).isNegative()) {
-        throw SyncDriver.timedOut(status());
-      }
-      changes.await(() -> changes.count() != count, POLL_INTERVAL);
-    }
-  }
-
-  private synchronized HubWait beginWait() {
-    requireOpen();
-    progress.requireNotRejected();
-    if (!status().problems().isEmpty()) {
-      progress.retry();
-    }
-    try (Transaction transaction = database.begin(true)) {
-      return new HubWait(fleet.flows(), progress, transaction.log().newestSeq());
-    }
-  }
-
-  private synchronized boolean advance(HubWait wait) {
-    requireOpen();
-    progress.requireNotRejected();
-    return wait.advance();
-  }
-
-  private void requireOpen() {
-    if (closed != null) {
-      throw new IllegalStateException("the sync is closed");
-    }
+  protected BooleanSupplier beginWait() {
+    return whileOpen(HubWait::new);
   }
 
   @Override
   public synchronized void close() {
-    int pending = 0;
     try {
-      pending = status().pending();
+      super.close();
     } finally {
-      closed = new SyncStatus(SyncStatus.State.CLOSED, pending, List.of(), List.of(), List.of());
       fleet.close();
+    }
+  }
+
+  /**
+   * One call of {@code awaitSynced}. It waits for the hub's description, then for the pushes, and
+   * then for a round of pulls and the rights of protected documents. It starts again on a new
+   * connection. Not thread-safe.
+   */
+  private final class HubWait implements BooleanSupplier {
+    private final Flows flows = fleet.flows();
+    private final long lastSeq;
+    private @Nullable Connection connection;
+    private BooleanSupplier hasRecords = () -> false;
+    private @Nullable BooleanSupplier hasRights;
+
+    /** The requested round of pulls; 0 = none yet. */
+    private long round;
+
+    /** Creates a wait for the local changes so far, and retries what has failed. */
+    HubWait() {
+      progress.requireNotRejected();
+      if (!status().problems().isEmpty()) {
+        progress.retry();
+      }
+      try (Transaction transaction = database.begin(true)) {
+        lastSeq = transaction.log().newestSeq();
+      }
+    }
+
+    /** Takes the next step that is possible, and returns whether the database is synced. */
+    @Override
+    public boolean getAsBoolean() {
+      progress.requireNotRejected();
+      HubLink link = flows.link().orElse(null);
+      if (link == null) {
+        return false;
+      }
+      if (!link.connection().equals(connection)) {
+        connection = link.connection();
+        hasRecords = progress.refreshRecords(connection);
+        round = 0;
+        hasRights = null;
+      }
+      if (!hasRecords.getAsBoolean()
+          || !progress.isDescribed()
+          || !flows.isPushed(link.connection().remotePeer(), lastSeq)) {
+        return false;
+      }
+      if (round == 0) {
+        round = flows.requestRound();
+      }
+      if (hasRights == null) {
+        hasRights = flows.requestRights(link.connection().remotePeer()).orElse(null);
+      }
+      return link.completedRound() >= round && hasRights != null && hasRights.getAsBoolean();
     }
   }
 }

@@ -115,14 +115,14 @@ final class HubPushes {
           if (!flow.getValue().equals(stored.get(id)) || !owned.contains(id)) {
             changed.add(id);
           }
-        } catch (DefraException misfit) {
+        } catch (DefraException mismatch) {
           problems.add(
               new PeerProblems(hub.id().toString())
                   .of(
                       "invalid_filter",
                       flow.getKey(),
                       "",
-                      "the filter does not fit: " + misfit.getMessage()));
+                      "the filter does not fit: " + mismatch.getMessage()));
         }
       }
     }

@@ -55,7 +55,16 @@ final class HubSession implements FollowerListener {
     this.connection = connection;
     this.scope = new TaskScope(context.tasks(), onFailure);
     this.describer = new PeerProblems(hub.id().toString());
-    this.follower = new LogFollower(services, scope, connection, POLLING, describer, this);
+    this.follower =
+        new LogFollower(
+            services.database(),
+            services.fetcher(),
+            services.scheduler(),
+            scope,
+            connection,
+            POLLING,
+            describer,
+            this);
     this.delivery = new DeliveryCheck(services, scope, connection, context.onChange());
     this.watch = new StallWatch(services.database(), scope, connection, onStall);
     this.startNanos = services.host().loop().nanoTime();

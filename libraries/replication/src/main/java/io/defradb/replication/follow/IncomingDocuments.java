@@ -1,5 +1,6 @@
 package io.defradb.replication.follow;
 
+import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.embedded.sync.SyncProblem;
@@ -9,7 +10,7 @@ import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.FetchedDocument;
 import io.defradb.replication.Problem;
 import io.defradb.replication.digest.ChainHeads;
-import io.defradb.replication.service.LinkServices;
+import io.defradb.replication.headexchange.DocumentFetcher;
 import io.defradb.schema.CollectionVersion;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +26,8 @@ public final class IncomingDocuments {
   private static final int FAILED_MAX = 10_000;
   private static final int PROBLEMS_MAX = 10;
 
-  private final LinkServices services;
+  private final Database database;
+  private final DocumentFetcher fetcher;
   private final PeerId peer;
   private final PeerProblems problems;
   private final Runnable onReceiving;
@@ -37,8 +39,13 @@ public final class IncomingDocuments {
 
   /** Creates an instance without failures. {@code onReceiving} runs before each transfer. */
   public IncomingDocuments(
-      LinkServices services, PeerId peer, PeerProblems problems, Runnable onReceiving) {
-    this.services = services;
+      Database database,
+      DocumentFetcher fetcher,
+      PeerId peer,
+      PeerProblems problems,
+      Runnable onReceiving) {
+    this.database = database;
+    this.fetcher = fetcher;
     this.peer = peer;
     this.problems = problems;
     this.onReceiving = onReceiving;
@@ -48,7 +55,7 @@ public final class IncomingDocuments {
   public CompletionStage<Boolean> fetch(CollectionVersion collection, List<ChainHeads> listed) {
     listed.forEach(chain -> failed.remove(new Key(collection.collectionId(), chain.docId())));
     List<ChainHeads> missing;
-    try (Transaction transaction = services.database().begin(true)) {
+    try (Transaction transaction = database.begin(true)) {
       missing =
           listed.stream()
               .filter(chain -> !chain.heads().stream().allMatch(transaction.merger()::isApplied))
@@ -58,8 +65,7 @@ public final class IncomingDocuments {
       return CompletableFuture.completedFuture(false);
     }
     onReceiving.run();
-    return services
-        .fetcher()
+    return fetcher
         .fetch(peer, collection, missing.stream().map(IncomingDocuments::request).toList())
         .thenApply(
             results -> {

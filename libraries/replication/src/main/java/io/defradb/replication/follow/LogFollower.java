@@ -1,14 +1,16 @@
 package io.defradb.replication.follow;
 
+import io.defradb.db.Database;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.gate.changes.PullPage;
 import io.defradb.replication.gate.changes.PullRequest;
+import io.defradb.replication.headexchange.DocumentFetcher;
 import io.defradb.replication.pull.PullClient;
-import io.defradb.replication.service.LinkServices;
 import io.defradb.schedule.Backoff;
 import io.defradb.schedule.RetryTimer;
+import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.TaskScope;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * stores the position. It runs until its scope ends, and is used in that scope only.
  */
 public final class LogFollower {
-  private final LinkServices services;
+
   private final TaskScope scope;
   private final PullClient client;
   private final Polling polling;
@@ -53,21 +55,24 @@ public final class LogFollower {
 
   /** Creates a follower at the stored position. It starts with the first {@link #wake}. */
   public LogFollower(
-      LinkServices services,
+      Database database,
+      DocumentFetcher fetcher,
+      Scheduler scheduler,
       TaskScope scope,
       Connection connection,
       Polling polling,
       PeerProblems problems,
       FollowerListener listener) {
-    this.services = services;
+
     this.scope = scope;
     this.client = new PullClient(connection);
     this.polling = polling;
     this.listener = listener;
-    this.records = new SyncRecords(services.database());
+    this.records = new SyncRecords(database);
     this.incoming =
-        new IncomingDocuments(services, connection.remotePeer(), problems, listener::receiving);
-    this.retries = new RetryTimer(services.scheduler(), Backoff.LINK);
+        new IncomingDocuments(
+            database, fetcher, connection.remotePeer(), problems, listener::receiving);
+    this.retries = new RetryTimer(scheduler, Backoff.LINK);
     this.position = records.position(connection.remotePeer());
   }
 
@@ -172,7 +177,7 @@ public final class LogFollower {
       }
       listener.listed(collections, page);
       new PageFetch(
-              services.database(), scope, client, incoming, collections, page, () -> fetched(page))
+              records.database(), scope, client, incoming, collections, page, () -> fetched(page))
           .fetchFrom(0);
     }
 

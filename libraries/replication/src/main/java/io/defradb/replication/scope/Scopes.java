@@ -72,7 +72,7 @@ public final class Scopes {
       CollectionVersion collection, String filter, Catalog catalog) {
     try {
       return Optional.of(compiler.compile(collection, filter, catalog));
-    } catch (DefraException misfit) {
+    } catch (DefraException mismatch) {
       return Optional.empty();
     }
   }

@@ -26,6 +26,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -50,22 +51,19 @@ public final class PeerNetwork implements AutoCloseable {
 
   private final NetworkHost host;
   private final BaseProtocols base;
-  private final List<Multiaddr> addresses;
-  private final List<PeerAddresses> peers;
-  private final PeerSockets sockets;
+  private final NetworkSettings settings;
+
+  /** The operating system's sockets; empty on a simulated network. */
+  private final Optional<TcpHost> sockets;
+
   private final CompletableFuture<Void> peersExpected = new CompletableFuture<>();
   private @Nullable PersistentPeers persistentPeers;
 
   private PeerNetwork(
-      NetworkHost host,
-      BaseProtocols base,
-      List<Multiaddr> addresses,
-      List<PeerAddresses> peers,
-      PeerSockets sockets) {
+      NetworkHost host, BaseProtocols base, NetworkSettings settings, Optional<TcpHost> sockets) {
     this.host = host;
     this.base = base;
-    this.addresses = addresses;
-    this.peers = peers;
+    this.settings = settings;
     this.sockets = sockets;
   }
 
@@ -79,9 +77,10 @@ public final class PeerNetwork implements AutoCloseable {
             : new WebSocketTls(WebSocketTls.DEFAULT.client(), certificate.engines());
     var limits = HostSettings.forConnections(OpenFileLimits.ofProcess().peerConnections());
     var tcp = new TcpHost(key, random, clock, LOOPS_MAX, DaemonThreads::new, tls, limits);
-    BaseProtocols base = serve(tcp.host(), key, settings.reach(), KadSettings.lan(), random, clock);
-    var sockets = new SystemSockets(tcp, settings);
-    return new PeerNetwork(tcp.host(), base, settings.addresses(), settings.peers(), sockets);
+    List<KadSettings> networks = List.of(KadSettings.lan(), KadSettings.wan());
+    var base =
+        BaseProtocols.serve(tcp.host(), key, AGENT, settings.reach(), networks, random, clock);
+    return new PeerNetwork(tcp.host(), base, settings, Optional.of(tcp));
   }
 
   /**
@@ -99,21 +98,11 @@ public final class PeerNetwork implements AutoCloseable {
       PeerReach.Settings reachSettings,
       RandomGenerator random,
       InstantSource clock) {
-    KadSettings settings = KadSettings.lan().withUsable(address -> true);
-    BaseProtocols base = serve(host, key, reachSettings, settings, random, clock);
-    return new PeerNetwork(host, base, addresses, peers, PeerSockets.NONE);
-  }
-
-  /** Registers the basic protocols. {@code local} is the DHT of the local network. */
-  private static BaseProtocols serve(
-      NetworkHost host,
-      PrivateKey key,
-      PeerReach.Settings reach,
-      KadSettings local,
-      RandomGenerator random,
-      InstantSource clock) {
-    List<KadSettings> networks = List.of(local, KadSettings.wan());
-    return BaseProtocols.serve(host, key, AGENT, reach, networks, random, clock);
+    List<KadSettings> networks =
+        List.of(KadSettings.lan().withUsable(address -> true), KadSettings.wan());
+    var base = BaseProtocols.serve(host, key, AGENT, reachSettings, networks, random, clock);
+    var settings = new NetworkSettings(addresses, peers, reachSettings, false, false, null);
+    return new PeerNetwork(host, base, settings, Optional.empty());
   }
 
   public Host host() {
@@ -145,7 +134,8 @@ public final class PeerNetwork implements AutoCloseable {
 
   /** Returns how peers can reach this node, for the API. */
   NetworkReach reach() {
-    return ReachReport.of(base.reach(), host.listenAddresses(), sockets.portMapping().orElse(null));
+    return ReachReport.of(
+        base.reach(), host.listenAddresses(), sockets.flatMap(TcpHost::portMapping).orElse(null));
   }
 
   /**
@@ -160,14 +150,19 @@ public final class PeerNetwork implements AutoCloseable {
             peersExpected.complete(null);
           }
         });
-    host.bind(addresses);
+    host.bind(settings.addresses());
     LOG.atInfo()
         .addKeyValue("PeerId", host.id())
         .addKeyValue("Address", host.addresses())
         .log("Created LibP2P host");
-    persistentPeers = PersistentPeers.keep(host, peers);
+    persistentPeers = PersistentPeers.keep(host, settings.peers());
     base.reach().start();
-    sockets.advertise();
+    if (settings.hasPortMapping()) {
+      sockets.ifPresent(TcpHost::mapPorts);
+    }
+    if (settings.hasDiscovery() && host.listensBeyondLoopback()) {
+      sockets.ifPresent(TcpHost::discover);
+    }
   }
 
   /**
@@ -175,7 +170,7 @@ public final class PeerNetwork implements AutoCloseable {
    * can connect meanwhile.
    */
   void warmUp() {
-    sockets.warmUp();
+    sockets.ifPresent(TcpHost::warmUp);
   }
 
   /** Completes when a peer has connected, or a client has asked for the node's addresses. */
@@ -185,7 +180,7 @@ public final class PeerNetwork implements AutoCloseable {
 
   /** Loads the certificate of secure WebSockets again if its files have changed. Blocks. */
   public void refreshCertificate() {
-    sockets.refreshCertificate();
+    Optional.ofNullable(settings.certificate()).ifPresent(files -> files.refresh().run());
   }
 
   /** Waits until every configured peer is connected or has failed, at most {@code limit}. */
@@ -213,6 +208,6 @@ public final class PeerNetwork implements AutoCloseable {
     }
     base.close();
     host.close();
-    sockets.close();
+    sockets.ifPresent(TcpHost::close);
   }
 }

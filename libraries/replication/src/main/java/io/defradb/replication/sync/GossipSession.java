@@ -23,7 +23,7 @@ import java.util.Set;
  * changes, and also checks the pushes, because the Go node acknowledges a commit before it merges
  * it.
  */
-final class GossipSession implements Session {
+final class GossipSession implements PeerLink.Session {
   private static final Duration INTERVAL = Duration.ofSeconds(30);
 
   /**
@@ -50,7 +50,11 @@ final class GossipSession implements Session {
     this.connection = connection;
     this.incoming =
         new IncomingDocuments(
-            context.links(), connection.remotePeer(), state.problems, state::publishReceiving);
+            context.database(),
+            context.links().fetcher(),
+            connection.remotePeer(),
+            state.problems,
+            state::publishReceiving);
     this.retries = new RetryTimer(context.links().scheduler(), Backoff.LINK);
   }
 

@@ -40,6 +40,18 @@ final class PeerLink {
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
   private final RetryTimer retries;
 
+  /** The exchange with a peer over one connection. Used by the link's thread only. */
+  interface Session {
+    /**
+     * Receives some changes, or waits for them, and publishes the result. The session cannot be
+     * used after a failure.
+     */
+    void step() throws InterruptedException;
+
+    /** Waits until the session has stopped its work in the background. */
+    default void end() throws InterruptedException {}
+  }
+
   PeerLink(SyncContext context, String name, PeerRole role) {
     this.context = context;
     this.role = role;

@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
  * Syncs with a peer that serves the pull protocol. A {@link LogFollower} does the work, and the
  * link's thread passes the requested rounds to it.
  */
-final class PullSession implements Session, FollowerListener {
+final class PullSession implements PeerLink.Session, FollowerListener {
   /**
    * Only a position shows that the peer has lost pushes, so the position follows the pushes
    * closely.
@@ -49,7 +49,15 @@ final class PullSession implements Session, FollowerListener {
               state.signal.raise();
             });
     this.follower =
-        new LogFollower(context.links(), scope, connection, POLLING, state.problems, this);
+        new LogFollower(
+            context.database(),
+            context.links().fetcher(),
+            context.links().scheduler(),
+            scope,
+            connection,
+            POLLING,
+            state.problems,
+            this);
   }
 
   @Override

@@ -55,7 +55,7 @@ public final class RunningSync implements Sync {
 
   @Override
   public void awaitSynced(Duration timeout) throws InterruptedException {
-    driver.awaitSynced(timeout);
+    driver.awaitSynced(changes, timeout);
   }
 
   @Override

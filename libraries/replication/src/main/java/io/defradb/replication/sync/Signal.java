@@ -26,7 +26,7 @@ public final class Signal {
   }
 
   /** Returns how often the signal was raised. */
-  public synchronized long count() {
+  synchronized long count() {
     return count;
   }
 
@@ -41,7 +41,7 @@ public final class Signal {
   }
 
   /** Waits until a condition holds or the time has passed, and returns whether it holds. */
-  public synchronized boolean await(BooleanSupplier condition, Duration timeout)
+  synchronized boolean await(BooleanSupplier condition, Duration timeout)
       throws InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);
     while (!isClosed) {
