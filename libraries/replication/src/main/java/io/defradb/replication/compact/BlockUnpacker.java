@@ -170,4 +170,12 @@ public final class BlockUnpacker {
     }
     return group.get(group.size() - distance);
   }
+
+  /**
+   * The rebuilt blocks of one group.
+   *
+   * @param blocks by their computed CIDs; each follows the blocks that it links to
+   * @param roots the blocks that are below no other block of the group
+   */
+  public record BlockGroup(Map<Cid, Bytes> blocks, List<Cid> roots) {}
 }

@@ -7,8 +7,6 @@ import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
-import io.defradb.multiformats.Cid;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,9 +30,7 @@ public final class ChainCodec {
     out.varint(chains.size());
     for (ChainHeads chain : chains) {
       write(out, chain.docId());
-      List<Cid> heads = chain.heads().subList(0, Math.min(chain.heads().size(), HEADS_MAX));
-      out.varint(heads.size());
-      heads.forEach(out::cid);
+      out.cids(chain.heads().subList(0, Math.min(chain.heads().size(), HEADS_MAX)));
     }
   }
 
@@ -44,16 +40,7 @@ public final class ChainCodec {
   }
 
   public static List<ChainHeads> chains(ByteSource in) {
-    List<ChainHeads> chains = new ArrayList<>();
-    for (int i = in.count(); i > 0; i--) {
-      DocId docId = docId(in);
-      List<Cid> heads = new ArrayList<>();
-      for (int j = in.count(); j > 0; j--) {
-        heads.add(in.cid());
-      }
-      chains.add(new ChainHeads(docId, heads));
-    }
-    return chains;
+    return in.list(chain -> new ChainHeads(docId(chain), chain.cids()));
   }
 
   public static DocId docId(ByteSource in) {

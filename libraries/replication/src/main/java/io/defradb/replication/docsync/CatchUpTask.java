@@ -1,19 +1,18 @@
 package io.defradb.replication.docsync;
 
-import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.docsync.LocalChanges.Newest;
+import io.defradb.replication.docsync.SubscriberCatchUp.Services;
 import io.defradb.replication.pushlog.PushLog;
-import io.defradb.replication.topic.CommitTopics;
-import io.defradb.replication.topic.ConnectedSubscribers;
 import io.defradb.schedule.Backoff;
 import io.defradb.schedule.Outcome;
-import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Task;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -22,7 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,16 +65,6 @@ final class CatchUpTask {
    */
   private long announced = -1;
 
-  /** The services shared by the tasks of all subscribers. */
-  record Services(
-      Database database,
-      PeerId self,
-      CommitTopics topics,
-      PeerHeads heads,
-      ConnectedSubscribers subscribers,
-      Predicate<PeerId> hasHeadExchange,
-      Scheduler scheduler) {}
-
   /**
    * The last push of a document or collection. A subscriber acknowledges commits before it merges
    * them, and does not merge those without a key. Therefore a document's heads are compared again,
@@ -96,13 +85,13 @@ final class CatchUpTask {
   }
 
   /** The changes that a step compares. */
-  private record Step(long seq, boolean isMore, List<LocalChanges.Newest> changes) {}
+  private record Step(long seq, boolean isMore, List<Newest> changes) {}
 
   CatchUpTask(PeerId peer, Services services) {
     this.peer = peer;
     this.services = services;
     this.task =
-        services.scheduler.task("Comparing a subscriber's documents", peer, BACKOFF, this::step);
+        services.scheduler().task("Comparing a subscriber's documents", peer, BACKOFF, this::step);
   }
 
   /** Starts with the changes after those that the subscriber is known to have. */
@@ -115,11 +104,11 @@ final class CatchUpTask {
   }
 
   private Outcome begin() {
-    try (Transaction transaction = services.database.begin(true)) {
+    try (Transaction transaction = services.database().begin(true)) {
       progress = SubscriberProgress.read(transaction, peer);
       announced = transaction.log().newestSeq();
     }
-    if (!services.hasHeadExchange.test(peer)) {
+    if (!services.hasHeadExchange().test(peer)) {
       store(); // so that a new subscriber is known even if it disconnects before the first step
     }
     return new Outcome.Repeat(FIRST_PAUSE);
@@ -127,7 +116,7 @@ final class CatchUpTask {
 
   private void store() {
     if (!progress.equals(stored)) {
-      progress.write(services.database, peer);
+      progress.write(services.database(), peer);
       stored = progress;
     }
   }
@@ -136,7 +125,7 @@ final class CatchUpTask {
     if (announced < 0) {
       return begin().now();
     }
-    if (services.hasHeadExchange.test(peer)) {
+    if (services.hasHeadExchange().test(peer)) {
       return Outcome.DONE.now();
     }
     Step step = read();
@@ -144,25 +133,24 @@ final class CatchUpTask {
         .thenCompose(
             changes ->
                 heads(changes)
-                    .thenApplyAsync(heads -> compared(step, changes, heads), services.scheduler));
+                    .thenApplyAsync(heads -> compared(step, changes, heads), services.scheduler()));
   }
 
   private Step read() {
     Set<String> names = new LinkedHashSet<>(progress.lacking());
     names.removeIf(name -> pushes.containsKey(name) && pushes.get(name).isLast());
     pushes.keySet().retainAll(names);
-    try (Transaction transaction = services.database.begin(true)) {
+    try (Transaction transaction = services.database().begin(true)) {
       LocalChanges next =
           LocalChanges.read(transaction, progress.seq(), announced, DOCUMENTS_MAX - names.size());
       boolean isMore = next.seq() < announced;
       announced = transaction.log().newestSeq();
       names.addAll(next.names());
-      List<LocalChanges.Newest> changes = new ArrayList<>();
+      List<Newest> changes = new ArrayList<>();
       for (String name : names) {
-        LocalChanges.Newest newest = LocalChanges.newest(transaction, name, services.self);
-        if (newest != null && isShared(transaction, newest.log())) {
-          changes.add(newest);
-        }
+        LocalChanges.newest(transaction, name, services.host().id())
+            .filter(newest -> isShared(transaction, newest.log()))
+            .ifPresent(changes::add);
       }
       return new Step(next.seq(), isMore, changes);
     }
@@ -173,58 +161,37 @@ final class CatchUpTask {
    */
   private boolean isShared(Transaction transaction, PushLog log) {
     DocId docId = log.docId();
-    return docId == null || services.subscribers.isShared(transaction, peer, docId);
+    return docId == null || services.subscribers().isShared(transaction, peer, docId);
   }
 
   /** Returns the changes to which the peer subscribes, by itself or as part of a collection. */
-  private CompletionStage<List<LocalChanges.Newest>> subscribed(List<LocalChanges.Newest> changes) {
-    Set<String> collectionIds = new HashSet<>();
-    changes.forEach(next -> collectionIds.add(next.log().collectionId()));
+  private CompletionStage<List<Newest>> subscribed(List<Newest> changes) {
+    Set<String> ids = new HashSet<>();
+    changes.forEach(next -> Collections.addAll(ids, next.log().collectionId(), next.log().chain()));
     return services
-        .topics
-        .subscriptions(peer, collectionIds)
-        .thenCompose(
-            collections -> {
-              List<String> others = new ArrayList<>();
-              for (LocalChanges.Newest next : changes) {
-                if (!collections.contains(next.log().collectionId())) {
-                  others.add(next.log().chain());
-                }
-              }
-              return services
-                  .topics
-                  .subscriptions(peer, others)
-                  .thenApply(
-                      documents ->
-                          changes.stream()
-                              .filter(
-                                  next ->
-                                      collections.contains(next.log().collectionId())
-                                          || documents.contains(next.log().chain()))
-                              .toList());
-            });
+        .topics()
+        .subscriptions(peer, ids)
+        .thenApply(found -> changes.stream().filter(next -> isAmong(next.log(), found)).toList());
   }
 
-  private CompletionStage<Map<DocId, List<Cid>>> heads(List<LocalChanges.Newest> changes) {
-    List<DocId> documents = new ArrayList<>();
-    for (LocalChanges.Newest next : changes) {
-      DocId docId = next.log().docId();
-      if (docId != null) {
-        documents.add(docId);
-      }
-    }
+  private static boolean isAmong(PushLog log, Set<String> ids) {
+    return ids.contains(log.collectionId()) || ids.contains(log.chain());
+  }
+
+  private CompletionStage<Map<DocId, List<Cid>>> heads(List<Newest> changes) {
+    List<DocId> documents =
+        changes.stream().flatMap(next -> Stream.ofNullable(next.log().docId())).toList();
     return documents.isEmpty()
         ? CompletableFuture.completedFuture(Map.of())
-        : services.heads.request(peer, documents);
+        : services.heads().request(peer, documents);
   }
 
-  private Outcome compared(
-      Step step, List<LocalChanges.Newest> changes, Map<DocId, List<Cid>> peerHeads) {
+  private Outcome compared(Step step, List<Newest> changes, Map<DocId, List<Cid>> peerHeads) {
     if (task.isClosed()) { // the subscriptions of a disconnected peer are unknown
       return Outcome.DONE;
     }
     Set<String> lacking = new HashSet<>();
-    for (LocalChanges.Newest next : changes) {
+    for (Newest next : changes) {
       PushLog log = next.log();
       List<Cid> known =
           log.docId() == null ? List.of() : peerHeads.getOrDefault(log.docId(), List.of());
@@ -237,7 +204,7 @@ final class CatchUpTask {
     progress = new SubscriberProgress(step.seq, lacking);
     store();
     if (!step.isMore) {
-      return new Outcome.Repeat(services.scheduler.vary(PAUSE));
+      return new Outcome.Repeat(services.scheduler().vary(PAUSE));
     }
     return isFurther ? new Outcome.Repeat(SHORT_PAUSE) : Outcome.RETRY;
   }
@@ -250,6 +217,6 @@ final class CatchUpTask {
     } else {
       acknowledgements = last == null ? 0 : last.acknowledgements + (last.isAcknowledged() ? 1 : 0);
     }
-    pushes.put(log.chain(), new Push(services.subscribers.call(peer, log), acknowledgements));
+    pushes.put(log.chain(), new Push(services.subscribers().call(peer, log), acknowledgements));
   }
 }

@@ -7,9 +7,13 @@ import io.defradb.libp2p.host.ProgressTimeout;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
 import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.FetchedDocument;
+import io.defradb.replication.gate.Check;
+import io.defradb.replication.gate.PeerAccess;
 import io.defradb.replication.pushlog.HeadFetcher;
+import io.defradb.replication.rpc.Protocol;
 import io.defradb.replication.rpc.ProtocolServer;
 import io.defradb.replication.topic.RequestReplyTopics;
 import io.defradb.schedule.Backoff;
@@ -19,18 +23,29 @@ import io.defradb.schedule.Task;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
  * Synchronizes chosen documents on demand: requests their newest commits from all connected peers
  * on a pub/sub topic, fetches them, and responds to such requests. Thread-safe and non-blocking.
+ *
+ * @param sinceProgress returns the time since data last moved to or from a connected peer
+ * @param ownersFetcher fetches documents on behalf of their owner
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures are sent to the caller
-public final class DocumentSync {
+public record DocumentSync(
+    Database database,
+    RequestReplyTopics topics,
+    PeerId self,
+    Function<PeerId, Optional<Duration>> sinceProgress,
+    HeadFetcher fetcher,
+    HeadFetcher ownersFetcher,
+    Scheduler scheduler) {
   static final String TOPIC = "doc-sync";
 
   /** Delay before a request is repeated, because messages can be lost and new peers lack it. */
@@ -39,41 +54,7 @@ public final class DocumentSync {
   private static final Backoff REPEATS =
       Backoff.doubling(Duration.ofSeconds(2), Duration.ofMinutes(5));
 
-  private final Database database;
-
-  private final RequestReplyTopics topics;
-  private final PeerId self;
-  private final Scheduler scheduler;
-  private final Function<PeerId, Optional<Duration>> sinceProgress;
-  private final HeadFetcher fetcher;
-  private final HeadFetcher ownersFetcher;
-  private final Executor workers;
-
-  /**
-   * Creates the service; its {@link #server} must be served before a {@link #sync}.
-   *
-   * @param sinceProgress returns the time since data last moved to or from a connected peer
-   * @param ownersFetcher fetches documents on behalf of their owner
-   */
-  public DocumentSync(
-      Database database,
-      RequestReplyTopics topics,
-      PeerId self,
-      Function<PeerId, Optional<Duration>> sinceProgress,
-      HeadFetcher fetcher,
-      HeadFetcher ownersFetcher,
-      Scheduler scheduler) {
-    this.database = database;
-
-    this.topics = topics;
-    this.self = self;
-    this.scheduler = scheduler;
-    this.sinceProgress = sinceProgress;
-    this.fetcher = fetcher;
-    this.ownersFetcher = ownersFetcher;
-    this.workers = scheduler.workers();
-  }
-
+  /** Returns the server, which must be served before a {@link #sync}. */
   public ProtocolServer.OfRequests<?, ?> server() {
     return new HeadServer(self);
   }
@@ -127,6 +108,28 @@ public final class DocumentSync {
   public CompletionStage<List<FetchedDocument>> fetch(
       PeerId peer, CollectionVersion collection, List<DocumentHeads> documents, Principal owner) {
     HeadFetcher used = owner.isAnonymous() ? fetcher : ownersFetcher;
-    return new PeerFetch(database, used, workers, peer, collection, documents).run(owner);
+    return new PeerFetch(database, used, scheduler.workers(), peer, collection, documents)
+        .run(owner);
+  }
+
+  /** Responds to the requests of a document sync with the heads that their sender may see. */
+  private record HeadServer(PeerId self)
+      implements ProtocolServer.OfRequests<PeerAccess, SyncRequest> {
+    @Override
+    public Protocol<PeerAccess, SyncRequest> protocol() {
+      return new Protocol<>(
+          Protocol.Transport.TOPIC, TOPIC, Protocol.Limits.SHARED, SyncRequest::decode, Check.VIEW);
+    }
+
+    @Override
+    public CompletionStage<Bytes> respond(PeerAccess sender, SyncRequest request) {
+      return sender.read(
+          view -> {
+            Map<DocId, List<Cid>> found = new LinkedHashMap<>();
+            request.docIds().forEach(docId -> found.put(docId, view.heads(docId)));
+            found.values().removeIf(List::isEmpty);
+            return new SyncReply(found, self.toString()).encode();
+          });
+    }
   }
 }

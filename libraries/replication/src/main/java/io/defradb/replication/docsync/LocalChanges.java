@@ -7,12 +7,12 @@ import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.schema.CollectionVersion;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -75,37 +75,24 @@ record LocalChanges(Set<String> names, long seq) {
   }
 
   /**
-   * Returns the newest commit of a document or collection; {@code null} if it was removed or is
-   * protected by a policy, since subscribers are not known to have access.
+   * Returns the newest commit of a document or collection; empty if it was removed or is protected
+   * by a policy, since subscribers are not known to have access.
    */
-  static @Nullable Newest newest(Transaction transaction, String name, PeerId self) {
+  static Optional<Newest> newest(Transaction transaction, String name, PeerId self) {
     CommitReader commits = transaction.commits();
-    CollectionVersion collection = transaction.catalog().activeById(name).orElse(null);
-    if (collection != null) {
-      return newest(commits, null, collection, commits.collectionHeads(collection), self);
-    }
-    var docId = new DocId(name);
-    CommitReader.DocumentHeads found = commits.heads(docId).orElse(null);
-    collection =
-        found == null ? null : transaction.catalog().activeById(found.collectionId()).orElse(null);
-    return found == null || collection == null
-        ? null
-        : newest(commits, docId, collection, found.composite(), self);
-  }
-
-  private static @Nullable Newest newest(
-      CommitReader commits,
-      @Nullable DocId docId,
-      CollectionVersion collection,
-      List<Cid> heads,
-      PeerId self) {
-    if (collection.policy() != null || heads.isEmpty()) {
-      return null;
-    }
-    Cid head = heads.get(0);
-    Bytes block = commits.raw(head);
-    return block == null
-        ? null
-        : new Newest(new PushLog(docId, head, collection.collectionId(), self, block), heads);
+    CollectionVersion own = transaction.catalog().activeById(name).orElse(null);
+    DocId docId = own == null ? new DocId(name) : null;
+    Optional<CommitReader.DocumentHeads> found = Optional.ofNullable(docId).flatMap(commits::heads);
+    String id = found.map(CommitReader.DocumentHeads::collectionId).orElse(name);
+    List<Cid> heads =
+        own == null
+            ? found.map(CommitReader.DocumentHeads::composite).orElse(List.of())
+            : commits.collectionHeads(own);
+    return transaction
+        .catalog()
+        .activeById(id)
+        .filter(collection -> collection.policy() == null && !heads.isEmpty())
+        .flatMap(collection -> PushLog.read(commits, docId, heads.get(0), id, self))
+        .map(log -> new Newest(log, heads));
   }
 }

@@ -24,21 +24,11 @@ import java.util.concurrent.CompletionStage;
  * peer has merged. It uses the protocol of document sync. Thread-safe and non-blocking.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // the caller handles the result
-public final class PeerHeads {
+public record PeerHeads(RequestReplyTopics topics, Scheduler scheduler) {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
 
   private static final Backoff POLLS =
       Backoff.doubling(Duration.ofMillis(50), Duration.ofSeconds(2));
-
-  private final RequestReplyTopics topics;
-  private final Scheduler scheduler;
-  private final EventLoop loop;
-
-  public PeerHeads(RequestReplyTopics topics, Scheduler scheduler) {
-    this.topics = topics;
-    this.scheduler = scheduler;
-    this.loop = scheduler.loop();
-  }
 
   /**
    * Returns the heads, without documents that the peer lacks. Empty if the peer does not respond.
@@ -55,13 +45,15 @@ public final class PeerHeads {
       RequestReplyTopics.Request openRequest =
           topics.request(DocumentSync.TOPIC, request, new Answer(peer, answer), peer::equals);
       EventLoop.Timer limit =
-          loop.schedule(
-              ANSWER_LIMIT,
-              () ->
-                  answer.completeExceptionally(
-                      new DefraException(
-                          ErrorCode.PEER_TIMEOUT,
-                          "the peer does not respond to document sync; it needs pubsub enabled")));
+          scheduler
+              .loop()
+              .schedule(
+                  ANSWER_LIMIT,
+                  () ->
+                      answer.completeExceptionally(
+                          new DefraException(
+                              ErrorCode.PEER_TIMEOUT,
+                              "the peer does not respond to document sync; it needs pubsub enabled")));
       answer.whenComplete(
           (heads, failure) -> {
             limit.cancel();
@@ -98,7 +90,7 @@ public final class PeerHeads {
   /** Completes when the peer has merged a commit as a head. Fails with PEER_TIMEOUT. */
   public CompletionStage<Void> await(PeerId peer, DocId docId, Cid head, Duration limit) {
     var merged = new CompletableFuture<Void>();
-    long end = loop.nanoTime() + limit.toNanos();
+    long end = scheduler.loop().nanoTime() + limit.toNanos();
     Task.Job poll =
         () ->
             request(peer, List.of(docId))
@@ -106,7 +98,7 @@ public final class PeerHeads {
                     heads -> {
                       if (heads.getOrDefault(docId, List.of()).contains(head)) {
                         merged.complete(null);
-                      } else if (loop.nanoTime() - end >= 0) {
+                      } else if (scheduler.loop().nanoTime() - end >= 0) {
                         merged.completeExceptionally(
                             new DefraException(
                                 ErrorCode.PEER_TIMEOUT,

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
@@ -112,25 +113,21 @@ public final class SubscribedDocumentSync {
       List<DocId> requested, Map<DocId, List<Cid>> found) {
     Map<CollectionVersion, List<DocumentHeads>> missing = new HashMap<>();
     try (Transaction transaction = database.begin(true)) {
-      requested.forEach(
-          docId -> {
-            List<String> unknown =
-                found.getOrDefault(docId, List.of()).stream()
-                    .filter(cid -> !transaction.merger().isApplied(cid))
-                    .map(Cid::toString)
-                    .toList();
-            if (!unknown.isEmpty()) {
-              transaction
-                  .commits()
-                  .collectionOf(docId)
-                  .flatMap(transaction.catalog()::activeById)
-                  .ifPresent(
-                      collection ->
-                          missing
-                              .computeIfAbsent(collection, any -> new ArrayList<>())
-                              .add(new DocumentHeads(docId.text(), unknown, List.of())));
-            }
-          });
+      for (DocId docId : requested) {
+        List<Cid> unknown =
+            found.getOrDefault(docId, List.of()).stream()
+                .filter(cid -> !transaction.merger().isApplied(cid))
+                .toList();
+        Optional<String> collectionId =
+            unknown.isEmpty() ? Optional.empty() : transaction.commits().collectionOf(docId);
+        CollectionVersion collection =
+            collectionId.flatMap(transaction.catalog()::activeById).orElse(null);
+        if (collection != null) {
+          missing
+              .computeIfAbsent(collection, any -> new ArrayList<>())
+              .add(DocumentHeads.of(docId, unknown));
+        }
+      }
     }
     return missing;
   }

@@ -22,29 +22,28 @@ import java.util.function.Predicate;
  * non-blocking.
  */
 public final class SubscriberCatchUp implements PubSub.NewPeerListener, ConnectionListener {
-  private final Host host;
-  private final CatchUpTask.Services services;
+  private final Services services;
 
   /** The connected subscribers. Used on the host's event loop only. */
   private final Map<PeerId, CatchUpTask> tasks = new HashMap<>();
 
   /**
-   * Creates the service. Register it with the host and the topics.
+   * The services shared by the tasks of all subscribers.
    *
    * @param hasHeadExchange returns whether a connected peer supports the head exchange
    */
-  public SubscriberCatchUp(
+  public record Services(
       Host host,
       Database database,
       CommitTopics topics,
       PeerHeads heads,
       ConnectedSubscribers subscribers,
       Predicate<PeerId> hasHeadExchange,
-      Scheduler scheduler) {
-    this.host = host;
-    this.services =
-        new CatchUpTask.Services(
-            database, host.id(), topics, heads, subscribers, hasHeadExchange, scheduler);
+      Scheduler scheduler) {}
+
+  /** Creates the service. Register it with the host and the topics. */
+  public SubscriberCatchUp(Services services) {
+    this.services = services;
   }
 
   @Override
@@ -58,7 +57,7 @@ public final class SubscriberCatchUp implements PubSub.NewPeerListener, Connecti
   @Override
   public void disconnected(Connection connection) {
     PeerId peer = connection.remotePeer();
-    if (!host.isConnected(peer)) {
+    if (!services.host.isConnected(peer)) {
       stop(peer);
     }
   }

@@ -86,12 +86,7 @@ record SubscriberProgress(long seq, Set<String> lacking) {
     if (in.octet() != VERSION) {
       return null;
     }
-    long seq = in.varint();
-    Set<String> lacking = new TreeSet<>();
-    for (int i = in.count(); i > 0; i--) {
-      lacking.add(in.text());
-    }
-    return new SubscriberProgress(seq, lacking);
+    return new SubscriberProgress(in.varint(), Set.copyOf(in.list(ByteSource::text)));
   }
 
   private static byte[] key(String peer) {

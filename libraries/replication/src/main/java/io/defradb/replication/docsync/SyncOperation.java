@@ -66,10 +66,6 @@ final class SyncOperation implements RequestReplyTopics.Listener {
     endWhenDone();
   }
 
-  /** Ignores the failure, as other peers may have the documents. */
-  @Override
-  public void failed(PeerId peer, String error) {}
-
   private void report(PeerId peer, DocId docId, List<Cid> cids) {
     if (!pending.contains(docId)) {
       return;

@@ -50,7 +50,7 @@ record SyncReply(Map<DocId, List<Cid>> heads, String sender) {
     String sender = "";
     while (fields.hasNext()) {
       switch (fields.next()) {
-        case "results" -> readResults(fields.value(), heads);
+        case "results" -> readResults(fields, heads);
         case "sender" -> sender = fields.value().text();
         default -> fields.skip();
       }
@@ -58,13 +58,10 @@ record SyncReply(Map<DocId, List<Cid>> heads, String sender) {
     return new SyncReply(heads, sender);
   }
 
-  private static void readResults(CborReader in, Map<DocId, List<Cid>> heads) {
-    if (in.peek() == CborReader.Type.NULL) {
-      in.nullValue();
-      return;
-    }
+  private static void readResults(CborFields fields, Map<DocId, List<Cid>> heads) {
+    CborReader in = fields.value();
     int read = 0;
-    for (int left = in.arrayHeader(); left > 0; left--) {
+    for (int left = fields.skipNull() ? 0 : in.arrayHeader(); left > 0; left--) {
       String docId = "";
       List<Cid> cids = new ArrayList<>();
       for (int members = in.mapHeader(); members > 0; members--) {

@@ -2,9 +2,6 @@ package io.defradb.replication.docsync;
 
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
-import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
-import io.defradb.ipld.CborReader;
 import io.defradb.ipld.CborWriter;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.pushlog.CborFields;
@@ -35,26 +32,13 @@ record SyncRequest(List<DocId> docIds) {
     List<DocId> docIds = new ArrayList<>();
     while (fields.hasNext()) {
       if (fields.next().equals("docids")) {
-        read(fields.value(), docIds);
+        docIds.addAll(
+            fields.list(
+                in -> DocIds.parse(in.text()), DOCUMENTS_MAX, "too many documents to sync"));
       } else {
         fields.skip();
       }
     }
     return new SyncRequest(docIds);
-  }
-
-  private static void read(CborReader in, List<DocId> docIds) {
-    if (in.peek() == CborReader.Type.NULL) {
-      in.nullValue();
-      return;
-    }
-    int count = in.arrayHeader();
-    if (count > DOCUMENTS_MAX) {
-      throw new DefraException(
-          ErrorCode.TOO_LARGE, "too many documents to sync", "Max", DOCUMENTS_MAX);
-    }
-    for (int i = 0; i < count; i++) {
-      docIds.add(DocIds.parse(in.text()));
-    }
   }
 }

@@ -4,6 +4,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.replication.gate.PeerAccess;
 import io.defradb.replication.gate.reader.VisibleHeads;
+import io.defradb.replication.headexchange.ExchangeRequest.RangeFingerprint;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -6,7 +6,6 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.digest.ChainCodec;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -56,12 +55,8 @@ record CompareResponse(List<RangeResult> results) {
   /** Decodes a response. Throws PEER_FAULT if it is malformed. */
   static CompareResponse decode(Bytes message) {
     try {
-      var in = new ByteSource(message.unsafeArray());
-      List<RangeResult> results = new ArrayList<>();
-      for (int i = in.count(); i > 0; i--) {
-        results.add(result(in));
-      }
-      return new CompareResponse(results);
+      return new CompareResponse(
+          new ByteSource(message.unsafeArray()).list(CompareResponse::result));
     } catch (DefraException malformed) {
       throw new DefraException(ErrorCode.PEER_FAULT, "malformed response with heads", malformed);
     }
@@ -70,25 +65,15 @@ record CompareResponse(List<RangeResult> results) {
   private static RangeResult result(ByteSource in) {
     return switch (in.octet()) {
       case EQUAL -> new RangeResult.Equal();
-      case LISTED -> new RangeResult.Listed(ChainCodec.chains(in), hidden(in));
+      case LISTED -> new RangeResult.Listed(ChainCodec.chains(in), in.list(ByteSource::prefixed));
       case SPLIT -> new RangeResult.Split(parts(in));
       default -> throw ChainCodec.fault();
     };
   }
 
-  private static List<Bytes> hidden(ByteSource in) {
-    List<Bytes> hidden = new ArrayList<>();
-    for (int i = in.count(); i > 0; i--) {
-      hidden.add(in.prefixed());
-    }
-    return hidden;
-  }
-
   private static List<RangeResult.Part> parts(ByteSource in) {
-    List<RangeResult.Part> parts = new ArrayList<>();
-    for (int i = in.count(); i > 0; i--) {
-      parts.add(new RangeResult.Part(ChainCodec.docId(in), in.prefixed()));
-    }
+    List<RangeResult.Part> parts =
+        in.list(part -> new RangeResult.Part(ChainCodec.docId(part), part.prefixed()));
     if (parts.size() > RangeResponder.PARTS_MAX) {
       throw ChainCodec.fault();
     }

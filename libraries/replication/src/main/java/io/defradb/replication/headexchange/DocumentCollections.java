@@ -2,12 +2,17 @@ package io.defradb.replication.headexchange;
 
 import io.defradb.cache.LruMap;
 import io.defradb.db.Transaction;
+import io.defradb.db.keys.DocumentKey;
 import io.defradb.document.DocId;
 import io.defradb.schema.CollectionVersion;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +50,32 @@ final class DocumentCollections {
     return found;
   }
 
+  /**
+   * Returns the subscribed documents of each collection, by its ID.
+   *
+   * @param collectionIds the collections subscribed as a whole
+   * @param docIds the documents subscribed on their own. Those that this node does not have yet are
+   *     assigned to all collections
+   */
+  Function<String, DocumentSubset> followed(
+      Transaction transaction, Set<String> collectionIds, Set<DocId> docIds) {
+    Map<DocId, CollectionVersion> found = find(transaction, docIds);
+    Map<String, List<DocId>> stored = new HashMap<>();
+    found.forEach(
+        (docId, collection) ->
+            stored.computeIfAbsent(collection.collectionId(), any -> new ArrayList<>()).add(docId));
+    List<DocId> absent =
+        docIds.stream()
+            .filter(id -> !found.containsKey(id) && DocumentKey.uuid(id) != null)
+            .toList();
+    return id ->
+        collectionIds.contains(id)
+            ? DocumentSubset.ALL
+            : DocumentSubset.of(
+                Stream.concat(stored.getOrDefault(id, List.of()).stream(), absent.stream())
+                    .toList());
+  }
+
   private @Nullable CollectionVersion find(
       Transaction transaction, List<CollectionVersion> active, DocId docId, long newestSeq) {
     Found last;
@@ -60,12 +91,11 @@ final class DocumentCollections {
     } else if (last != null && last.seq == newestSeq) {
       return null;
     }
-    CollectionVersion collection = null;
-    for (int i = 0; i < active.size() && collection == null; i++) {
-      if (transaction.commits().tip(active.get(i), docId).isPresent()) {
-        collection = active.get(i);
-      }
-    }
+    CollectionVersion collection =
+        active.stream()
+            .filter(candidate -> transaction.commits().tip(candidate, docId).isPresent())
+            .findFirst()
+            .orElse(null);
     synchronized (known) {
       known.put(docId, new Found(collection == null ? null : collection.collectionId(), newestSeq));
     }

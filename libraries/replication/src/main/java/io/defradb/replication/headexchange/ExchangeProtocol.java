@@ -21,27 +21,17 @@ import java.util.function.BiFunction;
  * Sends and serves the requests of the head exchange, the libp2p protocol by which two peers find
  * the documents that differ between them. Each request has its own stream: both sides write one
  * message and close their direction. Thread-safe and non-blocking.
+ *
+ * @param offers fetches offered documents, and counts those that change
  */
-final class ExchangeProtocol implements ProtocolServer.OfRequests<PeerAccess, ExchangeRequest> {
+record ExchangeProtocol(
+    Host host,
+    VisibleHeads heads,
+    BiFunction<PeerId, ExchangeRequest.Offer, CompletionStage<Integer>> offers)
+    implements ProtocolServer.OfRequests<PeerAccess, ExchangeRequest> {
 
   /** The largest usual messages have 200 KiB, and relays forward 128 KiB per connection. */
   private static final int LIMITED_DIVISOR = 8;
-
-  private final Host host;
-  private final VisibleHeads heads;
-  private final BiFunction<PeerId, ExchangeRequest.Offer, CompletionStage<Integer>> offers;
-
-  /**
-   * Creates the protocol. {@code offers} fetches offered documents, and counts those that change.
-   */
-  ExchangeProtocol(
-      Host host,
-      VisibleHeads heads,
-      BiFunction<PeerId, ExchangeRequest.Offer, CompletionStage<Integer>> offers) {
-    this.host = host;
-    this.heads = heads;
-    this.offers = offers;
-  }
 
   /**
    * Sends a request and returns the response. Fails with the errors of streams, and with

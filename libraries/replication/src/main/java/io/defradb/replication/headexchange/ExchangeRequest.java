@@ -8,6 +8,7 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.replication.digest.ChainCodec;
 import io.defradb.replication.digest.ChainHeads;
 import io.defradb.replication.digest.DocIdRange;
+import io.defradb.replication.digest.HeadSet;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -108,6 +109,16 @@ sealed interface ExchangeRequest {
       };
     } catch (DefraException malformed) {
       throw new DefraException(ErrorCode.PEER_FAULT, "malformed request for heads", malformed);
+    }
+  }
+
+  /**
+   * A range of document IDs with a hash of a node's newest commits in that range, sent to a peer to
+   * detect differences.
+   */
+  record RangeFingerprint(DocIdRange range, Bytes fingerprint) {
+    static RangeFingerprint of(DocIdRange range, HeadSet heads) {
+      return new RangeFingerprint(range, heads.sum(range).fingerprint());
     }
   }
 }

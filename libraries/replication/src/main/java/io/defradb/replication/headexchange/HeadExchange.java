@@ -11,6 +11,8 @@ import io.defradb.replication.digest.HeadSelection;
 import io.defradb.replication.digest.HeadSets;
 import io.defradb.replication.gate.Gate;
 import io.defradb.replication.gate.reader.VisibleHeads;
+import io.defradb.replication.headexchange.MissingDocuments.FetchCount;
+import io.defradb.replication.headexchange.MissingDocuments.Fetched;
 import io.defradb.replication.replicator.PushProgress;
 import io.defradb.replication.replicator.ReplicatorTargets;
 import io.defradb.replication.rpc.ProtocolServer;
@@ -33,6 +35,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /**
  * Runs anti-entropy with connected peers: on connection and then periodically, compares the newest
@@ -230,9 +233,8 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
 
   private List<ExchangedCollection> collections(Transaction transaction, PeerId peer) {
     Set<String> followed = SubscribedTopics.collectionIds(transaction);
-    var documents =
-        new FollowedDocuments(
-            transaction, followed, subscriptions.documentIds(transaction), documentCollections);
+    Function<String, DocumentSubset> documents =
+        documentCollections.followed(transaction, followed, subscriptions.documentIds(transaction));
     Set<String> replicated = ReplicatorTargets.collections(transaction, peer, offersOnce());
     var progress = new PushProgress(transaction, peer);
     Set<String> withheld = ReplicatorTargets.withheld(transaction, peer);
@@ -242,7 +244,7 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
             id ->
                 new ExchangedCollection(
                     id,
-                    documents.of(id),
+                    documents.apply(id),
                     replicated.contains(id) && !isPartial(transaction, id),
                     withheld))
         .filter(collection -> !collection.compared().isEmpty())

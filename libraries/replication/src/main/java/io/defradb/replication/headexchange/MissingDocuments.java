@@ -3,6 +3,8 @@ package io.defradb.replication.headexchange;
 import io.defradb.cache.LruMap;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.multiformats.Cid;
@@ -172,6 +174,50 @@ final class MissingDocuments {
               .catalog()
               .activeById(collectionId)
               .map(collection -> new Missing(collection, documents));
+    }
+  }
+
+  /**
+   * The result of fetching missing documents from a peer during anti-entropy: a count of those
+   * fetched, and a future count of those that other peers were already sending.
+   *
+   * @param now the documents that were fetched
+   * @param later completes with the documents that other peers were sending at the same time. Those
+   *     that did not arrive are then fetched, too
+   */
+  record Fetched(FetchCount now, CompletionStage<FetchCount> later) {
+    static final Fetched NOTHING =
+        new Fetched(FetchCount.NONE, CompletableFuture.completedFuture(FetchCount.NONE));
+
+    /** Completes when all documents were fetched. */
+    CompletionStage<FetchCount> total() {
+      return later.thenApply(now::plus);
+    }
+  }
+
+  /**
+   * The outcome of fetching missing commits during anti-entropy with a peer: how many documents
+   * changed, and whether some were skipped because a node was busy.
+   *
+   * @param documents number of documents that have changed
+   * @param isBusy whether some were not fetched because a node was busy
+   */
+  record FetchCount(int documents, boolean isBusy) {
+    static final FetchCount NONE = new FetchCount(0, false);
+
+    FetchCount plus(FetchCount other) {
+      return new FetchCount(documents + other.documents, isBusy || other.isBusy);
+    }
+
+    /**
+     * Returns the number of documents. Throws BUSY if a busy node is the reason for having none.
+     */
+    int requireProgress() {
+      if (isBusy && documents == 0) {
+        throw new DefraException(
+            ErrorCode.BUSY, "no document could be fetched because a node is busy");
+      }
+      return documents;
     }
   }
 }

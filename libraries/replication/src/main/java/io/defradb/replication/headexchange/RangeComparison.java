@@ -9,6 +9,7 @@ import io.defradb.replication.digest.ChainHeads;
 import io.defradb.replication.digest.DocIdRange;
 import io.defradb.replication.digest.HeadSet;
 import io.defradb.replication.digest.HeadSum;
+import io.defradb.replication.headexchange.ExchangeRequest.RangeFingerprint;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

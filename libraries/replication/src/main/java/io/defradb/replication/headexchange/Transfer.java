@@ -2,6 +2,7 @@ package io.defradb.replication.headexchange;
 
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.digest.ChainHeads;
+import io.defradb.replication.headexchange.MissingDocuments.FetchCount;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

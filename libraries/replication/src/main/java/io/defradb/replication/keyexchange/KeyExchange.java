@@ -127,13 +127,10 @@ public final class KeyExchange implements KeySource, AutoCloseable {
       }
     }
     next();
-    return all(ends);
-  }
-
-  private static CompletableFuture<Boolean> all(Collection<CompletableFuture<Boolean>> ends) {
     return ends.stream()
-        .reduce((one, other) -> one.thenCombine(other, Boolean::logicalAnd))
-        .orElseGet(() -> CompletableFuture.completedFuture(true));
+        .reduce(
+            CompletableFuture.completedFuture(true),
+            (one, other) -> one.thenCombine(other, Boolean::logicalAnd));
   }
 
   private void next() {
@@ -243,10 +240,6 @@ public final class KeyExchange implements KeySource, AutoCloseable {
         end.complete(true);
       }
     }
-
-    /** Ignores the failure, because other peers may have the keys, or this one later. */
-    @Override
-    public void failed(PeerId peer, String error) {}
 
     private void finish() {
       if (request != null) {

@@ -48,9 +48,9 @@ record KeyReply(List<Bytes> links, List<Bytes> blocks, Bytes publicKey) {
     Bytes publicKey = Bytes.EMPTY;
     while (fields.hasNext()) {
       switch (fields.next()) {
-        case "links" -> links = KeyRequest.list(fields.value(), KeyRequest.LINKS_MAX);
-        case "blocks" -> blocks = KeyRequest.list(fields.value(), KeyRequest.LINKS_MAX);
-        case "ephemeralpublickey" -> publicKey = KeyRequest.bytes(fields.value());
+        case "links" -> links = KeyRequest.list(fields);
+        case "blocks" -> blocks = KeyRequest.list(fields);
+        case "ephemeralpublickey" -> publicKey = fields.bytesOrEmpty();
         default -> fields.skip();
       }
     }

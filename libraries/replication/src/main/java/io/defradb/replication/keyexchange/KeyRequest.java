@@ -41,13 +41,9 @@ record KeyRequest(String did, List<Cid> links, Bytes publicKey) {
     Bytes publicKey = Bytes.EMPTY;
     while (fields.hasNext()) {
       switch (fields.next()) {
-        case "identity" -> did = bytes(fields.value()).toUtf8();
-        case "links" -> {
-          for (Bytes link : list(fields.value(), LINKS_MAX)) {
-            links.add(Cid.fromBytes(link.toArray()));
-          }
-        }
-        case "ephemeralpublickey" -> publicKey = bytes(fields.value());
+        case "identity" -> did = fields.bytesOrEmpty().toUtf8();
+        case "links" -> list(fields).forEach(link -> links.add(Cid.fromBytes(link.toArray())));
+        case "ephemeralpublickey" -> publicKey = fields.bytesOrEmpty();
         default -> fields.skip();
       }
     }
@@ -57,29 +53,8 @@ record KeyRequest(String did, List<Cid> links, Bytes publicKey) {
     return new KeyRequest(did, links, publicKey);
   }
 
-  /** Reads bytes; null is read as empty. */
-  static Bytes bytes(CborReader in) {
-    if (in.peek() == CborReader.Type.NULL) {
-      in.nullValue();
-      return Bytes.EMPTY;
-    }
-    return in.bytes();
-  }
-
-  /** Reads a list; null is read as empty. */
-  static List<Bytes> list(CborReader in, int max) {
-    List<Bytes> list = new ArrayList<>();
-    if (in.peek() == CborReader.Type.NULL) {
-      in.nullValue();
-      return list;
-    }
-    int count = in.arrayHeader();
-    if (count > max) {
-      throw new DefraException(ErrorCode.TOO_LARGE, "too many encryption keys", "Max", max);
-    }
-    for (int i = 0; i < count; i++) {
-      list.add(in.bytes());
-    }
-    return list;
+  /** Reads a list with an element for each key. */
+  static List<Bytes> list(CborFields fields) {
+    return fields.list(CborReader::bytes, LINKS_MAX, "too many encryption keys");
   }
 }

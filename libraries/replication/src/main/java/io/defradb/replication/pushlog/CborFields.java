@@ -4,7 +4,10 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.ipld.CborReader;
 import io.defradb.multiformats.Bytes;
+import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * Iterates over the fields of a CBOR map, for decoding the replication messages that peers
@@ -35,6 +38,33 @@ public final class CborFields {
 
   public CborReader value() {
     return in;
+  }
+
+  /** Reads a value of bytes; null is read as empty. */
+  public Bytes bytesOrEmpty() {
+    return skipNull() ? Bytes.EMPTY : in.bytes();
+  }
+
+  /**
+   * Reads a list; null is read as empty.
+   *
+   * @param tooLarge the message of the TOO_LARGE error for more than {@code max} elements
+   */
+  public <T> List<T> list(Function<CborReader, T> element, int max, String tooLarge) {
+    int count = skipNull() ? 0 : in.arrayHeader();
+    if (count > max) {
+      throw new DefraException(ErrorCode.TOO_LARGE, tooLarge, "Max", max);
+    }
+    return IntStream.range(0, count).mapToObj(i -> element.apply(in)).toList();
+  }
+
+  /** Skips the value if it is null, and returns whether it was. */
+  public boolean skipNull() {
+    boolean isNull = in.peek() == CborReader.Type.NULL;
+    if (isNull) {
+      in.nullValue();
+    }
+    return isNull;
   }
 
   public void skip() {

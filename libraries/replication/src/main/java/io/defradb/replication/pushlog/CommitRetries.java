@@ -6,11 +6,14 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
+import io.defradb.multiformats.Cid;
 import io.defradb.schedule.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Task;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -25,13 +28,26 @@ final class CommitRetries {
   private static final Logger LOG = Loggers.get("net");
   private static final int PENDING_MAX = 10_000;
 
+  /** Maximum number of postponed commits; beyond it, the oldest ones are dropped. */
+  private static final int POSTPONED_MAX = 10_000;
+
   private final IncomingCommits incoming;
   private final MergeQueue merges;
   private final RetryRoundRobin roundRobin;
   private final EncryptedCommits encrypted;
   private final Executor workers;
-  private final PostponedCommits postponedCommits = new PostponedCommits();
   private final Task rounds;
+
+  /** The oldest commit comes first. Guarded by this. */
+  private final Map<Cid, Postponed> postponed = new LinkedHashMap<>();
+
+  /**
+   * A commit that a peer announced by gossip while this node was too busy. Unlike a pushed commit
+   * it is not sent again.
+   *
+   * @param from the peer that has delivered the announcement
+   */
+  private record Postponed(ReportedCommit commit, PeerId from) {}
 
   CommitRetries(
       IncomingCommits incoming,
@@ -51,9 +67,18 @@ final class CommitRetries {
   boolean postponeIfBusy(ReportedCommit commit, PeerId from, @Nullable Throwable failure) {
     boolean isBusy = failure instanceof DefraException known && known.code() == ErrorCode.BUSY;
     if (isBusy) {
-      postponedCommits.add(new PostponedCommits.Postponed(commit, from));
+      synchronized (this) {
+        if (postponed.size() >= POSTPONED_MAX) {
+          removeOldestPostponed();
+        }
+        postponed.put(commit.cid(), new Postponed(commit, from));
+      }
     }
     return isBusy;
+  }
+
+  private synchronized @Nullable Postponed removeOldestPostponed() {
+    return postponed.isEmpty() ? null : postponed.remove(postponed.keySet().iterator().next());
   }
 
   /** Requests a round of retries. */
@@ -84,7 +109,7 @@ final class CommitRetries {
 
   /** Receives a postponed commit, and then the next one unless this node is busy again. */
   private void receiveNextPostponed() {
-    PostponedCommits.Postponed next = postponedCommits.next();
+    Postponed next = removeOldestPostponed();
     if (next != null) {
       incoming
           .receive(next.commit(), next.from(), List.of())

@@ -5,6 +5,7 @@ import io.defradb.db.MergeOutcome;
 import io.defradb.db.merge.MergeQueue;
 import io.defradb.db.merge.MergeRequest;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.pushlog.PushLogReceiver.PeerProof;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -14,16 +15,7 @@ import java.util.concurrent.CompletionStage;
  * requested only if the permission for unsigned commits depends on it. Thread-safe and
  * non-blocking.
  */
-final class PeerMerges {
-  private final MergeQueue merges;
-  private final PeerProof proof;
-  private final UnauthorizedCommits unauthorized;
-
-  PeerMerges(MergeQueue merges, PeerProof proof, UnauthorizedCommits unauthorized) {
-    this.merges = merges;
-    this.proof = proof;
-    this.unauthorized = unauthorized;
-  }
+record PeerMerges(MergeQueue merges, PeerProof proof, UnauthorizedCommits unauthorized) {
 
   /**
    * Merges commits like {@link MergeQueue#submit}. Fails with FORBIDDEN if some were rejected

@@ -2,6 +2,7 @@ package io.defradb.replication.pushlog;
 
 import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
+import io.defradb.db.CommitReader;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
 import io.defradb.error.DefraException;
@@ -14,6 +15,7 @@ import io.defradb.multiformats.Cid;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +55,13 @@ public record PushLog(
     this(docId, cid, collectionId, creator, block, List.of());
   }
 
+  /** Reads the message for a commit, without further blocks; empty if it is not stored. */
+  public static Optional<PushLog> read(
+      CommitReader commits, @Nullable DocId docId, Cid cid, String collectionId, PeerId self) {
+    return Optional.ofNullable(commits.raw(cid))
+        .map(block -> new PushLog(docId, cid, collectionId, self, block));
+  }
+
   /** Returns this message with only the first blocks of {@code below} that fit a size. */
   PushLog withBelow(int bytesMax) {
     int count = 0;
@@ -71,11 +80,7 @@ public record PushLog(
 
   /** Returns the size of all blocks in the message. */
   public long blockBytes() {
-    long bytes = block.length();
-    for (Bytes next : below) {
-      bytes += next.length();
-    }
-    return bytes;
+    return block.length() + below.stream().mapToLong(Bytes::length).sum();
   }
 
   /** Returns the ID of the chain that the commit belongs to: the DocID or the collection ID. */

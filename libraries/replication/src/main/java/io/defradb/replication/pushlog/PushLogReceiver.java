@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * non-blocking.
  */
 public final class PushLogReceiver {
-  /** Limit for {@link FetchMemoryBudget}; each CID takes about 130 bytes. */
-  private static final int CIDS_MAX = 1_000_000;
+  /** The usual limit of the blocks examined at a time; each CID takes about 130 bytes. */
+  public static final int CIDS_MAX = 1_000_000;
 
   private final MergeQueue merges;
   private final BlockExchange exchange;
@@ -48,26 +48,11 @@ public final class PushLogReceiver {
   private final CommitRetries retries;
 
   /**
-   * Creates a receiver with the default limits.
+   * Creates a receiver.
    *
    * @param keys obtains the keys of encrypted commits
    * @param proof identifies peers that send unsigned commits
-   */
-  public PushLogReceiver(
-      Database database,
-      MergeQueue merges,
-      BlockExchange exchange,
-      SubDags subDags,
-      KeySource keys,
-      PeerProof proof,
-      RemovedHistory history,
-      Scheduler scheduler) {
-    this(database, merges, exchange, subDags, keys, proof, history, scheduler, CIDS_MAX);
-  }
-
-  /**
-   * Creates a receiver. {@code cidsMax} limits the blocks examined at a time, for all commits
-   * together.
+   * @param cidsMax limits the blocks examined at a time, for all commits together
    */
   public PushLogReceiver(
       Database database,
@@ -234,5 +219,18 @@ public final class PushLogReceiver {
   /** Returns the number of received commits that had a problem with this cause. */
   public long countProblems(Problem.Cause cause) {
     return problems.count(cause);
+  }
+
+  /**
+   * Requests proof of identity from a peer that has sent unsigned commits, so that access control
+   * can check whether that peer may change the documents.
+   */
+  @FunctionalInterface
+  public interface PeerProof {
+    /**
+     * Returns the proven identity, or the anonymous one if the peer proves none. Fails if the peer
+     * cannot be asked now. Must not block.
+     */
+    CompletionStage<Principal> of(PeerId peer);
   }
 }

@@ -14,19 +14,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Pushes commits to peers with the gRPC method {@code PushLog}. */
-public final class PushLogSender {
+public record PushLogSender(RpcClient client) {
   public static final String PUSH_LOG = "PushLog";
 
   static final String REFUSED = "Refused";
   static final String PROBLEMS = "Problems";
   private static final int PROBLEMS_MAX = 16;
   static final Bytes EMPTY_MAP = Bytes.hex("a0");
-
-  private final RpcClient client;
-
-  public PushLogSender(RpcClient client) {
-    this.client = client;
-  }
 
   /**
    * Pushes a commit. Completes when the peer has it with everything below it, with the problems

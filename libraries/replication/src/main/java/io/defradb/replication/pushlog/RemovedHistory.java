@@ -5,7 +5,6 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -13,20 +12,15 @@ import java.util.concurrent.CompletionStage;
  * store. Thread-safe.
  */
 public interface RemovedHistory {
-  /** Knows no keeper, so such commits fail. */
-  RemovedHistory NONE = new RemovedHistory() {};
 
   /**
    * Completes when a commit of an evicted document is known to be old, or when the document has
    * returned.
    */
-  default CompletionStage<Void> prepare(
-      CollectionVersion collection, DocId docId, Cid commit, PeerId from) {
-    return CompletableFuture.completedFuture(null);
-  }
+  CompletionStage<Void> prepare(CollectionVersion collection, DocId docId, Cid commit, PeerId from);
 
   /** Records that an ancestor of a returning document's heads is merged first. */
-  default void noteAncestor(CollectionVersion collection, DocId docId, Cid commit) {}
+  void noteAncestor(CollectionVersion collection, DocId docId, Cid commit);
 
   /**
    * Asks a keeper which blocks this node has applied and pruned. Returns true if the keeper's
@@ -35,8 +29,6 @@ public interface RemovedHistory {
    * @param possiblyPruned received blocks within the horizon of the cut
    * @param unavailable linked blocks that no peer has sent
    */
-  default CompletionStage<Boolean> classifyBlocks(
-      CollectionVersion collection, DocId docId, Set<Cid> possiblyPruned, Set<Cid> unavailable) {
-    return CompletableFuture.completedFuture(false);
-  }
+  CompletionStage<Boolean> classifyBlocks(
+      CollectionVersion collection, DocId docId, Set<Cid> possiblyPruned, Set<Cid> unavailable);
 }

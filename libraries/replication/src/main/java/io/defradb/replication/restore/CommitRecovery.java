@@ -9,6 +9,7 @@ import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.gate.reader.SentPage;
 import io.defradb.replication.headexchange.HeadExchange;
 import io.defradb.replication.replicator.PushProgress;
 import io.defradb.replication.replicator.Replicators;
@@ -210,44 +211,36 @@ public final class CommitRecovery implements ConnectionListener {
 
     private CompletionStage<Boolean> readPages(Bytes end) {
       firstEnd = end;
-      var isComplete = new CompletableFuture<Boolean>();
-      readPages(stored(), end, true, isComplete);
-      return isComplete;
+      return readPages(stored(), end, true);
     }
 
     /**
      * Fetches what is lost of all pages after a position. The stored position stays before the
-     * first commit that did not return.
+     * first commit that did not return. Returns whether all have returned.
      */
-    private void readPages(
-        Bytes position, Bytes end, boolean wasComplete, CompletableFuture<Boolean> result) {
-      sentCommits
+    private CompletionStage<Boolean> readPages(Bytes position, Bytes end, boolean wasComplete) {
+      return sentCommits
           .between(peer, position, end)
           .thenComposeAsync(
               page ->
                   commitReturn
                       .fetch(peer, page.commits())
-                      .thenAcceptAsync(
-                          hasAll -> {
-                            boolean isComplete = wasComplete && hasAll;
-                            if (isComplete) {
-                              store(page.position());
-                            }
-                            if (page.isMore()
-                                && !page.position().equals(position)
-                                && replicators.peers().contains(peer)) {
-                              readPages(page.position(), end, isComplete, result);
-                            } else {
-                              result.complete(isComplete && !page.isMore());
-                            }
-                          },
+                      .thenComposeAsync(
+                          hasAll -> continueAfter(page, position, end, wasComplete && hasAll),
                           workers),
-              workers)
-          .exceptionally(
-              failure -> {
-                result.completeExceptionally(failure);
-                return null;
-              });
+              workers);
+    }
+
+    private CompletionStage<Boolean> continueAfter(
+        SentPage page, Bytes position, Bytes end, boolean isComplete) {
+      if (isComplete) {
+        store(page.position());
+      }
+      return page.isMore()
+              && !page.position().equals(position)
+              && replicators.peers().contains(peer)
+          ? readPages(page.position(), end, isComplete)
+          : CompletableFuture.completedFuture(isComplete && !page.isMore());
     }
 
     private Outcome passed(boolean isComplete) {

@@ -39,13 +39,14 @@ final class AnnouncingServices implements AutoCloseable {
         new NewPeerNotifier(database, topics, host.id(), subscribers, workers, context.clock()));
     var catchUp =
         new SubscriberCatchUp(
-            host,
-            database,
-            topics,
-            gossip.heads,
-            subscribers,
-            peer -> HeadExchange.isSupportedBy(host, peer),
-            context.scheduler());
+            new SubscriberCatchUp.Services(
+                host,
+                database,
+                topics,
+                gossip.heads,
+                subscribers,
+                peer -> HeadExchange.isSupportedBy(host, peer),
+                context.scheduler()));
     gossip.pubSub.listen(catchUp);
     host.listen(catchUp);
   }

@@ -100,7 +100,8 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             blocks.keySource(),
             blocks.identities::prove,
             new KeptHistory(returns),
-            scheduler);
+            scheduler,
+            PushLogReceiver.CIDS_MAX);
     unshown = new UnshownDocuments(blocks.client);
     sentCommits = new SentCommits(blocks.client);
     var received = new ReceivedCollections(context);

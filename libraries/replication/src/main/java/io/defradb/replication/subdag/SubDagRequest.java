@@ -2,11 +2,8 @@ package io.defradb.replication.subdag;
 
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
-import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -35,12 +32,7 @@ public record SubDagRequest(List<Cid> roots, List<Cid> known) {
   }
 
   Bytes encode() {
-    var out = new ByteSink().octet(VERSION);
-    for (List<Cid> cids : List.of(roots, known)) {
-      out.varint(cids.size());
-      cids.forEach(out::cid);
-    }
-    return Bytes.wrap(out.toBytes());
+    return Bytes.wrap(new ByteSink().octet(VERSION).cids(roots).cids(known).toBytes());
   }
 
   /** Decodes a request. Throws PEER_FAULT if it is malformed. */
@@ -48,23 +40,11 @@ public record SubDagRequest(List<Cid> roots, List<Cid> known) {
     try {
       var in = new ByteSource(message.unsafeArray());
       if (in.octet() != VERSION) {
-        throw fault();
+        throw ByteSource.corrupt(null);
       }
-      return new SubDagRequest(cids(in), cids(in));
+      return new SubDagRequest(in.cids(), in.cids());
     } catch (RuntimeException malformed) {
-      throw fault();
+      throw SubDags.fault("malformed request for blocks");
     }
-  }
-
-  private static List<Cid> cids(ByteSource in) {
-    List<Cid> cids = new ArrayList<>();
-    for (int i = in.count(); i > 0; i--) {
-      cids.add(in.cid());
-    }
-    return cids;
-  }
-
-  private static DefraException fault() {
-    return new DefraException(ErrorCode.PEER_FAULT, "malformed request for blocks");
   }
 }

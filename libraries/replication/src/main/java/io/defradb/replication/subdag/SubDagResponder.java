@@ -15,6 +15,8 @@ import io.defradb.replication.pacing.FlowPacer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,41 +34,35 @@ final class SubDagResponder extends MessageReader {
 
   private final Stream stream;
   private final BlockSource source;
-  private final EventLoop loop;
-  private final FairShareLimiter<PeerId> cidLimiter;
-  private final ServedRequests served;
-  private final Runnable onEnd;
+  private final Services services;
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final int messageBytes;
 
   /** Larger blocks are left out; a peer that can fetch them in parts does so. */
   private final int blockBytesMax;
 
   private final BlockFrames frames;
-  private final FlowPacer pacer;
   private @Nullable SubDagWalk walk;
   private EventLoop.@Nullable Timer timeout;
   private boolean isOver;
 
   /**
-   * Creates the handler. {@code loop} calls the source, {@code cidLimiter} is described in {@link
-   * SubDagWalk}, and {@code onEnd} runs once, on any event loop.
+   * The services shared by all responses.
+   *
+   * @param loop calls the source
+   * @param cidLimiter see {@link SubDagWalk}
    */
-  SubDagResponder(
-      Stream stream,
-      BlockSource source,
+  record Services(
       EventLoop loop,
       FairShareLimiter<PeerId> cidLimiter,
       ServedRequests served,
-      FlowPacer pacer,
-      Runnable onEnd) {
+      FlowPacer pacer) {}
+
+  SubDagResponder(Stream stream, BlockSource source, Services services) {
     super(stream, SubDags.DESCRIPTOR.limits().requestBytesMax());
     this.stream = stream;
     this.source = source;
-    this.loop = loop;
-    this.cidLimiter = cidLimiter;
-    this.served = served;
-    this.onEnd = onEnd;
-    this.pacer = pacer;
+    this.services = services;
     this.frames = new BlockFrames(stream.protocol());
     Connection connection = stream.connection();
     this.messageBytes = connection.isLimited() ? LIMITED_MESSAGE_BYTES : frames.fullBytes();
@@ -77,13 +73,14 @@ final class SubDagResponder extends MessageReader {
             : BlockFrames.BLOCK_BYTES_MAX;
   }
 
-  /** Starts waiting for the request. */
-  void start() {
+  /** Starts waiting for the request. Completes at the end of the response, on any event loop. */
+  CompletionStage<Void> start() {
     stream.execute(
         () -> {
           restartTimeout();
           stream.read(this);
         });
+    return ended;
   }
 
   /** Restarts the timeout after activity of the peer. Called on the connection's event loop. */
@@ -103,8 +100,8 @@ final class SubDagResponder extends MessageReader {
     SubDagRequest request = SubDags.DESCRIPTOR.decode(message);
     request.roots().stream()
         .findFirst()
-        .ifPresent(root -> served.add(stream.remotePeer(), root, 0));
-    var begun = new SubDagWalk(request, stream.remotePeer(), cidLimiter);
+        .ifPresent(root -> services.served.add(stream.remotePeer(), root, 0));
+    var begun = new SubDagWalk(request, stream.remotePeer(), services.cidLimiter);
     walk = begun;
     read(begun);
   }
@@ -116,7 +113,7 @@ final class SubDagResponder extends MessageReader {
       stream.execute(() -> finish(rest));
       return;
     }
-    loop.execute(
+    services.loop.execute(
         () -> {
           try {
             source
@@ -166,7 +163,7 @@ final class SubDagResponder extends MessageReader {
   private Bytes nextMessage() {
     List<Bytes> blocks = frames.blocks();
     Bytes message = frame(frames.take());
-    pacer.sent(stream.remotePeer(), blocks, message.length());
+    services.pacer.sent(stream.remotePeer(), blocks, message.length());
     return message;
   }
 
@@ -197,7 +194,7 @@ final class SubDagResponder extends MessageReader {
       if (begun != null) {
         begun.end();
       }
-      onEnd.run();
+      ended.complete(null);
     }
   }
 

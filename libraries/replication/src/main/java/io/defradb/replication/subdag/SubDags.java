@@ -211,11 +211,8 @@ public final class SubDags {
 
     @Override
     public CompletionStage<?> serve(BlockSource source, Stream stream) {
-      var ended = new CompletableFuture<Void>();
-      new SubDagResponder(
-              stream, source, host.loop(), cidLimiter, served, pacer, () -> ended.complete(null))
-          .start();
-      return ended;
+      var services = new SubDagResponder.Services(host.loop(), cidLimiter, served, pacer);
+      return new SubDagResponder(stream, source, services).start();
     }
   }
 

@@ -5,11 +5,12 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.replication.pushlog.PushLog;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Names, joins and publishes to the pub/sub topics on which nodes announce commits: one for each
@@ -61,12 +62,12 @@ public final class CommitTopics {
 
   /** Returns a snapshot of the connected peers that subscribe to the document or its collection. */
   CompletionStage<Set<PeerId>> subscribersOf(PushLog log) {
-    return subscribersOf(log.chain())
-        .thenCombine(subscribersOf(log.collectionId()), CommitTopics::union);
+    return subscribers(List.of(log.chain(), log.collectionId()))
+        .thenApply(found -> union(found.apply(log.chain()), found.apply(log.collectionId())));
   }
 
   /** Returns a snapshot of the subscribers of some collections and documents, by their ID. */
-  CompletionStage<Function<String, Set<PeerId>>> subscribers(Set<String> ids) {
+  CompletionStage<Function<String, Set<PeerId>>> subscribers(Collection<String> ids) {
     Set<String> names = new HashSet<>(ids);
     ids.forEach(id -> names.add(topic(id)));
     return topics
@@ -86,23 +87,12 @@ public final class CommitTopics {
 
   /** Returns to which of the given collections and documents a connected peer subscribes. */
   public CompletionStage<Set<String>> subscriptions(PeerId peer, Collection<String> ids) {
-    CompletionStage<Set<String>> subscriptions = CompletableFuture.completedFuture(new HashSet<>());
-    for (String id : ids) {
-      subscriptions =
-          subscriptions.thenCombine(
-              subscribersOf(id),
-              (found, peers) -> {
-                if (peers.contains(peer)) {
-                  found.add(id);
-                }
-                return found;
-              });
-    }
-    return subscriptions;
-  }
-
-  private CompletionStage<Set<PeerId>> subscribersOf(String id) {
-    return subscribers(Set.of(id)).thenApply(found -> found.apply(id));
+    return subscribers(ids)
+        .thenApply(
+            found ->
+                ids.stream()
+                    .filter(id -> found.apply(id).contains(peer))
+                    .collect(Collectors.toSet()));
   }
 
   private static Set<PeerId> union(Set<PeerId> some, Set<PeerId> others) {

@@ -1,5 +1,6 @@
 package io.defradb.replication.topic;
 
+import io.defradb.db.CommitReader;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
@@ -61,7 +62,8 @@ record DirectAnnouncements(
           peers.removeIf(peer -> peer.toString().equals(remote.peerId()));
         }
         if (!peers.isEmpty()) {
-          log(transaction, change).ifPresent(log -> peers.forEach(peer -> call(peer, log)));
+          log(transaction.commits(), change)
+              .ifPresent(log -> peers.forEach(peer -> call(peer, log)));
         }
       }
     }
@@ -71,15 +73,10 @@ record DirectAnnouncements(
     var unused = subscribers.call(peer, log); // it pushes the state that the peer may obtain
   }
 
-  private Optional<PushLog> log(Transaction transaction, Change change) {
+  private Optional<PushLog> log(CommitReader commits, Change change) {
+    DocId docId = change.entry.docId();
     return CommitAnnouncer.commitsOf(change.entry).stream()
         .findFirst()
-        .flatMap(
-            cid ->
-                Optional.ofNullable(transaction.commits().raw(cid))
-                    .map(
-                        block ->
-                            new PushLog(
-                                change.entry.docId(), cid, change.collectionId, self, block)));
+        .flatMap(cid -> PushLog.read(commits, docId, cid, change.collectionId, self));
   }
 }

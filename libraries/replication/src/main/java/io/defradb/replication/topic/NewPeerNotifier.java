@@ -8,7 +8,6 @@ import io.defradb.db.log.Origin;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.gossipsub.PubSub;
 import io.defradb.logging.Loggers;
-import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.schema.CollectionVersion;
@@ -26,37 +25,23 @@ import org.slf4j.Logger;
  * announcement by gossip. Two nodes that have just started need a moment to connect, during which
  * gossip reaches no peer. Later subscriptions of a peer receive new commits only. Best effort.
  * Thread-safe.
+ *
+ * @param workers read the store
  */
-public final class NewPeerNotifier implements PubSub.NewPeerListener {
+public record NewPeerNotifier(
+    Database database,
+    CommitTopics topics,
+    PeerId self,
+    ConnectedSubscribers connectedSubscribers,
+    Executor workers,
+    InstantSource clock)
+    implements PubSub.NewPeerListener {
   private static final Logger LOG = Loggers.get("net");
 
   /** Time within which two nodes that have just started are connected. */
   private static final Duration CONNECT_TIME = Duration.ofSeconds(2);
 
   private static final int COMMITS_MAX = 512;
-
-  private final Database database;
-  private final CommitTopics topics;
-  private final PeerId self;
-  private final ConnectedSubscribers connectedSubscribers;
-  private final Executor workers;
-  private final InstantSource clock;
-
-  /** Creates the service. {@code workers} read the store. */
-  public NewPeerNotifier(
-      Database database,
-      CommitTopics topics,
-      PeerId self,
-      ConnectedSubscribers connectedSubscribers,
-      Executor workers,
-      InstantSource clock) {
-    this.database = database;
-    this.topics = topics;
-    this.self = self;
-    this.connectedSubscribers = connectedSubscribers;
-    this.workers = workers;
-    this.clock = clock;
-  }
 
   @Override
   public void arrived(PeerId peer, Set<String> subscribed) {
@@ -95,9 +80,7 @@ public final class NewPeerNotifier implements PubSub.NewPeerListener {
         || entry.origin() instanceof Origin.Remote) {
       return null;
     }
-    Bytes block = transaction.commits().raw(cid);
-    return block == null
-        ? null
-        : new PushLog(entry.docId(), cid, collection.collectionId(), self, block);
+    return PushLog.read(transaction.commits(), entry.docId(), cid, collection.collectionId(), self)
+        .orElse(null);
   }
 }

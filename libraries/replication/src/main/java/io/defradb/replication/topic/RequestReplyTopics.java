@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Implements request and response messaging between peers over libp2p pub/sub topics, for document
@@ -58,8 +59,8 @@ public final class RequestReplyTopics implements AutoCloseable {
   public interface Listener {
     void answered(PeerId peer, Bytes data);
 
-    /** Called when a peer could not handle the request. */
-    void failed(PeerId peer, String error);
+    /** Called when a peer could not handle the request. By default other peers are awaited. */
+    default void failed(PeerId peer, String error) {}
   }
 
   /** An open request, which receives responses until it is closed. */
@@ -90,7 +91,7 @@ public final class RequestReplyTopics implements AutoCloseable {
         joined.put(
             topic,
             List.of(
-                pubSub.join(topic, Validator.ALL, message -> answer(message, handler)),
+                pubSub.join(topic, Validator.ALL, message -> respond(message, handler)),
                 pubSub.join(responses(topic, self), Validator.ALL, this::received)));
       }
     }
@@ -178,24 +179,20 @@ public final class RequestReplyTopics implements AutoCloseable {
     return topic + "/" + requester + RESPONSE;
   }
 
-  private void answer(TopicMessage message, RequestHandler handler) {
-    handle(message, handler).ifPresent(answer -> respond(message, answer));
+  private void respond(TopicMessage message, RequestHandler handler) {
+    handle(message, handler)
+        .ifPresent(
+            result -> result.whenComplete((data, failure) -> respond(message, data, failure)));
   }
 
-  private void respond(TopicMessage message, CompletionStage<Bytes> answer) {
+  private void respond(TopicMessage message, Bytes data, @Nullable Throwable failure) {
     String id = TopicResponse.id(message.data());
-    answer
-        .handle(
-            (data, failure) ->
-                failure == null
-                    ? new TopicResponse(id, "", data)
-                    : new TopicResponse(id, text(failure), Bytes.EMPTY))
-        .thenCompose(
-            response ->
-                publish(
-                    responses(message.topic(), message.sender()),
-                    response.encode(),
-                    message.sender()::equals));
+    var response =
+        failure == null
+            ? new TopicResponse(id, "", data)
+            : new TopicResponse(id, text(failure), Bytes.EMPTY);
+    publish(
+        responses(message.topic(), message.sender()), response.encode(), message.sender()::equals);
   }
 
   /** Passes a message to its handler. Returns empty if too many are being handled. */

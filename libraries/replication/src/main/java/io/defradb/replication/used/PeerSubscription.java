@@ -7,6 +7,7 @@ import io.defradb.multiformats.Cid;
 import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.FetchedDocument;
 import io.defradb.replication.gate.PeerView;
+import io.defradb.replication.used.RecentDocuments.Use;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -90,17 +91,16 @@ final class PeerSubscription {
         services
             .heads()
             .require(peer, due.stream().map(Use::docId).toList())
-            .thenAcceptAsync(heads -> fetch(due, heads), services.workers());
+            .thenAcceptAsync(heads -> fetch(due, heads), services.scheduler().workers());
   }
 
   private void fetch(List<Use> due, Map<DocId, List<Cid>> heads) {
     Map<CollectionVersion, List<DocumentHeads>> missing = new HashMap<>();
     try (Transaction transaction = services.database().begin(true)) {
       for (Use use : due) {
-        List<String> unknown =
+        List<Cid> unknown =
             heads.getOrDefault(use.docId(), List.of()).stream()
                 .filter(head -> !transaction.merger().isApplied(head))
-                .map(Cid::toString)
                 .toList();
         CollectionVersion collection =
             transaction.catalog().activeById(use.collectionId()).orElse(null);
@@ -109,7 +109,7 @@ final class PeerSubscription {
         } else {
           missing
               .computeIfAbsent(collection, any -> new ArrayList<>())
-              .add(new DocumentHeads(use.docId().text(), unknown, List.of()));
+              .add(DocumentHeads.of(use.docId(), unknown));
         }
       }
     }

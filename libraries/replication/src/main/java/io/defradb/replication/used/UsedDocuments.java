@@ -16,6 +16,7 @@ import io.defradb.replication.gate.Views;
 import io.defradb.replication.headexchange.DocumentFetcher;
 import io.defradb.replication.topic.CommitTopics;
 import io.defradb.replication.topic.SubscribedTopics;
+import io.defradb.replication.used.RecentDocuments.Use;
 import io.defradb.schedule.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Scheduler;
@@ -28,7 +29,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -72,11 +72,7 @@ public final class UsedDocuments
       CommitTopics topics,
       PeerHeads heads,
       DocumentFetcher fetcher,
-      Scheduler scheduler) {
-    Executor workers() {
-      return scheduler.workers();
-    }
-  }
+      Scheduler scheduler) {}
 
   /** Creates the service for at most {@code documentsMax} documents, before the host listens. */
   public UsedDocuments(Services services, EventBus events, int documentsMax) {

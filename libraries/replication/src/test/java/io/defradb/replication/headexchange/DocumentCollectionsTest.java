@@ -32,8 +32,9 @@ class DocumentCollectionsTest {
   /** Returns the documents that an exchange assigns to a collection. */
   private DocumentSubset followed(String collection, Set<DocId> docIds) {
     try (Transaction transaction = replica.database().begin(true)) {
-      return new FollowedDocuments(counting(transaction), Set.of(), docIds, collections)
-          .of(replica.collectionId(collection));
+      return collections
+          .followed(counting(transaction), Set.of(), docIds)
+          .apply(replica.collectionId(collection));
     }
   }
 

@@ -11,6 +11,7 @@ import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.FetchedDocument;
 import io.defradb.replication.digest.ChainHeads;
 import io.defradb.replication.digest.MemoryHeads;
+import io.defradb.replication.headexchange.MissingDocuments.Fetched;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -29,12 +29,14 @@ import io.defradb.replication.rpc.RpcClient;
 import io.defradb.replication.service.ProtocolRegistry;
 import io.defradb.replication.subdag.SubDags;
 import io.defradb.schedule.Scheduler;
+import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -96,7 +98,7 @@ public final class MemoryNode {
             subDags,
             keys.apply(host),
             identities::prove,
-            RemovedHistory.NONE,
+            new NoKeeper(),
             scheduler,
             cidsMax);
     protocols.serve(identities);
@@ -212,5 +214,23 @@ public final class MemoryNode {
   public boolean isEqualTo(MemoryNode other) {
     return replica.heads().equals(other.replica.heads())
         && replica.state().equals(other.replica.state());
+  }
+
+  /** Knows no keeper, so commits that need removed history fail. */
+  private static final class NoKeeper implements RemovedHistory {
+    @Override
+    public CompletionStage<Void> prepare(
+        CollectionVersion collection, DocId docId, Cid commit, PeerId from) {
+      return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public void noteAncestor(CollectionVersion collection, DocId docId, Cid commit) {}
+
+    @Override
+    public CompletionStage<Boolean> classifyBlocks(
+        CollectionVersion collection, DocId docId, Set<Cid> possiblyPruned, Set<Cid> unavailable) {
+      return CompletableFuture.completedFuture(false);
+    }
   }
 }
