@@ -2,6 +2,7 @@ package io.defradb.db;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,17 @@ public record ConflictRetry(int retriesMax) {
         () -> {
           work.run();
           return true;
+        });
+  }
+
+  /** Makes a change in a transaction of its own and commits it, as {@link #run} does. */
+  public void commit(Database database, Consumer<Transaction> change) {
+    execute(
+        () -> {
+          try (Transaction transaction = database.begin(false)) {
+            change.accept(transaction);
+            transaction.commit();
+          }
         });
   }
 }

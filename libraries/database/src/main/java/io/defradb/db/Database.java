@@ -1,6 +1,8 @@
 package io.defradb.db;
 
 import io.defradb.db.log.Origin;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The entry point of the storage engine, through whose transactions all documents, schemas and
@@ -16,6 +18,13 @@ public interface Database extends AutoCloseable {
 
   /** Opens a write transaction. The log records {@code origin} as the source of its commits. */
   Transaction begin(Origin origin);
+
+  /** Returns what a function reads in a read-only transaction of its own. */
+  default <T extends @Nullable Object> T read(Function<Transaction, T> reader) {
+    try (Transaction transaction = begin(true)) {
+      return reader.apply(transaction);
+    }
+  }
 
   /**
    * Chooses whether each later mutation gets one signature, which covers its field blocks by their

@@ -2,8 +2,6 @@ package io.defradb.replication;
 
 import io.defradb.acp.Principal;
 import io.defradb.ddl.SchemaImport;
-import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -52,9 +50,7 @@ public interface Replication {
    *
    * @param filter JSON conditions as in GraphQL
    */
-  default CompletableFuture<Long> syncMatching(String collection, String filter) {
-    throw new DefraException(ErrorCode.UNSUPPORTED, "this node cannot sync by a filter");
-  }
+  CompletableFuture<Long> syncMatching(String collection, String filter);
 
   /**
    * Fetches documents with their whole history from one peer. Commits already stored are kept, so

@@ -31,15 +31,4 @@ public record Replicator(
     docIds = List.copyOf(docIds);
     filters = Collections.unmodifiableSortedMap(new TreeMap<>(filters));
   }
-
-  /** Creates a replicator without filters. */
-  public Replicator(
-      PeerInfo peer,
-      List<String> collectionIds,
-      List<String> docIds,
-      boolean isActive,
-      Instant lastStatusChange,
-      boolean isTrusted) {
-    this(peer, collectionIds, docIds, isActive, lastStatusChange, isTrusted, Map.of());
-  }
 }

@@ -35,8 +35,4 @@ public record ReplicatorTarget(
       PeerInfo peer, List<String> collections, List<String> docIds, @Nullable Boolean trusted) {
     this(peer, collections, docIds, trusted, Map.of());
   }
-
-  public ReplicatorTarget(PeerInfo peer, List<String> collections, List<String> docIds) {
-    this(peer, collections, docIds, null);
-  }
 }

@@ -1,7 +1,6 @@
 package io.defradb.fleet.embedded;
 
 import io.defradb.db.Database;
-import io.defradb.db.Transaction;
 import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.embedded.sync.SyncStatus;
 import io.defradb.fleet.flow.FlowStatus;
@@ -77,9 +76,7 @@ final class FleetDriver extends SyncDriver {
       if (!status().problems().isEmpty()) {
         progress.retry();
       }
-      try (Transaction transaction = database.begin(true)) {
-        lastSeq = transaction.log().newestSeq();
-      }
+      lastSeq = database.read(transaction -> transaction.log().newestSeq());
     }
 
     /** Takes the next step that is possible, and returns whether the database is synced. */

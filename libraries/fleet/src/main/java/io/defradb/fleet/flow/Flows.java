@@ -154,9 +154,7 @@ public final class Flows implements AutoCloseable {
 
   private CompletionStage<Outcome> changed() {
     long last = generation;
-    try (Transaction transaction = services.database().begin(true)) {
-      generation = transaction.catalog().generation();
-    }
+    generation = services.database().read(transaction -> transaction.catalog().generation());
     sessions().forEach(generation == last ? HubSession::changed : HubSession::refresh);
     return Outcome.DONE.now();
   }

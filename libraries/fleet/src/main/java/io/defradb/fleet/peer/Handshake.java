@@ -20,20 +20,8 @@ import io.defradb.text.ControlCharacters;
  * dialer sends its hello, and the listener responds with its own hello or with a rejection. The
  * methods block, and throw {@code FORBIDDEN} to reject the peer.
  */
-final class Handshake {
+record Handshake(Membership membership, Enrolment enrolment, long instance) {
   private static final int REASON_LENGTH_MAX = 300;
-
-  private final Membership membership;
-  private final Enrolment enrolment;
-  private final MemberCheck check;
-  private final long instance;
-
-  Handshake(Membership membership, Enrolment enrolment, long instance) {
-    this.membership = membership;
-    this.enrolment = enrolment;
-    this.check = new MemberCheck(membership);
-    this.instance = instance;
-  }
 
   Fields hello(FleetState state) {
     Signed<Certificate> certificate = state.certificate();
@@ -106,7 +94,8 @@ final class Handshake {
             Inventory.read(hello),
             told,
             membership.clock().instant());
-    session.certificate = check.verify(peer, hello.optional("certificate", SignedRecord::of));
+    session.certificate =
+        new MemberCheck(membership).verify(peer, hello.optional("certificate", SignedRecord::of));
     membership.sessions().add(session);
     membership.recordContact(peer, null);
     return session;

@@ -19,19 +19,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Makes the catalog of one transaction conform to the definitions of a description. */
-final class Installation {
+record Installation(Transaction transaction, Catalog catalog, Definitions definitions) {
   /** The creator that is recorded with a fleet's policies. */
   private static final Principal CREATOR = new Principal("fleet");
-
-  private final Transaction transaction;
-  private final Catalog catalog;
-  private final Definitions definitions;
-
-  Installation(Transaction transaction, Definitions definitions) {
-    this.transaction = transaction;
-    this.catalog = transaction.catalog();
-    this.definitions = definitions;
-  }
 
   SchemaImport.Result run(SchemaImport types, Principal principal) {
     ManagedNames before = ManagedNames.read(transaction.local());

@@ -129,7 +129,7 @@ public record Rollout(Database database) {
   private static Result install(
       Database target, Transaction transaction, Description description, Principal principal) {
     SchemaImport.Result imported =
-        new Installation(transaction, description.definitions())
+        new Installation(transaction, transaction.catalog(), description.definitions())
             .run(new SchemaImport(target), principal);
     List<String> notes = new ArrayList<>();
     imported.collections().stream()

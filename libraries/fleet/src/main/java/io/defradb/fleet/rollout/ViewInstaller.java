@@ -1,6 +1,5 @@
 package io.defradb.fleet.rollout;
 
-import io.defradb.db.Catalog;
 import io.defradb.db.Transaction;
 import io.defradb.ddl.CollectionEditor;
 import io.defradb.error.DefraException;
@@ -20,18 +19,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Adds, replaces and removes the views of a description in one transaction. */
-final class ViewInstaller {
-  private final Transaction transaction;
-  private final Catalog catalog;
-  private final Set<String> managed;
-
-  /** Creates an installer that may replace and remove the views with the {@code managed} names. */
-  ViewInstaller(Transaction transaction, Set<String> managed) {
-    this.transaction = transaction;
-    this.catalog = transaction.catalog();
-    this.managed = managed;
-  }
+/**
+ * Adds, replaces and removes the views of a description in one transaction.
+ *
+ * @param managed the names of the views that may be replaced and removed
+ */
+record ViewInstaller(Transaction transaction, Set<String> managed) {
 
   void removeExcept(Set<String> kept) {
     remove(managed.stream().filter(it -> !kept.contains(it)).toList());
@@ -41,14 +34,15 @@ final class ViewInstaller {
     try {
       List<CollectionDraft> drafts = new SdlReader().read(view.sdl());
       CollectionVersion.Source.Query query =
-          new StoredViewQueries(new GraphqlParser()).source(view.query(), null, catalog);
+          new StoredViewQueries(new GraphqlParser())
+              .source(view.query(), null, transaction.catalog());
       if (drafts.stream().allMatch(it -> isPresent(it, query))) {
         return;
       }
       List<String> names = drafts.stream().map(CollectionDraft::name).toList();
       remove(names.stream().filter(managed::contains).toList());
       for (String name : names) {
-        if (catalog.activeByName(name).isPresent()) {
+        if (transaction.catalog().activeByName(name).isPresent()) {
           throw new DefraException(
               ErrorCode.INVALID_SCHEMA, "this node has its own, different " + name + ": drop it");
         }
@@ -60,7 +54,7 @@ final class ViewInstaller {
   }
 
   private boolean isPresent(CollectionDraft draft, CollectionVersion.Source.Query query) {
-    CollectionVersion stored = catalog.activeByName(draft.name()).orElse(null);
+    CollectionVersion stored = transaction.catalog().activeByName(draft.name()).orElse(null);
     if (stored == null
         || !stored.query().equals(Optional.of(query))
         || stored.isMaterialized() != draft.isMaterialized()
@@ -68,7 +62,7 @@ final class ViewInstaller {
       return false;
     }
     Map<String, String> names =
-        catalog.active().stream()
+        transaction.catalog().active().stream()
             .collect(Collectors.toMap(CollectionVersion::collectionId, CollectionVersion::name));
     Set<String> implicit = new HashSet<>(Set.of("_docID"));
     stored.fields().stream()
@@ -83,12 +77,12 @@ final class ViewInstaller {
   private void remove(List<String> names) {
     Set<String> ids =
         names.stream()
-            .flatMap(it -> catalog.activeByName(it).stream())
+            .flatMap(it -> transaction.catalog().activeByName(it).stream())
             .filter(CollectionVersion::isView)
             .map(CollectionVersion::collectionId)
             .collect(Collectors.toSet());
     if (!ids.isEmpty()) {
-      catalog.remove(ids);
+      transaction.catalog().remove(ids);
     }
   }
 }

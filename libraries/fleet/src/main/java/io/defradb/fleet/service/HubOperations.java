@@ -24,12 +24,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Implements the fleet operations for the operator of a node. */
-final class HubOperations implements Fleet {
-  private final FleetMember member;
-
-  HubOperations(FleetMember member) {
-    this.member = member;
-  }
+record HubOperations(FleetMember member) implements Fleet {
 
   @Override
   public Plan plan(String yaml, Principal caller) {

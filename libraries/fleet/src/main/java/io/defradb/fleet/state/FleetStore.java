@@ -51,16 +51,10 @@ public record FleetStore(Database database) {
 
   /** Applies changes atomically. */
   public void write(List<Change> changes) {
-    if (changes.isEmpty()) {
-      return;
+    if (!changes.isEmpty()) {
+      ConflictRetry.OWN.commit(
+          database, transaction -> changes.forEach(change -> write(transaction.local(), change)));
     }
-    ConflictRetry.OWN.execute(
-        () -> {
-          try (Transaction transaction = database.begin(false)) {
-            changes.forEach(change -> write(transaction.local(), change));
-            transaction.commit();
-          }
-        });
   }
 
   private static void write(LocalState local, Change change) {

@@ -71,15 +71,10 @@ public final class PeerIdentities
   /** A cached result; {@code until} is {@code null} while the request is running. */
   private record Known(CompletableFuture<Principal> principal, @Nullable Instant until) {}
 
-  /** Creates the service. {@code identity} is this node's own, {@code null} = none. */
-  public PeerIdentities(
-      RpcClient client, PeerId self, @Nullable Identity identity, InstantSource clock) {
-    this(client, self, identity, clock, peer -> false);
-  }
-
   /**
-   * Creates the service. {@code isMember} selects the peers that get protected documents without a
-   * token, so that their clocks do not matter.
+   * Creates the service. {@code identity} is this node's own, {@code null} = none. {@code isMember}
+   * selects the peers that get protected documents without a token, so that their clocks do not
+   * matter.
    */
   public PeerIdentities(
       RpcClient client,

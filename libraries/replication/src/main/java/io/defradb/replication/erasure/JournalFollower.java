@@ -50,9 +50,8 @@ record JournalFollower(
   }
 
   Bytes position(PeerId peer) {
-    try (Transaction transaction = database.begin(true)) {
-      return new PeerRecords(transaction.local()).position(peer.toString());
-    }
+    return database.read(
+        transaction -> new PeerRecords(transaction.local()).position(peer.toString()));
   }
 
   /** Stores the valid receipts that a peer may deliver. In a fleet only hubs collect receipts. */

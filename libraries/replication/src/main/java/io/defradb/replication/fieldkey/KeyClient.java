@@ -154,10 +154,14 @@ record KeyClient(KeyContext context) {
 
   /** Stores the keys of evicted documents, whose history returns without a check of its rights. */
   void keepReturning(PeerId peer, String collectionId, List<SentKey> keys) {
-    List<SentKey> returning;
-    try (Transaction transaction = context.database().begin(true)) {
-      returning = keys.stream().filter(key -> isEvicted(transaction, collectionId, key)).toList();
-    }
+    List<SentKey> returning =
+        context
+            .database()
+            .read(
+                transaction ->
+                    keys.stream()
+                        .filter(key -> isEvicted(transaction, collectionId, key))
+                        .toList());
     if (!returning.isEmpty()) {
       ConflictRetry.OWN.execute(() -> storeOnce(peer, collectionId, returning));
     }

@@ -90,9 +90,7 @@ final class KeySearch implements ConnectionListener {
 
   private CompletionStage<Outcome> poll() {
     Page last = polled;
-    try (Transaction transaction = context.database().begin(true)) {
-      polled = after(transaction, last);
-    }
+    polled = context.database().read(transaction -> after(transaction, last));
     boolean isPassOver = polled.keys.isEmpty() && !last.keys.isEmpty();
     return fetch(nextPeers(), polled)
         .thenApply(

@@ -60,10 +60,7 @@ final class KeyWatch implements AutoCloseable {
 
   private CompletionStage<Outcome> step() {
     long target = newestSeq.get();
-    Map<String, Work> page;
-    try (Transaction transaction = context.database().begin(true)) {
-      page = nextPage(transaction, target);
-    }
+    Map<String, Work> page = context.database().read(transaction -> nextPage(transaction, target));
     return run(page).thenApply(done -> readSeq < target ? Outcome.AGAIN : Outcome.DONE);
   }
 

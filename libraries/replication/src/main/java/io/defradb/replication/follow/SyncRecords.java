@@ -2,14 +2,12 @@ package io.defradb.replication.follow;
 
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
-import io.defradb.db.LocalState;
 import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Stores what links to peers need after a restart, in the database's local state. {@code
@@ -60,22 +58,13 @@ public record SyncRecords(Database database) {
 
   /** Stores a value. */
   public void put(String key, Bytes value) {
-    write(local -> local.put(Space.SYNC, encode(key), value.toArray()));
+    ConflictRetry.OWN.commit(
+        database, it -> it.local().put(Space.SYNC, encode(key), value.toArray()));
   }
 
   /** Removes a value, if it exists. */
   public void delete(String key) {
-    write(local -> local.delete(Space.SYNC, encode(key)));
-  }
-
-  private void write(Consumer<LocalState> change) {
-    ConflictRetry.OWN.execute(
-        () -> {
-          try (Transaction transaction = database.begin(false)) {
-            change.accept(transaction.local());
-            transaction.commit();
-          }
-        });
+    ConflictRetry.OWN.commit(database, it -> it.local().delete(Space.SYNC, encode(key)));
   }
 
   private static byte[] encode(String key) {

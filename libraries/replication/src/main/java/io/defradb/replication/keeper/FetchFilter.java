@@ -1,12 +1,10 @@
 package io.defradb.replication.keeper;
 
-import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.marker.ForgottenCommits;
 import io.defradb.db.policy.RetentionRecords;
 import io.defradb.db.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
-import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
@@ -23,50 +21,31 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
  * Keeps this node from fetching back by itself what it has removed. Its methods read the store.
  * Thread-safe.
+ *
+ * @param isOwn whether this node has sent the documents, so that it also skips what it has
+ *     truncated or dropped since
  */
-public record FetchFilter(Host host, Database database, InstantSource clock, Executor workers) {
+public record FetchFilter(DocumentReturns returns, InstantSource clock, boolean isOwn)
+    implements DocumentFetcher {
   /** Fetches the documents that this node has not forgotten. The others are SKIPPED. */
+  @Override
   public CompletionStage<List<FetchedDocument>> fetch(
-      DocumentFetcher fetcher,
-      PeerId peer,
-      CollectionVersion collection,
-      List<DocumentHeads> documents) {
-    return fetch(fetcher, peer, collection, documents, false);
-  }
-
-  /**
-   * Does the same for documents that this node has sent, and also skips what it has truncated or
-   * dropped since.
-   */
-  public CompletionStage<List<FetchedDocument>> fetchOwn(
-      DocumentFetcher fetcher,
-      PeerId peer,
-      CollectionVersion collection,
-      List<DocumentHeads> documents) {
-    return fetch(fetcher, peer, collection, documents, true);
-  }
-
-  private CompletionStage<List<FetchedDocument>> fetch(
-      DocumentFetcher fetcher,
-      PeerId peer,
-      CollectionVersion collection,
-      List<DocumentHeads> documents,
-      boolean isOwn) {
+      PeerId peer, CollectionVersion collection, List<DocumentHeads> documents) {
+    DocumentFetcher fetcher = returns.fetcher();
     Set<DocumentHeads> skipped = new HashSet<>();
     List<DocumentHeads> unknown = new ArrayList<>();
     long until;
-    try (Transaction transaction = database.begin(true)) {
+    try (Transaction transaction = returns.database().begin(true)) {
       if (transaction.catalog().isRemoved(collection.collectionId())) {
         return fetcher.fetch(peer, collection, documents);
       }
-      until = unmarkedUntil(transaction, collection, isOwn);
+      until = unmarkedUntil(transaction, collection);
       for (DocumentHeads document : documents) {
         var docId = new DocId(document.docId());
         var forgotten =
@@ -84,22 +63,22 @@ public record FetchFilter(Host host, Database database, InstantSource clock, Exe
     if (unknown.isEmpty()) {
       return skipped.isEmpty()
           ? fetcher.fetch(peer, collection, documents)
-          : fetchRest(fetcher, peer, collection, documents, skipped);
+          : fetchRest(peer, collection, documents, skipped);
     }
     return olderThan(until, peer, collection, unknown)
         .thenComposeAsync(
             old -> {
               skipped.addAll(old);
-              return fetchRest(fetcher, peer, collection, documents, skipped);
+              return fetchRest(peer, collection, documents, skipped);
             },
-            workers);
+            returns.workers());
   }
 
   /**
    * Returns the time up to which documents were removed without a marker, in epoch seconds; 0 if
    * none were, or if the clock was set back since.
    */
-  private long unmarkedUntil(Transaction transaction, CollectionVersion collection, boolean isOwn) {
+  private long unmarkedUntil(Transaction transaction, CollectionVersion collection) {
     var records = new RetentionRecords(transaction, collection);
     long until = records.get(Figure.UNMARKED_UNTIL);
     if (isOwn) {
@@ -116,7 +95,7 @@ public record FetchFilter(Host host, Database database, InstantSource clock, Exe
   /** Returns the documents that the peer had at a time. It compares ages, because clocks differ. */
   private CompletionStage<List<DocumentHeads>> olderThan(
       long epochSecond, PeerId peer, CollectionVersion collection, List<DocumentHeads> documents) {
-    if (!host.peers().protocols(peer).contains(KeeperRequest.PROTOCOL)) {
+    if (!returns.host().peers().protocols(peer).contains(KeeperRequest.PROTOCOL)) {
       return CompletableFuture.completedFuture(List.of());
     }
     long ageMin = Math.max(1, clock.instant().getEpochSecond() - epochSecond);
@@ -126,7 +105,7 @@ public record FetchFilter(Host host, Database database, InstantSource clock, Exe
             .limit(KeeperRequest.BLOCKS_MAX)
             .map(Cid::fromText)
             .toList();
-    return new KeeperClient(host)
+    return new KeeperClient(returns.host())
         .numbers(
             new PeerAddresses(peer, List.of()),
             new KeeperRequest.Ages(collection.collectionId(), heads),
@@ -144,17 +123,15 @@ public record FetchFilter(Host host, Database database, InstantSource clock, Exe
             });
   }
 
-  private static CompletionStage<List<FetchedDocument>> fetchRest(
-      DocumentFetcher fetcher,
+  private CompletionStage<List<FetchedDocument>> fetchRest(
       PeerId peer,
       CollectionVersion collection,
       List<DocumentHeads> documents,
       Set<DocumentHeads> skipped) {
-    return fetcher
-        .fetch(
-            peer,
-            collection,
-            documents.stream().filter(document -> !skipped.contains(document)).toList())
+    List<DocumentHeads> wanted = documents.stream().filter(it -> !skipped.contains(it)).toList();
+    return returns
+        .fetcher()
+        .fetch(peer, collection, wanted)
         .thenApply(
             fetched -> {
               Iterator<FetchedDocument> rest = fetched.iterator();

@@ -51,10 +51,9 @@ public final class KeptHistory implements RemovedHistory {
   @Override
   public CompletionStage<Void> prepare(
       CollectionVersion collection, DocId docId, Cid commit, PeerId from) {
-    Eviction marker;
-    try (Transaction transaction = database.begin(true)) {
-      marker = transaction.markers().of(collection.collectionId(), docId).eviction();
-    }
+    Eviction marker =
+        database.read(
+            transaction -> transaction.markers().of(collection.collectionId(), docId).eviction());
     if (marker == null) {
       return CompletableFuture.completedFuture(null);
     }
@@ -82,14 +81,12 @@ public final class KeptHistory implements RemovedHistory {
 
   @Override
   public void noteAncestor(CollectionVersion collection, DocId docId, Cid commit) {
-    ConflictRetry.OWN.execute(
-        () -> {
-          try (Transaction transaction = database.begin(false)) {
-            DocumentMarkers markers = transaction.markers().of(collection.collectionId(), docId);
-            Optional.ofNullable(markers.eviction())
-                .ifPresent(marker -> markers.put(marker.withAncestors(List.of(commit))));
-            transaction.commit();
-          }
+    ConflictRetry.OWN.commit(
+        database,
+        transaction -> {
+          DocumentMarkers markers = transaction.markers().of(collection.collectionId(), docId);
+          Optional.ofNullable(markers.eviction())
+              .ifPresent(marker -> markers.put(marker.withAncestors(List.of(commit))));
         });
   }
 

@@ -34,24 +34,14 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 
 /** Gives retention the responses of keepers, and the progress of replicators. Thread-safe. */
-public final class NetworkRetention implements RetentionPeers {
+public record NetworkRetention(
+    Host host, Database database, Replicators replicators, Executor workers)
+    implements RetentionPeers {
   private static final Logger LOG = Loggers.get("net");
-
-  private final KeeperClient client;
-  private final Database database;
-  private final Replicators replicators;
-  private final Executor workers;
-
-  public NetworkRetention(Host host, Database database, Replicators replicators, Executor workers) {
-    this.client = new KeeperClient(host);
-    this.database = database;
-    this.replicators = replicators;
-    this.workers = workers;
-  }
 
   @Override
   public void validate(List<String> keepers) {
-    Set<PeerId> named = new HashSet<>(Set.of(client.host().id()));
+    Set<PeerId> named = new HashSet<>(Set.of(host.id()));
     for (String keeper : keepers) {
       if (!named.add(KeeperClient.parse(keeper).id())) {
         throw new DefraException(
@@ -68,7 +58,8 @@ public final class NetworkRetention implements RetentionPeers {
   public CompletionStage<Map<String, Confirmation>> confirm(
       RetentionPolicy policy, ConfirmationRequest request) {
     validate(policy.keepers()); // the policy may have been set while replication was not running
-    List<String> connected = policy.keepers().stream().filter(client::isConnected).toList();
+    List<String> connected =
+        policy.keepers().stream().filter(new KeeperClient(host)::isConnected).toList();
     CompletionStage<Map<String, Confirmation>> all =
         CompletableFuture.completedFuture(new TreeMap<>());
     for (String name : connected.size() >= policy.quorum() ? connected : policy.keepers()) {
@@ -95,7 +86,7 @@ public final class NetworkRetention implements RetentionPeers {
             i, progress.isUpdating(request.collectionId(), request.claims().get(i).docId()));
       }
     }
-    return client
+    return new KeeperClient(host)
         .send(
             keeper,
             new KeeperRequest.Confirm(
@@ -159,9 +150,7 @@ public final class NetworkRetention implements RetentionPeers {
                           "the peer "
                               + peer
                               + " has not acknowledged them"
-                              + (client.host().isConnected(peer)
-                                  ? ""
-                                  : ", and is not connected"))));
+                              + (host.isConnected(peer) ? "" : ", and is not connected"))));
     }
     return holds;
   }

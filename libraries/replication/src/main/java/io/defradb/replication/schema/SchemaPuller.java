@@ -14,17 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** Imports the types of a peer with their version history. Thread-safe and non-blocking. */
-public final class SchemaPuller {
-  private final Host host;
-  private final SchemaImport schemaImport;
-  private final Executor workers;
-
-  /** Creates a puller whose {@code workers} write to the database. */
-  public SchemaPuller(Host host, Database database, Executor workers) {
-    this.host = host;
-    this.schemaImport = new SchemaImport(database);
-    this.workers = workers;
-  }
+public record SchemaPuller(Host host, Database database, Executor workers) {
 
   /**
    * Pulls types over an existing connection. Fails with UNSUPPORTED for a Go node, with FORBIDDEN,
@@ -39,7 +29,9 @@ public final class SchemaPuller {
                     stream, message, SchemaMessages.RESPONSE_BYTES_MAX, SchemaMessages.TIMEOUT))
         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(explained(failure, peer)))
         .thenApplyAsync(
-            response -> schemaImport.apply(SchemaMessages.readResponse(response), request), workers)
+            response ->
+                new SchemaImport(database).apply(SchemaMessages.readResponse(response), request),
+            workers)
         .toCompletableFuture();
   }
 

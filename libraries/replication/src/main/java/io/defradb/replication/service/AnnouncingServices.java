@@ -1,42 +1,49 @@
 package io.defradb.replication.service;
 
 import io.defradb.db.Database;
+import io.defradb.db.Transaction;
+import io.defradb.document.DocId;
 import io.defradb.libp2p.host.Host;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Cid;
 import io.defradb.replication.docsync.SubscriberCatchUp;
+import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.headexchange.HeadExchange;
+import io.defradb.replication.pushlog.PushLog;
+import io.defradb.replication.replicator.Replicators;
 import io.defradb.replication.replicator.SubscriberPusher;
 import io.defradb.replication.topic.CommitAnnouncer;
 import io.defradb.replication.topic.CommitTopics;
+import io.defradb.replication.topic.ConnectedSubscribers;
 import io.defradb.replication.topic.NewPeerNotifier;
-import java.util.concurrent.Executor;
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
 
 /** Creates and closes the services that inform subscribing peers of this node's commits. */
 final class AnnouncingServices implements AutoCloseable {
   private final SubscriberPusher pusher;
   private final CommitAnnouncer announcer;
 
-  AnnouncingServices(
-      PeerContext context, GossipServices gossip, BlockServices blocks, PushingServices pushing) {
-    Host host = context.host();
-    Database database = context.database();
-    Executor workers = context.workers();
+  AnnouncingServices(LinkServices links) {
+    GossipServices gossip = links.gossip;
+    Host host = links.host();
+    Database database = links.database();
     CommitTopics topics = gossip.commitTopics;
     pusher =
         new SubscriberPusher(
             database,
             host,
-            pushing.target,
+            links.pushing.target,
             topics::subscriptions,
-            context.scheduler(),
-            context.clock());
-    var subscribers =
-        new HostSubscribers(
-            host, blocks.subDags, blocks.requestTracker, pushing.replicators, pusher, blocks.views);
+            links.scheduler(),
+            links.clock());
+    var subscribers = new HostSubscribers(host, links.blocks, links.replicators(), pusher);
     announcer =
         new CommitAnnouncer(
-            database, topics, host.id(), context.events(), context.scheduler(), subscribers);
+            database, topics, host.id(), links.events(), links.scheduler(), subscribers);
     gossip.pubSub.listen(
-        new NewPeerNotifier(database, topics, host.id(), subscribers, workers, context.clock()));
+        new NewPeerNotifier(
+            database, topics, host.id(), subscribers, links.workers(), links.clock()));
     var catchUp =
         new SubscriberCatchUp(
             new SubscriberCatchUp.Services(
@@ -46,7 +53,7 @@ final class AnnouncingServices implements AutoCloseable {
                 gossip.heads,
                 subscribers,
                 peer -> HeadExchange.isSupportedBy(host, peer),
-                context.scheduler()));
+                links.scheduler()));
     gossip.pubSub.listen(catchUp);
     host.listen(catchUp);
   }
@@ -55,5 +62,52 @@ final class AnnouncingServices implements AutoCloseable {
   public void close() {
     announcer.close();
     pusher.close();
+  }
+
+  /**
+   * Gives the publisher of new commits on pub/sub topics access to the libp2p host's connected
+   * peers, to check their capabilities and push commits to them directly. It implements {@link
+   * ConnectedSubscribers} with the node's host, replicators and pusher to subscribers.
+   */
+  private record HostSubscribers(
+      Host host, BlockServices blocks, Replicators replicators, SubscriberPusher pusher)
+      implements ConnectedSubscribers {
+    @Override
+    public boolean isEmpty() {
+      return host.connections().isEmpty();
+    }
+
+    @Override
+    public PeerRules rules() {
+      return blocks.views.rules();
+    }
+
+    @Override
+    public boolean isShared(Transaction transaction, PeerId peer, DocId docId) {
+      return blocks.views.of(transaction, peer).isShared(docId);
+    }
+
+    @Override
+    public boolean hasSlowPeers() {
+      return blocks.subDags.hasPeersWithoutSupport();
+    }
+
+    @Override
+    public boolean fetchesOnlyMissing(PeerId peer) {
+      return blocks.subDags.isSupportedBy(peer);
+    }
+
+    @Override
+    public CompletableFuture<Void> awaitRequested(PeerId peer, Collection<Cid> cids) {
+      return blocks.requestTracker.watch(peer, cids);
+    }
+
+    /** Pushes to a peer, unless a replicator does already. */
+    @Override
+    public CompletableFuture<Void> call(PeerId peer, PushLog log) {
+      return replicators.replicates(peer, log)
+          ? CompletableFuture.completedFuture(null)
+          : pusher.push(peer, log);
+    }
   }
 }

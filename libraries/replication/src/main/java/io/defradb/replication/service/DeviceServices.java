@@ -14,7 +14,6 @@ import io.defradb.libp2p.protocol.ping.Ping;
 import io.defradb.libp2p.protocol.relay.RelayTransport;
 import io.defradb.replication.docsync.PeerHeads;
 import io.defradb.replication.gate.PeerRules;
-import io.defradb.replication.schema.SchemaPuller;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schema.CollectionVersion;
 import java.security.SecureRandom;
@@ -39,11 +38,6 @@ public final class DeviceServices implements AutoCloseable {
           Duration.ofMinutes(2));
 
   private final TcpHost tcp;
-  private final PeerContext context;
-  private final GossipServices gossip;
-  private final BlockServices blocks;
-  private final ReceivingServices receiving;
-  private final PushingServices pushing;
   private final LinkServices links;
 
   /** Creates the services; no peer is contacted yet. */
@@ -59,7 +53,7 @@ public final class DeviceServices implements AutoCloseable {
     var settings =
         new ReplicationSettings(ReplicationSettings.Topics.DEFAULT, RETRY_INTERVALS, policy);
     var workers = PeerContext.newWorkers();
-    context =
+    var context =
         new PeerContext(
             host,
             workers,
@@ -71,11 +65,7 @@ public final class DeviceServices implements AutoCloseable {
             clock,
             random,
             new Scheduler(host.loop(), workers, random));
-    gossip = new GossipServices(context);
-    blocks = new BlockServices(context, gossip);
-    receiving = new ReceivingServices(context, gossip, blocks, true);
-    pushing = new PushingServices(context, gossip, blocks, receiving);
-    links = new LinkServices(context, receiving, pushing, blocks.protocols);
+    links = new LinkServices(context, true);
   }
 
   /**
@@ -85,11 +75,9 @@ public final class DeviceServices implements AutoCloseable {
    */
   public void start(List<Multiaddr> addresses, boolean hasDiscovery) {
     tcp.host().bind(addresses);
-    receiving.start();
-
-    context.maintain("Retrying pending commits", receiving.receiver::retryPendingCommits);
-    context.maintain("Looking for lost commits", pushing.recovery::poll);
-    context.maintain(
+    links.receiving.start();
+    links.startRecovery();
+    links.context.maintain(
         "Refreshing addresses", () -> tcp.host().loop().execute(tcp.host()::refreshAddresses));
     if (hasDiscovery && tcp.host().listensBeyondLoopback()) {
       tcp.discover();
@@ -102,44 +90,23 @@ public final class DeviceServices implements AutoCloseable {
 
   /** Receives the commits of a collection that connected peers announce by gossip. Idempotent. */
   public void subscribe(String collectionId) {
-    gossip.commitTopics.join(
-        collectionId,
-        message ->
-            ReceivedCollections.check(context, message.sender(), message.data())
-                .thenCompose(accepted -> receiving.receiveAnnounced(message)));
+    links.gossip.commitTopics.join(collectionId, links.receiving::receiveIfAdmitted);
   }
 
-  /** Imports a type from a connected peer, see {@link SchemaPuller#pull}. */
+  /** Imports a type from a connected peer, see {@link LinkServices#pullTypes}. */
   public CompletionStage<SchemaImport.Result> pullType(
       PeerId peer, String name, Predicate<CollectionVersion> movesDocuments) {
-    String did = context.settings().policy().did();
-    var request =
-        new SchemaImport.Request(
-            List.of(name),
-            movesDocuments,
-            did.isEmpty() ? Principal.ANONYMOUS : new Principal(did));
-    return new SchemaPuller(context.host(), context.database(), context.workers())
-        .pull(peer, request)
-        .thenApplyAsync(
-            result -> {
-              links.forget(result.droppedIds());
-              return result;
-            },
-            context.workers());
+    String did = links.context.settings().policy().did();
+    Principal writer = did.isEmpty() ? Principal.ANONYMOUS : new Principal(did);
+    return links.pullTypes(peer, new SchemaImport.Request(List.of(name), movesDocuments, writer));
   }
 
   public PeerHeads peerHeads() {
-    return gossip.heads;
+    return links.gossip.heads;
   }
 
   @Override
   public void close() {
-    context.scheduler().close();
-    receiving.close();
-    pushing.close();
-    blocks.close();
-    gossip.close();
-    tcp.close();
-    context.close();
+    links.close(tcp::close);
   }
 }

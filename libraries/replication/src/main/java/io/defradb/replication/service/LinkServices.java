@@ -4,6 +4,7 @@ import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.merge.Rejections;
 import io.defradb.db.retention.Retention;
+import io.defradb.ddl.SchemaImport;
 import io.defradb.event.EventBus;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
@@ -19,6 +20,7 @@ import io.defradb.replication.pushlog.PushLogReceiver;
 import io.defradb.replication.replicator.FilterCompiler;
 import io.defradb.replication.replicator.Replicators;
 import io.defradb.replication.rights.RightsExchange;
+import io.defradb.replication.schema.SchemaPuller;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schema.CollectionVersion;
 import java.time.InstantSource;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 
@@ -34,20 +37,25 @@ import java.util.random.RandomGenerator;
  * embedded database have the same ones. Thread-safe.
  */
 public final class LinkServices {
-  private final PeerContext context;
-  private final ReceivingServices receiving;
-  private final PushingServices pushing;
-  private final ProtocolRegistry protocols;
+  final PeerContext context;
+  final GossipServices gossip;
+  final BlockServices blocks;
+  final ReceivingServices receiving;
+  final PushingServices pushing;
 
-  LinkServices(
-      PeerContext context,
-      ReceivingServices receiving,
-      PushingServices pushing,
-      ProtocolRegistry protocols) {
-    this.protocols = protocols;
+  /** Creates the services. {@code isSelective} is true if an application names its collections. */
+  LinkServices(PeerContext context, boolean isSelective) {
     this.context = context;
-    this.receiving = receiving;
-    this.pushing = pushing;
+    gossip = new GossipServices(context);
+    blocks = new BlockServices(context, gossip);
+    receiving = new ReceivingServices(context, gossip, blocks, isSelective);
+    pushing = new PushingServices(context, gossip, blocks, receiving);
+  }
+
+  /** Starts the periodic search for commits that have not arrived, or were lost. */
+  void startRecovery() {
+    context.maintain("Retrying pending commits", receiving.receiver::retryPendingCommits);
+    context.maintain("Looking for lost commits", pushing.recovery::poll);
   }
 
   public Host host() {
@@ -80,7 +88,7 @@ public final class LinkServices {
   }
 
   public FilterCompiler filters() {
-    return pushing.filters;
+    return blocks.filters;
   }
 
   public Replicators replicators() {
@@ -131,6 +139,18 @@ public final class LinkServices {
     }
   }
 
+  /** Imports types from a connected peer, see {@link SchemaPuller#pull}. */
+  public CompletionStage<SchemaImport.Result> pullTypes(PeerId peer, SchemaImport.Request request) {
+    return new SchemaPuller(host(), database(), workers())
+        .pull(peer, request)
+        .thenApplyAsync(
+            result -> {
+              forget(result.droppedIds());
+              return result;
+            },
+            workers());
+  }
+
   /**
    * Returns the number of incoming commits that this node has rejected since its start, see {@link
    * PushLogReceiver#countUnauthorizedCommits}.
@@ -149,7 +169,7 @@ public final class LinkServices {
   }
 
   public ProtocolRegistry protocols() {
-    return protocols;
+    return blocks.protocols;
   }
 
   /** See {@link ErasureExchange#catchUpAfterRestore}. */
@@ -168,7 +188,7 @@ public final class LinkServices {
   public CompletableFuture<Long> fetchMatching(String collection, String filter) {
     try (Transaction transaction = database().begin(true)) {
       CollectionVersion version = transaction.catalog().requireByName(collection);
-      pushing.filters.compile(version, filter, transaction.catalog());
+      blocks.filters.compile(version, filter, transaction.catalog());
       return new FilteredSync(receiving.returns, version, filter).start();
     }
   }
@@ -176,5 +196,16 @@ public final class LinkServices {
   /** Returns the service that brings evicted documents back. */
   public DocumentReturns returns() {
     return receiving.returns;
+  }
+
+  /** Closes the services, then their network, and then the workers. */
+  void close(Runnable network) {
+    context.scheduler().close();
+    receiving.close();
+    pushing.close();
+    blocks.close();
+    gossip.close();
+    network.run();
+    context.close();
   }
 }

@@ -1,7 +1,6 @@
 package io.defradb.replication.service;
 
 import io.defradb.acp.Principal;
-import io.defradb.db.Database;
 import io.defradb.ddl.SchemaImport;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
@@ -25,21 +24,14 @@ import io.defradb.replication.Replication;
 import io.defradb.replication.Replicator;
 import io.defradb.replication.ReplicatorTarget;
 import io.defradb.replication.Subscriptions;
-import io.defradb.replication.docsync.DocumentSync;
-import io.defradb.replication.gate.PeerRules;
-import io.defradb.replication.headexchange.HeadReports;
 import io.defradb.replication.keeper.DocumentReturns;
 import io.defradb.replication.keeper.NetworkRetention;
-import io.defradb.replication.replicator.Replicators;
-import io.defradb.replication.schema.SchemaPuller;
-import io.defradb.replication.topic.SubscribedTopics;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -55,36 +47,13 @@ final class PeerReplication implements Replication {
   private static final Duration SYNC_LIMIT = Duration.ofMinutes(5);
 
   private final PeerNetwork network;
-  private final Database database;
-  private final SubscribedTopics subscriptions;
-  private final DocumentSync documentSync;
-  private final Replicators replicators;
-  private final PushingServices pushing;
-  private final HeadReports reports;
-  private final ExecutorService workers;
-  private final Supplier<PeerRules> rules;
-  private final Ping ping;
-  private final DocumentReturns returns;
   private final LinkServices links;
+  private final Ping ping;
 
-  PeerReplication(
-      PeerNetwork network,
-      PeerContext context,
-      ReceivingServices receiving,
-      PushingServices pushing,
-      LinkServices links) {
-    this.links = links;
+  PeerReplication(PeerNetwork network, LinkServices links) {
     this.network = network;
-    this.database = context.database();
-    this.rules = context.rules();
-    this.subscriptions = receiving.subscriptions;
-    this.documentSync = receiving.documentSync;
-    this.replicators = pushing.replicators;
-    this.pushing = pushing;
-    this.returns = receiving.returns;
-    this.reports = receiving.reports;
-    this.workers = context.workers();
-    this.ping = new Ping(network.host(), context.random());
+    this.links = links;
+    this.ping = new Ping(network.host(), links.random());
   }
 
   @Override
@@ -99,12 +68,12 @@ final class PeerReplication implements Replication {
 
   @Override
   public Subscriptions collections() {
-    return subscriptions.collections();
+    return links.receiving.subscriptions.collections();
   }
 
   @Override
   public Subscriptions documents() {
-    return subscriptions.documents();
+    return links.receiving.subscriptions.documents();
   }
 
   /**
@@ -140,23 +109,25 @@ final class PeerReplication implements Replication {
   public CompletionStage<Void> sync(
       String collection, List<String> docIds, @Nullable Duration timeout) {
     return later(
-        () -> {
-          List<DocId> documents = docIds.stream().map(DocIds::parse).toList();
-          CollectionVersion version = collection(collection);
-          return returns
-              .bringBack(version, documents, returns.sources(version))
-              .thenComposeAsync(
-                  returned ->
-                      rules.get().flows().onlySends(version)
-                              && returns.absent(version, documents).isEmpty()
-                          ? CompletableFuture.<Void>completedFuture(
-                              null) // no peer would list later commits
-                          : documentSync.sync(
-                              version.collectionId(),
-                              documents,
-                              timeout == null ? SYNC_LIMIT : timeout),
-                  workers);
-        });
+        () ->
+            sync(
+                docIds.stream().map(DocIds::parse).toList(),
+                collection(collection),
+                timeout == null ? SYNC_LIMIT : timeout));
+  }
+
+  private CompletionStage<Void> sync(
+      List<DocId> documents, CollectionVersion version, Duration timeout) {
+    DocumentReturns evicted = links.returns();
+    return evicted
+        .bringBack(version, documents, evicted.sources(version))
+        .thenComposeAsync(
+            returned ->
+                links.blocks.views.rules().flows().onlySends(version)
+                        && evicted.absent(version, documents).isEmpty()
+                    ? CompletableFuture.completedFuture(null) // no peer would list later commits
+                    : links.receiving.documentSync.sync(version.collectionId(), documents, timeout),
+            links.workers());
   }
 
   @Override
@@ -165,9 +136,7 @@ final class PeerReplication implements Replication {
   }
 
   private CollectionVersion collection(String name) {
-    try (var transaction = database.begin(true)) {
-      return transaction.catalog().requireByName(name);
-    }
+    return links.database().read(transaction -> transaction.catalog().requireByName(name));
   }
 
   @Override
@@ -178,7 +147,8 @@ final class PeerReplication implements Replication {
           CollectionVersion version = collection(collection);
           return connected(peer)
               .thenComposeAsync(
-                  connection -> fetch(connection.remotePeer(), version, documents, owner), workers);
+                  connection -> fetch(connection.remotePeer(), version, documents, owner),
+                  links.workers());
         });
   }
 
@@ -187,11 +157,14 @@ final class PeerReplication implements Replication {
    */
   private CompletionStage<List<FetchedDocument>> fetch(
       PeerId peer, CollectionVersion collection, List<DocumentHeads> documents, Principal caller) {
-    Principal owner = rules.get().members().sharesRights(peer) ? Principal.ANONYMOUS : caller;
+    Principal owner =
+        links.blocks.views.rules().members().sharesRights(peer) ? Principal.ANONYMOUS : caller;
     List<DocId> docIds = documents.stream().map(document -> new DocId(document.docId())).toList();
-    return returns
+    return links
+        .returns()
         .bringBack(collection, docIds, List.of(new PeerAddresses(peer, List.of())))
-        .thenCompose(returned -> documentSync.fetch(peer, collection, documents, owner));
+        .thenCompose(
+            returned -> links.receiving.documentSync.fetch(peer, collection, documents, owner));
   }
 
   private CompletionStage<Connection> connected(PeerInfo named) {
@@ -204,30 +177,24 @@ final class PeerReplication implements Replication {
 
   @Override
   public List<Replicator> replicators() {
-    return replicators.list();
+    return links.replicators().list();
   }
 
   @Override
   public CompletionStage<Void> setReplicator(ReplicatorTarget target) {
-    return later(
-        () ->
-            withPeer(
-                target.peer(),
-                peer -> {
-                  if (target.docIds().isEmpty() || !target.collections().isEmpty()) {
-                    try (var transaction = database.begin(true)) {
-                      NetworkRetention.requireWholeHistories(
-                          transaction, peer.id(), target.collections());
-                    }
-                  }
-                  replicators.set(
-                      peer,
-                      target.collections(),
-                      target.docIds(),
-                      target.trusted(),
-                      target.filters());
-                  pushing.recovery.resume(peer.id());
-                }));
+    return later(() -> withPeer(target.peer(), peer -> setReplicator(peer, target)));
+  }
+
+  private void setReplicator(PeerAddresses peer, ReplicatorTarget target) {
+    if (target.docIds().isEmpty() || !target.collections().isEmpty()) {
+      try (var transaction = links.database().begin(true)) {
+        NetworkRetention.requireWholeHistories(transaction, peer.id(), target.collections());
+      }
+    }
+    links
+        .replicators()
+        .set(peer, target.collections(), target.docIds(), target.trusted(), target.filters());
+    links.pushing.recovery.resume(peer.id());
   }
 
   /**
@@ -237,7 +204,7 @@ final class PeerReplication implements Replication {
   public CompletionStage<Void> deleteReplicator(ReplicatorTarget target) {
     PeerInfo named = target.peer();
     PeerInfo known =
-        replicators.list().stream()
+        links.replicators().list().stream()
             .map(Replicator::peer)
             .filter(peer -> named.id().isEmpty())
             .filter(peer -> peer.addresses().stream().anyMatch(named.addresses()::contains))
@@ -247,7 +214,8 @@ final class PeerReplication implements Replication {
         () ->
             withPeer(
                 known,
-                peer -> replicators.delete(peer.id(), target.collections(), target.docIds())));
+                peer ->
+                    links.replicators().delete(peer.id(), target.collections(), target.docIds())));
   }
 
   private static <T> CompletionStage<T> later(Supplier<CompletionStage<T>> action) {
@@ -276,24 +244,22 @@ final class PeerReplication implements Replication {
         .connect(addresses.get(0))
         .thenAcceptAsync(
             connection -> action.accept(new PeerAddresses(connection.remotePeer(), addresses)),
-            workers);
+            links.workers());
   }
 
   @Override
   public void forget(Set<String> collectionIds) {
-    replicators.forget(collectionIds);
-    subscriptions.forget(collectionIds);
-    reports.forget(collectionIds);
+    links.forget(collectionIds);
   }
 
   @Override
   public List<PeerStatus> status() {
-    return pushing.status();
+    return links.pushing.status();
   }
 
   @Override
   public CompletionStage<List<CollectionDigest>> digest(List<String> collections) {
-    return reports.digest(collections);
+    return links.reports().digest(collections);
   }
 
   @Override
@@ -303,22 +269,16 @@ final class PeerReplication implements Replication {
         () ->
             connected(peer)
                 .thenCompose(
-                    connection -> reports.compare(connection.remotePeer(), collections, max)));
+                    connection ->
+                        links.reports().compare(connection.remotePeer(), collections, max)));
   }
 
   @Override
   public CompletionStage<SchemaImport.Result> pullSchema(
       PeerInfo peer, SchemaImport.Request request) {
-    var puller = new SchemaPuller(network.host(), database, workers);
     return later(
         () ->
             connected(peer)
-                .thenCompose(connection -> puller.pull(connection.remotePeer(), request))
-                .thenApplyAsync(
-                    result -> {
-                      forget(result.droppedIds());
-                      return result;
-                    },
-                    workers));
+                .thenCompose(connection -> links.pullTypes(connection.remotePeer(), request)));
   }
 }

@@ -39,15 +39,10 @@ public final class PeerServices implements AutoCloseable {
   private static final Logger LOG = Loggers.get("net");
   private static final Duration FIRST_DIAL_TIMEOUT = Duration.ofSeconds(2);
 
-  private final PeerContext context;
   private final PeerNetwork network;
-  private final GossipServices gossip;
-  private final BlockServices blocks;
-  private final ReceivingServices receiving;
-  private final PushingServices pushing;
+  private final LinkServices links;
   private final AnnouncingServices announcing;
   private final Replication replication;
-  private final LinkServices links;
 
   /** Creates the services; no peer is contacted before {@link #listen}. */
   public PeerServices(
@@ -82,7 +77,7 @@ public final class PeerServices implements AutoCloseable {
       InstantSource clock,
       RandomGenerator random) {
     this.network = network;
-    context =
+    var context =
         new PeerContext(
             network.host(),
             workers,
@@ -93,16 +88,14 @@ public final class PeerServices implements AutoCloseable {
             clock,
             random,
             new Scheduler(network.host().loop(), workers, random));
-    gossip = new GossipServices(context);
-    blocks = new BlockServices(context, gossip);
-    receiving = new ReceivingServices(context, gossip, blocks, false);
-    pushing = new PushingServices(context, gossip, blocks, receiving);
-    links = new LinkServices(context, receiving, pushing, blocks.protocols);
-    announcing = new AnnouncingServices(context, gossip, blocks, pushing);
-    replication = new PeerReplication(network, context, receiving, pushing, links);
+    links = new LinkServices(context, false);
+    announcing = new AnnouncingServices(links);
+    replication = new PeerReplication(network, links);
   }
 
   private void startMaintenance() {
+    PeerContext context = links.context;
+    ReceivingServices receiving = links.receiving;
     Host host = network.host();
     Database database = context.database();
     BlockProviders providers = network.providers();
@@ -111,15 +104,14 @@ public final class PeerServices implements AutoCloseable {
     var polling =
         new SubscribedDocumentSync(
             database,
-            gossip.heads,
+            links.gossip.heads,
             receiving.documentSync,
             this::peersWithoutHeadExchange,
             context.workers());
     var topicPeers = new TopicPeers(receiving.subscriptions::topicNames, providers, host);
     var pending =
         new PendingCommitSearch(database, receiving.merges, providers, host, context.clock());
-    context.maintain("Retrying pending commits", receiving.receiver::retryPendingCommits);
-    context.maintain("Looking for lost commits", pushing.recovery::poll);
+    links.startRecovery();
     context.maintain("Loading the peer certificate", network::refreshCertificate);
     context.maintain("Updating subscriptions", receiving.subscriptions::updateDocuments);
     context.maintain("Fetching subscribed documents", polling::fetchNext);
@@ -140,16 +132,16 @@ public final class PeerServices implements AutoCloseable {
    */
   public void listen() {
     network.listen();
-    if (context.settings().topics() != null) {
+    if (links.context.settings().topics() != null) {
       LOG.info("Starting internal broadcaster for pubsub network");
     }
-    receiving.start();
+    links.receiving.start();
 
-    receiving.subscriptions.rejoin();
-    if (!receiving.subscriptions.topicNames().isEmpty()) {
+    links.receiving.subscriptions.rejoin();
+    if (!links.receiving.subscriptions.topicNames().isEmpty()) {
       network.peersExpected().complete(null);
     }
-    pushing.replicators.start();
+    links.pushing.replicators.start();
     startMaintenance();
   }
 
@@ -183,9 +175,9 @@ public final class PeerServices implements AutoCloseable {
             .limit(2)
             .toList();
     return peers.size() == 1
-        && (receiving.batches.isReceivingFrom(peers.get(0))
-            || pushing.replicators.peers().contains(peers.get(0))
-                && pushing.target.takesBatches(peers.get(0)));
+        && (links.receiving.batches.isReceivingFrom(peers.get(0))
+            || links.pushing.replicators.peers().contains(peers.get(0))
+                && links.pushing.target.takesBatches(peers.get(0)));
   }
 
   private List<PeerId> peersWithoutHeadExchange() {
@@ -214,50 +206,44 @@ public final class PeerServices implements AutoCloseable {
 
   /** Returns the number of commits that wait for blocks or keys. Reads the store. */
   public int countPendingCommits() {
-    return receiving.receiver.countPendingCommits();
+    return links.receiving.receiver.countPendingCommits();
   }
 
   /** See {@link PushLogReceiver#countOverloadRejections}. */
   public long refusedLogs() {
-    return receiving.receiver.countOverloadRejections()
-        + receiving.batches.countOverloadRejections();
+    return links.receiving.receiver.countOverloadRejections()
+        + links.receiving.batches.countOverloadRejections();
   }
 
   /** See {@link PushLogReceiver#countUnauthorizedCommits}. */
   public long refusedCommits() {
-    return receiving.receiver.countUnauthorizedCommits();
+    return links.countRejectedCommits();
   }
 
   /** See {@link PushLogReceiver#countProblems} and {@link ClonedPeers#count}. */
   public long countProblems(Problem.Cause cause) {
     return cause == Problem.Cause.CLONED_PEER
-        ? pushing.clones.count()
-        : receiving.receiver.countProblems(cause);
+        ? links.pushing.clones.count()
+        : links.receiving.receiver.countProblems(cause);
   }
 
   public GossipStats gossipStats() {
-    return gossip.stats;
+    return links.gossip.stats;
   }
 
   /** See {@link RequestReplyTopics#unanswered}. */
   public long unansweredMessages() {
-    return gossip.topics.unanswered();
+    return links.gossip.topics.unanswered();
   }
 
   public BitswapStats bitswapStats() {
-    return blocks.bitswap.stats();
+    return links.blocks.bitswap.stats();
   }
 
   /** Disconnects from all peers. Acknowledged commits are stored. */
   @Override
   public void close() {
-    context.scheduler().close();
-    receiving.close();
     announcing.close();
-    pushing.close();
-    blocks.close();
-    gossip.close();
-    network.close();
-    context.close();
+    links.close(network::close);
   }
 }

@@ -12,12 +12,12 @@ import io.defradb.replication.clone.ClonedPeers;
 import io.defradb.replication.erasure.ErasureExchange;
 import io.defradb.replication.gate.changes.ChangeReader;
 import io.defradb.replication.gate.reader.KeeperReader;
+import io.defradb.replication.keeper.FetchFilter;
 import io.defradb.replication.keeper.KeeperServer;
 import io.defradb.replication.keeper.NetworkRetention;
 import io.defradb.replication.pull.PullServer;
 import io.defradb.replication.pushlog.PushLogSender;
 import io.defradb.replication.pushlog.ResumingPushes;
-import io.defradb.replication.replicator.FilterCompiler;
 import io.defradb.replication.replicator.PushTarget;
 import io.defradb.replication.replicator.Replicators;
 import io.defradb.replication.restore.CommitRecovery;
@@ -31,7 +31,7 @@ import java.util.concurrent.Executor;
  * retention and erasure.
  */
 final class PushingServices implements AutoCloseable {
-  final FilterCompiler filters;
+
   final PushTarget target;
   final Replicators replicators;
   final CommitRecovery recovery;
@@ -66,7 +66,7 @@ final class PushingServices implements AutoCloseable {
             blocks.views,
             new BatchSender(host, blocks.pacer),
             blocks.pacer);
-    filters = blocks.filters;
+
     replicators =
         new Replicators(
             database,
@@ -76,7 +76,8 @@ final class PushingServices implements AutoCloseable {
             context.scheduler(),
             context.clock(),
             context.settings().retryIntervals(),
-            filters);
+            blocks.filters);
+    var own = new FetchFilter(receiving.returns, context.clock(), true);
     recovery =
         new CommitRecovery(
             database,
@@ -86,13 +87,7 @@ final class PushingServices implements AutoCloseable {
             new SignedHeads(
                 database, blocks.views, gossip.heads, blocks.bitswap, replicators, did, workers),
             new CommitReturn(
-                database,
-                blocks.views,
-                receiving::fetchOwn,
-                receiving.rights,
-                replicators,
-                did,
-                workers),
+                database, blocks.views, own, receiving.rights, replicators, did, workers),
             context.scheduler());
     host.listen(recovery);
     changes =

@@ -22,15 +22,10 @@ record ReceivedCollections(PeerContext context) {
     return CompletableFuture.runAsync(() -> require(peer, collectionId), context.workers());
   }
 
-  /**
-   * Fails with COLLECTION_NOT_FOUND unless the collection of an encoded {@link PushLog} is
-   * admitted.
-   */
-  static CompletionStage<Void> check(PeerContext context, PeerId peer, Bytes message) {
+  /** Fails with COLLECTION_NOT_FOUND unless a peer may send an encoded {@link PushLog}. */
+  CompletionStage<Void> check(PeerId peer, Bytes message) {
     return CompletableFuture.runAsync(
-        () ->
-            new ReceivedCollections(context).require(peer, PushLog.decode(message).collectionId()),
-        context.workers());
+        () -> require(peer, PushLog.decode(message).collectionId()), context.workers());
   }
 
   /** Fails a batch that has a commit of another collection. Its commits are then pushed alone. */

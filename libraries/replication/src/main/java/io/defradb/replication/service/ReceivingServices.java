@@ -57,6 +57,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
   final UsedDocuments used;
   final DocumentReturns returns;
   private final FetchFilter filter;
+  private final ReceivedCollections received;
 
   private final HeadExchange headExchange;
   final RightsExchange rights;
@@ -90,7 +91,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
                 () -> views.rules().admission(), views.scopes()::test, host.id(), did),
             fieldKeys);
     returns = new DocumentReturns(host, database, this::fetchAll, workers);
-    filter = new FetchFilter(host, database, context.clock(), workers);
+    filter = new FetchFilter(returns, context.clock(), false);
     receiver =
         new PushLogReceiver(
             database,
@@ -104,7 +105,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             PushLogReceiver.CIDS_MAX);
     unshown = new UnshownDocuments(blocks.client);
     sentCommits = new SentCommits(blocks.client);
-    var received = new ReceivedCollections(context);
+    received = new ReceivedCollections(context);
     BatchServer.Intake intake = receiver.bundles()::receive;
     batches = new BatchServer(isSelective ? received.guardBatches(intake) : intake, workers);
 
@@ -166,17 +167,17 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
         .thenApply(done -> Bytes.EMPTY);
   }
 
+  CompletionStage<Bytes> receiveIfAdmitted(TopicMessage message) {
+    return received
+        .check(message.sender(), message.data())
+        .thenCompose(admitted -> receiveAnnounced(message));
+  }
+
   CompletionStage<List<FetchedDocument>> fetch(
       PeerId peer, CollectionVersion collection, List<DocumentHeads> documents) {
     return views.rules().admission().admitsOffer(peer, collection)
-        ? filter.fetch(this::fetchAll, peer, collection, documents)
+        ? filter.fetch(peer, collection, documents)
         : CompletableFuture.failedFuture(ReceivedCollections.rejection());
-  }
-
-  /** Fetches documents that this node has sent to a peer, unless it has removed them since. */
-  CompletionStage<List<FetchedDocument>> fetchOwn(
-      PeerId peer, CollectionVersion collection, List<DocumentHeads> documents) {
-    return filter.fetchOwn(this::fetchAll, peer, collection, documents);
   }
 
   private CompletionStage<List<FetchedDocument>> fetchAll(

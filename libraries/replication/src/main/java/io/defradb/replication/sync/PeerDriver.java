@@ -70,7 +70,8 @@ final class PeerDriver extends SyncDriver {
    */
   @Override
   protected BooleanSupplier beginWait() {
-    long lastSeq = whileOpen(() -> context.read(transaction -> transaction.log().newestSeq()));
+    long lastSeq =
+        whileOpen(() -> context.database().read(transaction -> transaction.log().newestSeq()));
     Map<PeerLink, Long> rounds = new HashMap<>();
     links.update();
     links.all().stream()
@@ -100,8 +101,9 @@ final class PeerDriver extends SyncDriver {
 
   private Set<DocId> backlog(PeerLink link, long lastSeq, int max) {
     return link.role.isNamed()
-        ? context.read(
-            transaction -> context.backlog(transaction, link.role.id()).find(lastSeq, max))
+        ? context
+            .database()
+            .read(transaction -> context.backlog(transaction, link.role.id()).find(lastSeq, max))
         : Set.of();
   }
 

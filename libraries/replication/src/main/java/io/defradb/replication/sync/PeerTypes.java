@@ -61,7 +61,7 @@ record PeerTypes(SyncContext context, Executor steps, PeerId peer) {
   private boolean mayMove(CollectionVersion collection) {
     return context.settings().movesDocuments()
         || collection.identity().hasKey()
-            && !context.read(transaction -> hasReceivedCommits(transaction, collection));
+            && !context.database().read(transaction -> hasReceivedCommits(transaction, collection));
   }
 
   private static boolean hasReceivedCommits(Transaction transaction, CollectionVersion collection) {

@@ -1,6 +1,5 @@
 package io.defradb.replication.sync;
 
-import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
 import io.defradb.embedded.sync.Sync;
@@ -70,10 +69,11 @@ public final class RunningSync implements Sync {
       throws InterruptedException {
     requireOpen();
     List<DocId> documents = docIds.stream().map(DocIds::parse).toList();
-    CollectionVersion version;
-    try (Transaction transaction = services.links().database().begin(true)) {
-      version = transaction.catalog().requireByName(collection);
-    }
+    CollectionVersion version =
+        services
+            .links()
+            .database()
+            .read(transaction -> transaction.catalog().requireByName(collection));
     DocumentReturns returns = services.links().returns();
     await(
         returns.bringBack(version, documents, returns.sources(version)).toCompletableFuture(),

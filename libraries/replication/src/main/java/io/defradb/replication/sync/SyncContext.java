@@ -9,7 +9,6 @@ import io.defradb.replication.service.DeviceServices;
 import io.defradb.replication.service.LinkServices;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,15 +26,9 @@ record SyncContext(
     return services.links();
   }
 
-  <T> T read(Function<Transaction, T> reader) {
-    try (Transaction transaction = database.begin(true)) {
-      return reader.apply(transaction);
-    }
-  }
-
   /** Returns the named collections that exist, sorted by name. */
   List<CollectionVersion> collections() {
-    return read(
+    return database.read(
         transaction ->
             settings.collections().stream()
                 .flatMap(name -> transaction.catalog().activeByName(name).stream())

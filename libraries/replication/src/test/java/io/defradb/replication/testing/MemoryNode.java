@@ -85,7 +85,8 @@ public final class MemoryNode {
     scheduler = new Scheduler(host.loop(), workers, new Random(name.hashCode()));
     merges = PolicyMerges.queue(replica.database(), workers, InstantSource.system(), 10_000);
     var client = new RpcClient(host);
-    var identities = new PeerIdentities(client, host.id(), null, InstantSource.system());
+    var identities =
+        new PeerIdentities(client, host.id(), null, InstantSource.system(), peer -> false);
     ProtocolRegistry protocols = TestGates.registry(replica, host);
     var exchange = protocols.serveBitswap(blocks -> blocks);
     subDags = new SubDags(host, FlowPacer.none());
