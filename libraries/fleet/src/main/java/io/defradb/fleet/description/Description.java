@@ -38,7 +38,7 @@ public final class Description {
     this(number, layout, definitions, DescriptionCodec.encode(number, layout, definitions));
   }
 
-  private Description(long number, Layout layout, Definitions definitions, Bytes encoded) {
+  Description(long number, Layout layout, Definitions definitions, Bytes encoded) {
     this.number = number;
     this.layout = layout;
     this.definitions = definitions;
@@ -53,8 +53,7 @@ public final class Description {
 
   /** Parses the output of {@link #encode}. Throws TOO_LARGE or INVALID_ARGUMENT. */
   public static Description decode(Bytes bytes) {
-    DescriptionCodec.Content content = DescriptionCodec.decode(bytes);
-    return new Description(content.number(), content.layout(), content.definitions(), bytes);
+    return DescriptionCodec.decode(bytes);
   }
 
   /** Returns the encoded form; for a decoded description, the bytes that it was read from. */
@@ -225,7 +224,8 @@ public final class Description {
     return flows.getOrDefault(List.of(role, collection), List.of());
   }
 
-  private static Optional<String> union(Set<String> filters) {
+  /** Returns the filter of the documents that match any of some filters; empty without any. */
+  public static Optional<String> union(Set<String> filters) {
     if (filters.contains(Sharing.UNFILTERED)) {
       return ALL;
     }

@@ -34,8 +34,6 @@ final class DescriptionCodec {
   private static final int JSON_BYTES_MAX = 16_000_000;
   private static final CollectionVersionCodec VERSIONS = new CollectionVersionCodec();
 
-  record Content(long number, Layout layout, Definitions definitions) {}
-
   private DescriptionCodec() {}
 
   static Bytes encode(long number, Layout layout, Definitions definitions) {
@@ -135,7 +133,7 @@ final class DescriptionCodec {
     }
   }
 
-  static Content decode(Bytes bytes) {
+  static Description decode(Bytes bytes) {
     requireSize(bytes.length(), BYTES_MAX);
     if (bytes.isEmpty() || bytes.unsignedAt(0) != FORMAT) {
       throw new DefraException(
@@ -152,7 +150,7 @@ final class DescriptionCodec {
       for (JsonNode version : root.path("versions")) {
         versions.add(VERSIONS.decode(JsonTrees.toBytes(version)));
       }
-      return new Content(
+      return new Description(
           root.required("number").asLong(),
           layout(root),
           new Definitions(
@@ -163,7 +161,8 @@ final class DescriptionCodec {
               list(
                   root.path("views"),
                   it -> new View(text(it, "name"), text(it, "query"), text(it, "sdl"))),
-              root.path("lastPolicyNumber").asInt()));
+              root.path("lastPolicyNumber").asInt()),
+          bytes);
     } catch (IOException | IllegalArgumentException e) {
       throw new DefraException(
           ErrorCode.INVALID_ARGUMENT, "the fleet's description is malformed", e);

@@ -5,7 +5,7 @@ import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.embedded.sync.SyncStatus;
 import io.defradb.fleet.flow.FlowStatus;
 import io.defradb.fleet.flow.Flows;
-import io.defradb.fleet.flow.HubLink;
+import io.defradb.fleet.flow.Flows.HubLink;
 import io.defradb.fleet.service.FleetServices;
 import io.defradb.fleet.service.MemberProgress;
 import io.defradb.libp2p.host.Connection;

@@ -3,6 +3,7 @@ package io.defradb.fleet.flow;
 import io.defradb.db.Transaction;
 import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.event.EventBus;
+import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.PeerStatus;
@@ -53,6 +54,15 @@ public final class Flows implements AutoCloseable {
 
   private volatile Links links = Links.NONE;
   private volatile Runnable onChange = () -> {};
+
+  /**
+   * The progress of the exchange over a connection to a hub.
+   *
+   * @param completedRound the member has all that the hub had when {@link #requestRound} returned
+   *     this number, and all that the hub lacks is in the backlog; 0 = none, or the link has a
+   *     problem
+   */
+  public record HubLink(Connection connection, long completedRound) {}
 
   private record Links(
       FlowPlan plan, List<HubLink> open, boolean isCaughtUp, List<SyncProblem> problems) {

@@ -96,8 +96,8 @@ final class HubSession implements FollowerListener {
     scope.execute(() -> follower.wake(context.round().getAsLong()));
   }
 
-  HubLink link() {
-    return new HubLink(
+  Flows.HubLink link() {
+    return new Flows.HubLink(
         connection, delivery.isComplete() && problems().isEmpty() ? completedRound : 0);
   }
 

@@ -4,8 +4,10 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.Invitation;
 import io.defradb.fleet.description.Hub;
+import io.defradb.fleet.description.Role;
 import io.defradb.fleet.signed.Certificate;
 import io.defradb.fleet.signed.Charter;
+import io.defradb.fleet.signed.Fields;
 import io.defradb.fleet.signed.JoinToken;
 import io.defradb.fleet.signed.Member;
 import io.defradb.fleet.signed.Revocation;
@@ -19,6 +21,7 @@ import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Sha256;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -33,7 +36,7 @@ import org.slf4j.Logger;
 /** Issues invitations, admits the nodes that redeem them, and revokes members. Thread-safe. */
 public final class Enrolment {
   private static final Logger LOG = Loggers.get("fleet");
-  private static final String DEFAULT_ROLE = "device";
+
   private static final int SECRET_BYTES = 16;
   private static final int INVITATIONS_MAX = 20_000;
 
@@ -70,7 +73,7 @@ public final class Enrolment {
   /** Issues an invitation that can be redeemed at this hub, which has the given addresses. */
   public synchronized Invitation invite(Invitation.Request request, PeerAddresses hub) {
     FleetState state = records.require();
-    String role = request.role().isEmpty() ? DEFAULT_ROLE : request.role();
+    String role = request.role().isEmpty() ? Role.DEFAULT : request.role();
     InvitationRules.check(request, role, state);
     requireFreeName(request.name(), state.self(), ErrorCode.INVALID_ARGUMENT);
     if (role.equals(Hub.ROLE)) {
@@ -249,5 +252,49 @@ public final class Enrolment {
         .addKeyValue("Name", member.name())
         .addKeyValue("Peer", member.peer())
         .log("Revoked a member of the fleet");
+  }
+
+  /**
+   * An invitation as the issuing hub stores it.
+   *
+   * @param id the hash of the secret
+   * @param name empty = derived for each member
+   */
+  private record StoredInvitation(
+      Bytes id,
+      String name,
+      String role,
+      Map<String, String> labels,
+      long usesLeft,
+      Instant expiry) {
+    static Bytes idOf(Bytes secret) {
+      return Bytes.wrap(Sha256.hash(secret.unsafeArray()));
+    }
+
+    static StoredInvitation of(Fields fields) {
+      return new StoredInvitation(
+          fields.bytes("id"),
+          fields.text("name"),
+          fields.text("role"),
+          Member.labelsOf(fields.fields("labels")),
+          fields.number("usesLeft"),
+          fields.time("expiry"));
+    }
+
+    StoredInvitation used() {
+      return new StoredInvitation(id, name, role, labels, usesLeft - 1, expiry);
+    }
+
+    FleetStore.Change toChange() {
+      Fields fields =
+          new Fields()
+              .put("id", id)
+              .put("name", name)
+              .put("role", role)
+              .put("labels", Member.toFields(labels))
+              .put("usesLeft", usesLeft)
+              .put("expiry", expiry);
+      return new FleetStore.Change(FleetStore.Table.INVITATION, id, fields);
+    }
   }
 }

@@ -208,10 +208,10 @@ public final class Admission
 
   @Override
   public Protocol<Attempt, Fields> protocol() {
-    return new Protocol<>(
-        Protocol.Transport.MESSAGE,
+    var limits = new Protocol.Limits(MESSAGE_BYTES_MAX, TIMEOUT, 1024, 4);
+    return Protocol.message(
         PROTOCOL,
-        new Protocol.Limits(MESSAGE_BYTES_MAX, TIMEOUT, 1024, 4),
+        limits,
         Fields::decode,
         new Check<>(
             "first request",

@@ -141,10 +141,10 @@ public final class RecordExchange
 
   @Override
   public Protocol<Session, Fields> protocol() {
-    return new Protocol<>(
-        Protocol.Transport.MESSAGE,
+    var limits = new Protocol.Limits(256 << 10, TIMEOUT, 1024, 2);
+    return Protocol.message(
         PROTOCOL,
-        new Protocol.Limits(256 << 10, TIMEOUT, 1024, 2),
+        limits,
         Fields::decode,
         new Check<>(
             "member",

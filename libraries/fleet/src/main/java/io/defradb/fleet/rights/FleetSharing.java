@@ -13,8 +13,10 @@ import io.defradb.replication.gate.FleetRules;
 import io.defradb.replication.gate.Members;
 import io.defradb.replication.gate.PeerRules;
 import io.defradb.schema.CollectionVersion;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Derives what is exchanged with each peer from the fleet's description. Collections that the
@@ -95,18 +97,13 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
       return own.up();
     }
     // A document outside this device's own flows is local, and no other device gets it.
-    Optional<String> shared =
-        own.up().map(up -> either(up, own.readable().orElse(up))).or(own::readable);
+    Set<String> flows = new LinkedHashSet<>();
+    own.up().ifPresent(flows::add);
+    own.readable().ifPresent(flows::add);
+    Optional<String> shared = Description.union(flows);
     return pair.access(pair.peer, collection)
         .readable()
         .flatMap(readable -> shared.map(filter -> both(readable, filter)));
-  }
-
-  private static String either(String a, String b) {
-    if (a.equals(UNFILTERED) || b.equals(UNFILTERED)) {
-      return UNFILTERED;
-    }
-    return a.equals(b) ? a : "{\"_or\":[" + a + "," + b + "]}";
   }
 
   private static String both(String a, String b) {

@@ -81,6 +81,11 @@ public interface Host extends AutoCloseable {
   /** Returns a snapshot of the open connections. A peer may have more than one. */
   Collection<Connection> connections();
 
+  /** Returns each peer with an open connection once. */
+  default List<PeerId> connectedPeers() {
+    return connections().stream().map(Connection::remotePeer).distinct().toList();
+  }
+
   /** Returns whether there is an open connection to the peer, direct or relayed. */
   default boolean isConnected(PeerId peer) {
     return connections().stream().anyMatch(open -> open.remotePeer().equals(peer));

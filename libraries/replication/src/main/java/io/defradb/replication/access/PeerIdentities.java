@@ -211,12 +211,7 @@ public final class PeerIdentities
 
   @Override
   public Protocol<PeerId, String> protocol() {
-    return new Protocol<>(
-        Protocol.Transport.CALL,
-        METHOD,
-        Protocol.Limits.SHARED,
-        PeerIdentities::audience,
-        Check.NONE);
+    return Protocol.call(METHOD, PeerIdentities::audience, Check.NONE);
   }
 
   private static String audience(Bytes request) {

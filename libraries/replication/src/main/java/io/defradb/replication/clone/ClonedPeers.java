@@ -88,12 +88,8 @@ public final class ClonedPeers
 
   @Override
   public Protocol<PeerId, Bytes> protocol() {
-    return new Protocol<>(
-        Protocol.Transport.MESSAGE,
-        PROTOCOL,
-        new Protocol.Limits(0, LIMIT, 1024, 4),
-        empty -> empty,
-        Check.NONE);
+    var limits = new Protocol.Limits(0, LIMIT, 1024, 4);
+    return Protocol.message(PROTOCOL, limits, empty -> empty, Check.NONE);
   }
 
   @Override

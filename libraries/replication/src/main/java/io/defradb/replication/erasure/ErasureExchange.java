@@ -98,7 +98,7 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
    * serve erased documents. Blocks for some seconds at most. Call it after the host listens.
    */
   public void catchUpAfterRestore() {
-    new RestoreCatchUp(host, database, erasures, follower).run(this::sourcesOfOrders);
+    follower.catchUpAfterRestore(this::sourcesOfOrders);
   }
 
   private List<PeerId> sourcesOfOrders(Transaction transaction) {
@@ -167,10 +167,7 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
   }
 
   private Stream<PeerId> capablePeers() {
-    return host.connections().stream()
-        .map(Connection::remotePeer)
-        .distinct()
-        .filter(this::isCapable);
+    return host.connectedPeers().stream().filter(this::isCapable);
   }
 
   @Override

@@ -22,12 +22,8 @@ record ErasureServer(Signer key, BiFunction<PeerId, ErasureRequest, CompletionSt
     implements ProtocolServer.OfRequests<PeerAccess, ErasureRequest> {
   @Override
   public Protocol<PeerAccess, ErasureRequest> protocol() {
-    return new Protocol<>(
-        Protocol.Transport.MESSAGE,
-        ErasureRequest.PROTOCOL,
-        new Protocol.Limits(ErasureRequest.BYTES_MAX, 256, 2),
-        ErasureRequest::decode,
-        Check.VIEW);
+    var limits = new Protocol.Limits(ErasureRequest.BYTES_MAX, 256, 2);
+    return Protocol.message(ErasureRequest.PROTOCOL, limits, ErasureRequest::decode, Check.VIEW);
   }
 
   @Override

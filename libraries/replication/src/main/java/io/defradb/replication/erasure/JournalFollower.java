@@ -13,6 +13,7 @@ import io.defradb.db.erasure.Signed;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.host.Host;
+import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
@@ -20,12 +21,15 @@ import io.defradb.replication.gate.ErasureRules;
 import io.defradb.replication.gate.Views;
 import io.defradb.replication.gate.reader.JournalPage;
 import io.defradb.replication.gate.reader.Signatures;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 
@@ -43,10 +47,55 @@ record JournalFollower(
     Executor workers) {
   private static final Logger LOG = Loggers.get("net");
   private static final int PAGES_MAX = 2_000;
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
+  private static final int CATCH_UP_PEERS_MAX = 16;
 
   /** Reads a peer's new records, and returns false if the attempt must be repeated later. */
   CompletionStage<Boolean> follow(PeerId peer) {
     return new Run(peer).next();
+  }
+
+  /**
+   * Asks the peers of a restored node for the orders that were issued after its backup. A peer that
+   * does not respond in time passes them on when it connects. Does nothing unless this is the first
+   * start after a restore. Blocks.
+   */
+  void catchUpAfterRestore(Function<Transaction, List<PeerId>> sources) {
+    List<PeerId> peers;
+    try (Transaction transaction = database.begin(true)) {
+      if (!new PeerRecords(transaction.local()).isRestored()) {
+        return;
+      }
+      peers = sources.apply(transaction);
+    }
+    List<CompletableFuture<Boolean>> reads =
+        peers.stream()
+            .filter(peer -> host.isConnected(peer) || !host.peers().addresses(peer).isEmpty())
+            .limit(CATCH_UP_PEERS_MAX)
+            .map(this::connectAndFollow)
+            .toList();
+    long unread = peers.size() - reads.stream().filter(CompletableFuture::join).count();
+    if (unread > 0) {
+      LOG.atWarn()
+          .addKeyValue("Peers", unread)
+          .log(
+              "The restored node has not reached some peers. It serves documents that were erased"
+                  + " after its backup until they connect, or until `defradb client erase import`");
+    }
+    processor.applyWaiting(); // a peer's notice may have stored an order first
+    processor.write(
+        transaction -> {
+          new PeerRecords(transaction.local()).setRestored(false);
+          return true;
+        });
+  }
+
+  private CompletableFuture<Boolean> connectAndFollow(PeerId peer) {
+    return host.connect(new PeerAddresses(peer, List.of()))
+        .thenComposeAsync(connection -> follow(peer), workers)
+        .handle((isSettled, failure) -> failure == null)
+        .toCompletableFuture()
+        .completeOnTimeout(false, CATCH_UP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   Bytes position(PeerId peer) {

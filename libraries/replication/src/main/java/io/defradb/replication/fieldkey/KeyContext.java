@@ -4,7 +4,6 @@ import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.event.EventBus;
-import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.gate.Gate;
@@ -48,9 +47,7 @@ public record KeyContext(
 
   /** Returns the connected Java nodes. */
   List<PeerId> peers() {
-    return host.connections().stream()
-        .map(Connection::remotePeer)
-        .distinct()
+    return host.connectedPeers().stream()
         .filter(peer -> host.peers().protocols(peer).contains(SubDags.PROTOCOL))
         .sorted()
         .toList();

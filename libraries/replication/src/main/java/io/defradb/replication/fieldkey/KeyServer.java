@@ -23,12 +23,7 @@ record KeyServer(Function<Listing, CompletionStage<?>> activation)
     implements ProtocolServer.OfRequests<PeerAccess, Listing> {
   @Override
   public Protocol<PeerAccess, Listing> protocol() {
-    return new Protocol<>(
-        Protocol.Transport.CALL,
-        FieldKeyExchange.REQUEST,
-        Protocol.Limits.SHARED,
-        Listing::decode,
-        Check.VIEW);
+    return Protocol.call(FieldKeyExchange.REQUEST, Listing::decode, Check.VIEW);
   }
 
   @Override
@@ -54,12 +49,7 @@ record KeyServer(Function<Listing, CompletionStage<?>> activation)
       implements ProtocolServer.OfRequests<PeerId, Listing> {
     @Override
     public Protocol<PeerId, Listing> protocol() {
-      return new Protocol<>(
-          Protocol.Transport.CALL,
-          FieldKeyExchange.NOTICE,
-          Protocol.Limits.SHARED,
-          Listing::decode,
-          Check.NONE);
+      return Protocol.call(FieldKeyExchange.NOTICE, Listing::decode, Check.NONE);
     }
 
     @Override

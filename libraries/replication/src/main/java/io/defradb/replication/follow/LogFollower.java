@@ -1,9 +1,12 @@
 package io.defradb.replication.follow;
 
 import io.defradb.db.Database;
+import io.defradb.db.Transaction;
+import io.defradb.document.DocId;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.digest.ChainHeads;
 import io.defradb.replication.gate.changes.PullPage;
 import io.defradb.replication.gate.changes.PullRequest;
 import io.defradb.replication.headexchange.DocumentFetcher;
@@ -14,6 +17,7 @@ import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.TaskScope;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -176,9 +180,59 @@ public final class LogFollower {
         return;
       }
       listener.listed(collections, page);
-      new PageFetch(
-              records.database(), scope, client, incoming, collections, page, () -> fetched(page))
-          .fetchFrom(0);
+      fetchFrom(page, 0);
+    }
+
+    /** Fetches the documents of a page, one collection after the other from an index on. */
+    private void fetchFrom(PullPage page, int index) {
+      for (int i = index; i < collections.size(); i++) {
+        PullPage.Part part = page.parts().get(i);
+        FollowedCollection collection = collections.get(i);
+        if (part.isListed() && page.start() != PullPage.Start.RESUMED && collection.isFiltered()) {
+          refresh(page, i, new LocalDocuments(records.database(), collection.version()));
+          return;
+        }
+        if (!part.isEmpty()) {
+          fetchListed(page, i);
+          return;
+        }
+      }
+      fetched(page);
+    }
+
+    /** Updates the local documents, because a new list omits those that have ceased to match. */
+    private void refresh(PullPage page, int index, LocalDocuments documents) {
+      CollectionVersion collection = collections.get(index).version();
+      List<DocId> docIds = documents.next();
+      if (docIds.isEmpty()) {
+        fetchListed(page, index);
+        return;
+      }
+      scope.after(
+          client.heads(new PullRequest.Heads(collection.collectionId(), docIds)),
+          heads ->
+              scope.after(
+                  incoming.fetch(collection, heads), any -> refresh(page, index, documents)));
+    }
+
+    private void fetchListed(PullPage page, int index) {
+      CollectionVersion collection = collections.get(index).version();
+      scope.after(
+          incoming.fetch(collection, wanted(collection, page.parts().get(index))),
+          any -> fetchFrom(page, index + 1));
+    }
+
+    private List<ChainHeads> wanted(CollectionVersion collection, PullPage.Part part) {
+      List<ChainHeads> wanted = new ArrayList<>(part.matching());
+      try (Transaction transaction = records.database().begin(true)) {
+        part.others().stream()
+            .filter(
+                chain ->
+                    transaction.commits().tip(collection, chain.docId()).isPresent()
+                        || incoming.hasFailed(collection, chain.docId()))
+            .forEach(wanted::add);
+      }
+      return wanted;
     }
 
     private void fetched(PullPage page) {

@@ -9,7 +9,6 @@ import io.defradb.db.policy.RetentionRecords;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.replication.DocumentHeads;
@@ -47,9 +46,7 @@ public record DocumentReturns(
   public List<PeerAddresses> sources(CollectionVersion collection) {
     List<PeerAddresses> keepers = keepers(collection);
     return keepers.isEmpty()
-        ? host.connections().stream()
-            .map(Connection::remotePeer)
-            .distinct()
+        ? host.connectedPeers().stream()
             .limit(PEERS_MAX)
             .map(peer -> new PeerAddresses(peer, List.of()))
             .toList()

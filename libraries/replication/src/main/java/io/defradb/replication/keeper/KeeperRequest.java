@@ -2,6 +2,7 @@ package io.defradb.replication.keeper;
 
 import io.defradb.db.keeper.Ancestry;
 import io.defradb.db.keeper.Claim;
+import io.defradb.db.keeper.Confirmation;
 import io.defradb.db.keeper.ConfirmationRequest;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
@@ -67,6 +68,40 @@ sealed interface KeeperRequest {
         throw ChainCodec.fault();
       }
       return new Confirm(request, in.prefixed(), BitSet.valueOf(in.prefixed().toArray()));
+    }
+  }
+
+  /**
+   * The response to a {@link Confirm}.
+   *
+   * @param isRestored whether the keeper's log lacks the requested position
+   * @param position an end of the keeper's log that is on its disk; empty if it has confirmed
+   *     nothing
+   */
+  record ConfirmResponse(Confirmation confirmation, boolean isRestored, Bytes position) {
+    void write(ByteSink out) {
+      out.text(confirmation.blockingReason())
+          .bool(confirmation.isForgetting())
+          .varint(confirmation.verdicts().size());
+      confirmation
+          .verdicts()
+          .forEach(verdict -> out.octet(verdict.progress().ordinal()).bool(verdict.isWhole()));
+      out.bool(isRestored).prefixed(position);
+    }
+
+    static ConfirmResponse read(ByteSource in, int claims) {
+      var confirmation =
+          new Confirmation(
+              in.text(),
+              in.bool(),
+              in.list(
+                  each ->
+                      new Confirmation.Verdict(
+                          each.oneOf(Confirmation.Progress.values()), each.bool())));
+      if (!confirmation.verdicts().isEmpty() && confirmation.verdicts().size() != claims) {
+        throw ChainCodec.fault();
+      }
+      return new ConfirmResponse(confirmation, in.bool(), in.prefixed());
     }
   }
 

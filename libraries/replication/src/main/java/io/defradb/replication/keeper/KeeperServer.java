@@ -10,6 +10,7 @@ import io.defradb.replication.gate.Check;
 import io.defradb.replication.gate.PeerAccess;
 import io.defradb.replication.gate.reader.KeeperReader;
 import io.defradb.replication.headexchange.DocumentFetcher;
+import io.defradb.replication.keeper.KeeperRequest.ConfirmResponse;
 import io.defradb.replication.rpc.Protocol;
 import io.defradb.replication.rpc.ProtocolServer;
 import io.defradb.schema.CollectionVersion;
@@ -26,12 +27,8 @@ public record KeeperServer(KeeperReader reader, DocumentFetcher fetcher)
     implements ProtocolServer.OfRequests<PeerAccess, KeeperRequest> {
   @Override
   public Protocol<PeerAccess, KeeperRequest> protocol() {
-    return new Protocol<>(
-        Protocol.Transport.MESSAGE,
-        KeeperRequest.PROTOCOL,
-        new Protocol.Limits(KeeperRequest.BYTES_MAX, 256, 8),
-        KeeperRequest::decode,
-        Check.VIEW);
+    var limits = new Protocol.Limits(KeeperRequest.BYTES_MAX, 256, 8);
+    return Protocol.message(KeeperRequest.PROTOCOL, limits, KeeperRequest::decode, Check.VIEW);
   }
 
   @Override

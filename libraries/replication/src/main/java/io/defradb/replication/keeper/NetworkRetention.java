@@ -17,6 +17,7 @@ import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.keeper.KeeperRequest.ConfirmResponse;
 import io.defradb.replication.replicator.PushProgress;
 import io.defradb.replication.replicator.Replicators;
 import io.defradb.replication.topic.SubscribedTopics;

@@ -16,12 +16,8 @@ public record PullServer(ChangeReader reader)
 
   @Override
   public Protocol<PeerAccess, PullRequest> protocol() {
-    return new Protocol<>(
-        Protocol.Transport.MESSAGE,
-        PROTOCOL,
-        new Protocol.Limits(PullRequest.BYTES_MAX, 64, 4),
-        PullRequest::decode,
-        Check.VIEW);
+    var limits = new Protocol.Limits(PullRequest.BYTES_MAX, 64, 4);
+    return Protocol.message(PROTOCOL, limits, PullRequest::decode, Check.VIEW);
   }
 
   @Override

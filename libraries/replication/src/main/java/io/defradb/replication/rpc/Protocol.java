@@ -58,6 +58,18 @@ public record Protocol<C, Q>(
     this(transport, List.of(id), limits, codec, check);
   }
 
+  /** Describes a protocol of {@link Transport#MESSAGE}. */
+  public static <C, Q> Protocol<C, Q> message(
+      String id, Limits limits, Function<Bytes, Q> codec, Check<C> check) {
+    return new Protocol<>(Transport.MESSAGE, id, limits, codec, check);
+  }
+
+  /** Describes a gRPC method with the {@link Limits#SHARED} limits. */
+  public static <C, Q> Protocol<C, Q> call(
+      String method, Function<Bytes, Q> codec, Check<C> check) {
+    return new Protocol<>(Transport.CALL, method, Limits.SHARED, codec, check);
+  }
+
   /** Decodes a request. Throws if it is too large or malformed. */
   public Q decode(Bytes request) {
     if (request.length() > limits.requestBytesMax) {

@@ -13,6 +13,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,16 +34,26 @@ public final class RpcServer {
 
   private static final int SESSIONS_OF_PEER_MAX = 8;
 
-  private final Map<String, RpcHandler> handlers;
+  private final Map<String, Handler> handlers;
   private final Map<PeerId, Integer> sessions = new HashMap<>();
   private int sessionCount;
 
-  private RpcServer(Map<String, RpcHandler> handlers) {
+  /** Handles the incoming calls of one gRPC method from peers. */
+  @FunctionalInterface
+  public interface Handler {
+    /**
+     * Handles a request. Called on the connection's event loop; must not block. A failure is sent
+     * to the caller as status 2 with its message.
+     */
+    CompletionStage<Bytes> respond(PeerId caller, Bytes request);
+  }
+
+  private RpcServer(Map<String, Handler> handlers) {
     this.handlers = handlers;
   }
 
   /** Starts serving calls. {@code handlers} are keyed by method name, and can be added later. */
-  public static void register(Host host, Map<String, RpcHandler> handlers) {
+  public static void register(Host host, Map<String, Handler> handlers) {
     var server = new RpcServer(handlers);
     host.handle(List.of(PROTOCOL), server::serve);
   }
@@ -103,7 +114,7 @@ public final class RpcServer {
       }
     }
 
-    private @Nullable RpcHandler handler(Call call) {
+    private @Nullable Handler handler(Call call) {
       return handlers.get(name(call));
     }
 
@@ -130,7 +141,7 @@ public final class RpcServer {
     }
 
     private void answer(Http2FrameStream call, Call received) {
-      RpcHandler handler = handler(received);
+      Handler handler = handler(received);
       if (handler == null) {
         return;
       }

@@ -14,12 +14,9 @@ import java.util.concurrent.CompletionStage;
 public final class SchemaServer implements ProtocolServer.OfRequests<PeerAccess, List<String>> {
   @Override
   public Protocol<PeerAccess, List<String>> protocol() {
-    return new Protocol<>(
-        Protocol.Transport.MESSAGE,
-        SchemaMessages.PROTOCOL,
-        new Protocol.Limits(SchemaMessages.REQUEST_BYTES_MAX, 32, 2),
-        SchemaMessages::readRequest,
-        Check.VIEW);
+    var limits = new Protocol.Limits(SchemaMessages.REQUEST_BYTES_MAX, 32, 2);
+    return Protocol.message(
+        SchemaMessages.PROTOCOL, limits, SchemaMessages::readRequest, Check.VIEW);
   }
 
   @Override

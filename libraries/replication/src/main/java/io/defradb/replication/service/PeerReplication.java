@@ -97,9 +97,7 @@ final class PeerReplication implements Replication {
 
   private CompletionStage<Void> pingAll(Host host) {
     return CompletableFuture.allOf(
-        host.connections().stream()
-            .map(Connection::remotePeer)
-            .distinct()
+        host.connectedPeers().stream()
             .limit(PINGED_PEERS_MAX)
             .map(peer -> ping.ping(peer).toCompletableFuture())
             .toArray(CompletableFuture[]::new));

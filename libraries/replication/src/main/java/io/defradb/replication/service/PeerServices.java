@@ -2,7 +2,6 @@ package io.defradb.replication.service;
 
 import io.defradb.crypto.PrivateKey;
 import io.defradb.db.Database;
-import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.bitswap.BitswapStats;
@@ -168,12 +167,7 @@ public final class PeerServices implements AutoCloseable {
 
   /** Returns whether only one peer is connected, and batches carry the commits between the two. */
   private boolean hasOnlyReplicatingPeer() {
-    List<PeerId> peers =
-        network.host().connections().stream()
-            .map(Connection::remotePeer)
-            .distinct()
-            .limit(2)
-            .toList();
+    List<PeerId> peers = network.host().connectedPeers();
     return peers.size() == 1
         && (links.receiving.batches.isReceivingFrom(peers.get(0))
             || links.pushing.replicators.peers().contains(peers.get(0))
@@ -182,9 +176,7 @@ public final class PeerServices implements AutoCloseable {
 
   private List<PeerId> peersWithoutHeadExchange() {
     Host host = network.host();
-    return host.connections().stream()
-        .map(Connection::remotePeer)
-        .distinct()
+    return host.connectedPeers().stream()
         .filter(peer -> !HeadExchange.isSupportedBy(host, peer))
         .toList();
   }

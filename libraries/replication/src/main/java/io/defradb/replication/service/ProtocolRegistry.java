@@ -15,7 +15,6 @@ import io.defradb.replication.gate.Check;
 import io.defradb.replication.gate.Gate;
 import io.defradb.replication.rpc.Protocol;
 import io.defradb.replication.rpc.ProtocolServer;
-import io.defradb.replication.rpc.RpcHandler;
 import io.defradb.replication.rpc.RpcServer;
 import io.defradb.replication.topic.RequestReplyTopics;
 import java.util.List;
@@ -46,7 +45,7 @@ public final class ProtocolRegistry {
   private final Host host;
   private final Gate gate;
   private final RequestReplyTopics topics;
-  private final Map<String, RpcHandler> calls = new ConcurrentHashMap<>();
+  private final Map<String, RpcServer.Handler> calls = new ConcurrentHashMap<>();
   private final List<Protocol<?, ?>> served = new CopyOnWriteArrayList<>();
 
   /** Creates a registry without protocols; create it before the host listens. */
@@ -65,7 +64,7 @@ public final class ProtocolRegistry {
   public <C, Q> void serve(ProtocolServer.OfRequests<C, Q> server) {
     Protocol<C, Q> protocol = server.protocol();
     var slots = add(protocol);
-    RpcHandler handler =
+    RpcServer.Handler handler =
         (peer, request) ->
             slots.run(peer, null, caller -> server.respond(caller, protocol.decode(request)));
     String id = protocol.ids().get(0);

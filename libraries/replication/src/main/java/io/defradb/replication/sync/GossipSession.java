@@ -1,17 +1,23 @@
 package io.defradb.replication.sync;
 
+import io.defradb.db.CommitReader;
+import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
+import io.defradb.embedded.sync.SyncStatus;
 import io.defradb.libp2p.host.Connection;
+import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.digest.ChainHeads;
 import io.defradb.replication.follow.IncomingDocuments;
 import io.defradb.replication.follow.LocalDocuments;
+import io.defradb.replication.replicator.Backlog;
 import io.defradb.schedule.Backoff;
 import io.defradb.schedule.RetryTimer;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -128,7 +134,7 @@ final class GossipSession implements PeerLink.Session {
    */
   private List<DocId> compare(CollectionVersion collection, boolean isPulled)
       throws InterruptedException {
-    var pushes = new PushCheck(context, connection.remotePeer(), collection);
+    var pushes = new PushCheck(collection);
     var documents = new LocalDocuments(context.database(), collection);
     List<DocId> page = documents.next();
     do { // even the response to an empty request shows that the peer knows of the subscription
@@ -145,7 +151,7 @@ final class GossipSession implements PeerLink.Session {
       pushes.check(page, heads);
       page = documents.next();
     } while (!page.isEmpty());
-    return pushes.unmerged();
+    return pushes.unmerged;
   }
 
   private void pushAgain(CollectionVersion collection, List<DocId> unmerged, Findings findings) {
@@ -160,5 +166,57 @@ final class GossipSession implements PeerLink.Session {
             unmerged.get(0).text(),
             "the peer acknowledges the commits, but does not merge them. It needs the same type"
                 + " with the same history"));
+  }
+
+  /**
+   * Finds the documents of a collection whose commits a peer has acknowledged, but does not have
+   * among its heads. Not thread-safe.
+   */
+  private final class PushCheck {
+    private static final int UNMERGED_MAX = 10_000;
+
+    private final PeerId peer = connection.remotePeer();
+    private final CollectionVersion collection;
+    private final long lastSeq;
+    private final Set<DocId> unacknowledged;
+    private final List<DocId> unmerged = new ArrayList<>();
+
+    /** Records what the peer has acknowledged. Call it before requesting the peer's heads. */
+    PushCheck(CollectionVersion collection) {
+      this.collection = collection;
+      try (Transaction transaction = context.database().begin(true)) {
+        lastSeq = transaction.log().newestSeq();
+        unacknowledged = context.backlog(transaction, peer).find(lastSeq, SyncStatus.PENDING_MAX);
+      }
+    }
+
+    /**
+     * Checks documents. Protected documents are left out, because either side may withhold them.
+     */
+    void check(List<DocId> docIds, Map<DocId, List<Cid>> peerHeads) {
+      if (collection.policy() != null || unacknowledged.size() == SyncStatus.PENDING_MAX) {
+        return;
+      }
+      try (Transaction transaction = context.database().begin(true)) {
+        Backlog backlog = context.backlog(transaction, peer);
+        docIds.stream()
+            .filter(docId -> !unacknowledged.contains(docId) && backlog.isPushed(collection, docId))
+            .filter(
+                docId -> lacksHead(transaction, docId, peerHeads.getOrDefault(docId, List.of())))
+            .limit(UNMERGED_MAX - unmerged.size())
+            .forEach(unmerged::add);
+      }
+    }
+
+    /** Returns false if the peer has an unknown head, which may descend from the local heads. */
+    private boolean lacksHead(Transaction transaction, DocId docId, List<Cid> peerHeads) {
+      CommitReader commits = transaction.commits();
+      return peerHeads.stream().allMatch(transaction.merger()::isApplied)
+          && commits.tip(collection, docId).stream()
+              .flatMap(tip -> tip.heads().stream())
+              .filter(head -> !peerHeads.contains(head))
+              .flatMap(head -> commits.entry(head).stream())
+              .anyMatch(entry -> entry.seq() <= lastSeq);
+    }
   }
 }

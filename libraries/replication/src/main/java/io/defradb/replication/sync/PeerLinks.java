@@ -1,16 +1,23 @@
 package io.defradb.replication.sync;
 
 import io.defradb.engine.DaemonThreads;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.pull.PullServer;
+import io.defradb.schema.CollectionVersion;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -103,5 +110,32 @@ final class PeerLinks implements ConnectionListener, AutoCloseable {
   public synchronized void close() {
     updater.shutdown();
     links.forEach(PeerLink::stop);
+  }
+
+  /**
+   * A peer that has dialled this database or was found in the local network. Each side pulls from
+   * the other, so nothing is pushed.
+   */
+  private record LocalPeer(Host host, PeerId id) implements PeerRole {
+    @Override
+    public Connection connect(LinkState state) {
+      return host.connections(id).stream()
+          .findFirst()
+          .orElseThrow(
+              () -> new DefraException(ErrorCode.PEER_CLOSED, "the peer has disconnected"));
+    }
+
+    @Override
+    public boolean isNamed() {
+      return false;
+    }
+
+    @Override
+    public CompletionStage<Map<String, String>> updateTypes(Executor steps) {
+      return CompletableFuture.completedFuture(Map.of());
+    }
+
+    @Override
+    public void push(List<CollectionVersion> collections) {}
   }
 }
