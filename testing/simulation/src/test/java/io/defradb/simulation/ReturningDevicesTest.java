@@ -93,7 +93,7 @@ class ReturningDevicesTest {
     int peak = Arrays.stream(connections).max().orElseThrow();
     System.out.printf(
         "%s, %d devices: peak %d of %s%n", kind, DEVICES, peak, Arrays.toString(connections));
-    assertThat(peak).as("connections in one second").isLessThanOrEqualTo(6 + DEVICES / 10);
+    assertThat(peak).as("accepted connections in one second").isLessThanOrEqualTo(6 + DEVICES / 10);
     assertThat(hub.replica().state().get("Reading")).hasSize(DEVICES);
   }
 
@@ -105,6 +105,9 @@ class ReturningDevicesTest {
             new ConnectionListener() {
               @Override
               public void connected(Connection connection) {
+                if (connection.isOutbound()) { // the hub's own lookups in the DHT
+                  return;
+                }
                 long second = Duration.ofNanos(network.schedule().nanoTime() - start).toSeconds();
                 connections[(int) Math.min(second, RETURN_SECONDS - 1)]++;
               }

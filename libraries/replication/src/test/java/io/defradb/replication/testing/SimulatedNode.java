@@ -87,6 +87,10 @@ public class SimulatedNode {
   private boolean hasKeyExchange = true;
   private @Nullable ByteArrayOutputStream sent;
   private @Nullable RunningServices running;
+
+  /** The current process, also if its start has failed before the services were created. */
+  private @Nullable SimulatedProcess started;
+
   private Supplier<PeerRules> rules = () -> PeerRules.OPEN;
   private boolean isForgetting;
   private @Nullable SimulatedRetention background;
@@ -102,7 +106,6 @@ public class SimulatedNode {
 
   /** The time from one start to the next end. */
   private record RunningServices(
-      SimulatedProcess process,
       Replica replica,
       NetworkHost host,
       PeerNetwork network,
@@ -152,6 +155,7 @@ public class SimulatedNode {
 
   public void start() {
     var process = new SimulatedProcess(network.schedule(), random);
+    started = process;
     var replica =
         new Replica(
             disk.open(process::isAlive),
@@ -187,8 +191,7 @@ public class SimulatedNode {
             clock,
             random);
     running =
-        new RunningServices(
-            process, replica, host, met, services, new PushLogSender(new RpcClient(host)));
+        new RunningServices(replica, host, met, services, new PushLogSender(new RpcClient(host)));
     if (isPlain) {
       List.of(
               SubDags.PROTOCOL,
@@ -241,7 +244,8 @@ public class SimulatedNode {
 
   /** Stops immediately, like a killed process: unsaved data are lost. */
   public void kill() {
-    running().process.kill();
+    Objects.requireNonNull(started, name + " does not run").kill();
+    started = null;
     network.crash(name);
     running = null;
   }
