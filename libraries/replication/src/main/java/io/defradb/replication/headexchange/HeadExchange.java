@@ -14,7 +14,6 @@ import io.defradb.replication.gate.reader.VisibleHeads;
 import io.defradb.replication.headexchange.MissingDocuments.FetchCount;
 import io.defradb.replication.headexchange.MissingDocuments.Fetched;
 import io.defradb.replication.replicator.PushProgress;
-import io.defradb.replication.replicator.ReplicatorTargets;
 import io.defradb.replication.rpc.ProtocolServer;
 import io.defradb.replication.topic.SubscribedTopics;
 import io.defradb.schedule.Backoff;
@@ -180,7 +179,7 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
 
   private static List<String> comparedCollections(Transaction transaction) {
     Set<String> compared = new HashSet<>(SubscribedTopics.collectionIds(transaction));
-    ReplicatorTargets.collections(transaction).stream()
+    PushProgress.unfiltered(transaction).stream()
         .filter(id -> !isPartial(transaction, id))
         .forEach(compared::add);
     return transaction.catalog().active().stream()
@@ -235,9 +234,8 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
     Set<String> followed = SubscribedTopics.collectionIds(transaction);
     Function<String, DocumentSubset> documents =
         documentCollections.followed(transaction, followed, subscriptions.documentIds(transaction));
-    Set<String> replicated = ReplicatorTargets.collections(transaction, peer, offersOnce());
     var progress = new PushProgress(transaction, peer);
-    Set<String> withheld = ReplicatorTargets.withheld(transaction, peer);
+    Set<String> withheld = progress.withheld();
     return transaction.catalog().active().stream()
         .map(CollectionVersion::collectionId)
         .map(
@@ -245,7 +243,7 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
                 new ExchangedCollection(
                     id,
                     documents.apply(id),
-                    replicated.contains(id) && !isPartial(transaction, id),
+                    progress.exchangesHeads(id, offersOnce()) && !isPartial(transaction, id),
                     withheld))
         .filter(collection -> !collection.compared().isEmpty())
         .filter(collection -> !isPostponed(collection, progress))

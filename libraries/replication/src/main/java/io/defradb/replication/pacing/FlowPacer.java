@@ -43,11 +43,6 @@ public final class FlowPacer {
     this.nanoTime = nanoTime;
   }
 
-  /** Returns a pacer without priorities and limits. */
-  public static FlowPacer none() {
-    return new FlowPacer(() -> FlowSettings.DEFAULT, () -> 0);
-  }
-
   /**
    * Divides collections into groups, the highest priority first. Unknown IDs have the default.
    *

@@ -11,6 +11,8 @@ import io.defradb.error.DefraException;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.digest.ChainHeads;
+import io.defradb.replication.replicator.ReplicatorState.CollectionFilter;
+import io.defradb.replication.replicator.SentDocuments.SentDocument;
 import io.defradb.replication.scope.Scope;
 import io.defradb.replication.scope.Scopes;
 import io.defradb.schema.CollectionVersion;
@@ -108,11 +110,9 @@ public final class Backlog {
   }
 
   private @Nullable String backfill(String collectionId, String filter) {
-    if (state == null || !state.collectionIds().contains(collectionId)) {
-      return "";
-    }
-    CollectionFilter stored = state.filters().get(collectionId);
-    return filter.equals(stored == null ? CollectionFilter.NONE : stored.json())
+    return state != null
+            && state.collectionIds().contains(collectionId)
+            && filter.equals(state.filter(collectionId))
         ? state.backfill().get(collectionId)
         : "";
   }

@@ -13,6 +13,7 @@ import io.defradb.replication.pacing.FlowGroup;
 import io.defradb.replication.pacing.FlowPacer;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.replication.replicator.DocumentSelection.Occasion;
+import io.defradb.replication.replicator.ReplicatorState.CollectionFilter;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -189,15 +190,14 @@ final class BatchReader {
    */
   List<PushItem> pending(Collection<String> names, Map<DocId, List<Cid>> peerHeads) {
     try (Transaction transaction = database.begin(true)) {
-      ReplicatorState state = ReplicatorStore.read(transaction.local(), peer);
+      var progress = new PushProgress(transaction, peer);
       List<PushItem> items = new ArrayList<>();
       for (String name : names) {
         CollectionVersion collection = active(transaction, name);
         var docId = new DocId(name);
         String collectionId =
             collection == null ? transaction.commits().collectionOf(docId).orElse("") : name;
-        if (reader.isReplicator()
-            && !ReplicatorTargets.isPushed(transaction, peer, state, collectionId, docId)) {
+        if (reader.isReplicator() && !progress.contains(collectionId, docId)) {
           items.add(new PushItem(name, List.of()));
         } else if (collection == null) {
           Set<Cid> known = Set.copyOf(peerHeads.getOrDefault(docId, List.of()));

@@ -8,6 +8,7 @@ import io.defradb.db.log.LogImage;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.replicator.ReplicatorState.CollectionFilter;
 import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
 import java.util.Map;
@@ -104,19 +105,14 @@ public final class DocumentMatcher {
     long generation = transaction.catalog().generation();
     CompiledFilter last = compiled.get(collection.collectionId());
     if (last == null || last.generation != generation || !last.filter.equals(filter)) {
-      last = compile(transaction, collection, filter, generation);
+      try {
+        DocumentFilter.Test test = compiler.compile(collection, filter, transaction.catalog());
+        last = new CompiledFilter(generation, filter, test, null);
+      } catch (DefraException misfit) {
+        last = new CompiledFilter(generation, filter, null, misfit);
+      }
       compiled.put(collection.collectionId(), last);
     }
     return last;
-  }
-
-  private CompiledFilter compile(
-      Transaction transaction, CollectionVersion collection, String filter, long generation) {
-    try {
-      DocumentFilter.Test test = compiler.compile(collection, filter, transaction.catalog());
-      return new CompiledFilter(generation, filter, test, null);
-    } catch (DefraException misfit) {
-      return new CompiledFilter(generation, filter, null, misfit);
-    }
   }
 }

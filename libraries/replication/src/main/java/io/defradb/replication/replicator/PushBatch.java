@@ -1,5 +1,6 @@
 package io.defradb.replication.replicator;
 
+import io.defradb.replication.replicator.SentDocuments.SentDocument;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;

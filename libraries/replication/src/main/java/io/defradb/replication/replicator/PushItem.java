@@ -51,13 +51,6 @@ record PushItem(String name, List<Stage> stages, List<PushLog> logs, long height
 
   /** Returns the item for a peer that has stored it before: without the blocks below its heads. */
   PushItem headsOnly() {
-    return new PushItem(
-        name,
-        logs.stream()
-            .map(
-                log ->
-                    new PushLog(
-                        log.docId(), log.cid(), log.collectionId(), log.creator(), log.block()))
-            .toList());
+    return new PushItem(name, logs.stream().map(PushLog::headOnly).toList());
   }
 }

@@ -14,6 +14,7 @@ import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -41,11 +42,8 @@ record PushItems(PeerId self, PeerId peer, PushTarget target, boolean isReplicat
     for (Cid head : heads) {
       var history = HistoryStages.below(commits, head, isLacking);
       for (HistoryStages.Segment segment : history.segments()) {
-        Bytes raw = commits.raw(segment.newest());
-        if (raw != null) {
-          var log = new PushLog(docId, segment.newest(), collectionId, self, raw);
-          stages.add(new PushItem.Stage(log, lastOf(commits, segment)));
-        }
+        PushLog.read(commits, docId, segment.newest(), collectionId, self)
+            .ifPresent(log -> stages.add(new PushItem.Stage(log, lastOf(commits, segment))));
       }
       height = Math.max(height, history.height());
     }
@@ -67,21 +65,11 @@ record PushItems(PeerId self, PeerId peer, PushTarget target, boolean isReplicat
 
   /** Adds a commit's signature, its fields and their signatures. */
   private static void addParts(Set<Cid> all, Cid commit, CommitReader commits) {
-    commits
-        .block(commit)
-        .ifPresent(
-            block -> {
-              addTo(all, block.signature());
-              for (DagLink link : block.links()) {
-                all.add(link.cid());
-                addTo(all, commits.block(link.cid()).map(Block::signature).orElse(null));
-              }
-            });
-  }
-
-  private static void addTo(Set<Cid> cids, @Nullable Cid cid) {
-    if (cid != null) {
-      cids.add(cid);
+    Optional<Block> block = commits.block(commit);
+    block.map(Block::signature).ifPresent(all::add);
+    for (DagLink link : block.map(Block::links).orElse(List.of())) {
+      all.add(link.cid());
+      commits.block(link.cid()).map(Block::signature).ifPresent(all::add);
     }
   }
 

@@ -2,21 +2,31 @@ package io.defradb.replication.replicator;
 
 import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.LogReader;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.gate.PushedDocuments;
+import io.defradb.replication.replicator.ReplicatorState.CollectionFilter;
+import io.defradb.replication.replicator.SentDocuments.SentDocument;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the stored progress of a peer's replicator from one snapshot. Not thread-safe. */
 public final class PushProgress implements PushedDocuments {
   private static final int EXAMINED_MAX = 2048;
   private static final int BACKLOG_ENTRIES = 256;
+
+  /** Number of log entries by which a replicator may be behind while heads are exchanged. */
+  private static final int EXCHANGED_BACKLOG_MAX = 20_000;
 
   private final Transaction transaction;
   private final PeerId peer;
@@ -33,8 +43,7 @@ public final class PushProgress implements PushedDocuments {
   public Map<String, String> filters() {
     Map<String, String> filters = new TreeMap<>();
     if (state != null) {
-      state.collectionIds().forEach(id -> filters.put(id, CollectionFilter.NONE));
-      state.filters().forEach((id, filter) -> filters.put(id, filter.json()));
+      state.collectionIds().forEach(id -> filters.put(id, state.filter(id)));
     }
     return filters;
   }
@@ -87,7 +96,7 @@ public final class PushProgress implements PushedDocuments {
             || transaction.log().newestSeq() - state.position(collectionId) > BACKLOG_ENTRIES);
   }
 
-  /** Returns the number of documents that have failed, are rejected or are not shown. */
+  /** Returns the number of documents that have failed, are rejected or are not applied. */
   public int countUnconfirmed() {
     return ReplicatorStore.unconfirmed(transaction.local(), peer).size();
   }
@@ -125,9 +134,51 @@ public final class PushProgress implements PushedDocuments {
         state.backfill().containsKey(collectionId) ? 0 : state.position(collectionId));
   }
 
-  /** Returns the documents that have failed, are rejected or are not shown. */
+  /** Returns the documents that have failed, are rejected or are not applied. */
   public Set<String> unconfirmed() {
     return Set.copyOf(ReplicatorStore.unconfirmed(transaction.local(), peer));
+  }
+
+  /** Returns the IDs of all collections that replicators push completely to any peer. */
+  public static Set<String> unfiltered(Transaction transaction) {
+    return ReplicatorStore.all(transaction.local()).values().stream()
+        .flatMap(state -> state.collectionIds().stream().filter(id -> !state.isFiltered(id)))
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * Returns whether the heads of a collection are exchanged with the peer: the replicator pushes it
+   * completely, is not pushing its existing documents for the first time, and is not far behind.
+   *
+   * @param isFilteredIncluded whether a collection with a filter counts, too
+   */
+  public boolean exchangesHeads(String collectionId, boolean isFilteredIncluded) {
+    return state != null
+        && backfill(collectionId) == null
+        && (isFilteredIncluded || !state.isFiltered(collectionId))
+        && !isFarBehind();
+  }
+
+  private boolean isFarBehind() {
+    return transaction.log().newestSeq() - cursor() > EXCHANGED_BACKLOG_MAX;
+  }
+
+  /**
+   * Returns the DocIDs and collection IDs that the head exchange must not offer: those whose
+   * current heads the peer has rejected, and those that the replicator is about to push. On a slow
+   * link the latter would be transferred twice.
+   */
+  public Set<String> withheld() {
+    Set<String> names = new HashSet<>(ReplicatorStore.rejected(transaction.local(), peer));
+    if (state != null && !isFarBehind()) {
+      try (LogReader.Entries entries = transaction.log().after(cursor())) {
+        for (LogEntry entry = entries.next(); entry != null; entry = entries.next()) {
+          DocId docId = entry.docId();
+          names.add(docId == null ? LoggedCollection.id(transaction, entry) : docId.text());
+        }
+      }
+    }
+    return Set.copyOf(names);
   }
 
   @Override
@@ -135,17 +186,22 @@ public final class PushProgress implements PushedDocuments {
     return state != null && state.isTrusted();
   }
 
+  /** Of a filtered collection, it contains the documents that the peer has already. */
   @Override
   public boolean contains(String collectionId, @Nullable DocId docId) {
-    return docId == null
-        ? state != null && state.covers(collectionId, null) && !state.isFiltered(collectionId)
-        : ReplicatorTargets.isPushed(transaction, peer, state, collectionId, docId);
+    if (state == null || !state.covers(collectionId, docId)) {
+      return false;
+    }
+    return !state.isFiltered(collectionId)
+        || docId != null
+            && (state.docIds().contains(docId.text())
+                || SentDocuments.find(transaction.local(), peer, collectionId, docId.text())
+                    != null);
   }
 
   @Override
   public String filter(String collectionId) {
-    CollectionFilter filter = state == null ? null : state.filters().get(collectionId);
-    return filter == null ? CollectionFilter.NONE : filter.json();
+    return state == null ? CollectionFilter.NONE : state.filter(collectionId);
   }
 
   @Override

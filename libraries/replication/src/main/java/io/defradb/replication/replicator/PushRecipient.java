@@ -47,8 +47,7 @@ final class PushRecipient {
   PushRecipient(
       Database database, Views views, PeerId peer, @Nullable ReplicatorStore replicators) {
     this.views = views;
-    this.pushedScopes =
-        replicators == null ? null : new PushedScopes(database, replicators, views, peer);
+    this.pushedScopes = replicators == null ? null : new PushedScopes(replicators, views, peer);
     this.database = database;
     this.peer = peer;
     this.replicators = replicators;

@@ -5,18 +5,14 @@ import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
-import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.gate.Views;
 import io.defradb.replication.pacing.FlowPacer;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.replication.pushlog.Receipt;
-import io.defradb.replication.scope.Scopes;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -32,17 +28,13 @@ public interface PushTarget {
   CompletionStage<List<Problem>> push(PeerId peer, PushLog log, Duration limit);
 
   /** Returns whether a connected peer has applied a commit; false if that is unknown. */
-  default CompletionStage<Boolean> hasApplied(PeerId peer, PushLog log, Duration limit) {
-    return CompletableFuture.completedFuture(false);
-  }
+  CompletionStage<Boolean> hasApplied(PeerId peer, PushLog log, Duration limit);
 
   /**
    * Returns the first problems that a connected peer has with this node's commits of a collection.
    * Fails with the error of the call.
    */
-  default CompletionStage<List<Problem>> unshown(PeerId peer, String collectionId) {
-    return CompletableFuture.completedFuture(List.of());
-  }
+  CompletionStage<List<Problem>> unshown(PeerId peer, String collectionId);
 
   /**
    * Pushes a commit to make the peer fetch what is below it. Completes when the peer has requested
@@ -74,44 +66,28 @@ public interface PushTarget {
   CompletionStage<Void> awaitIdentified(PeerId peer);
 
   /** Returns whether the peer currently accepts {@link #pushAll}. */
-  default boolean takesBatches(PeerId peer) {
-    return false;
-  }
+  boolean takesBatches(PeerId peer);
 
   /**
    * Pushes many commits at once, and returns the receipt of each. A receipt fails like {@link
    * #push} if the peer is unreachable, busy or does not respond. Call it on a worker.
    */
-  default List<CompletionStage<Receipt>> pushAll(PeerId peer, List<PushLog> logs, Duration limit) {
-    return Collections.nCopies(logs.size(), CompletableFuture.completedFuture(Receipt.DECLINED));
-  }
+  List<CompletionStage<Receipt>> pushAll(PeerId peer, List<PushLog> logs, Duration limit);
 
   /** Returns the priorities and rate limits of the collections. */
-  default FlowPacer pacer() {
-    return FlowPacer.none();
-  }
+  FlowPacer pacer();
 
   /** Returns what each peer may obtain. */
-  default Views views() {
-    return new Views(
-        "",
-        () -> PeerRules.OPEN,
-        new Scopes(FilterCompiler.UNSUPPORTED::compile),
-        PushProgress::new);
-  }
+  Views views();
 
   /** Completes when the peer is connected. Fails if it is unreachable. */
-  default CompletionStage<?> connect(PeerId peer) {
-    return CompletableFuture.completedFuture(peer);
-  }
+  CompletionStage<?> connect(PeerId peer);
 
   /**
    * Returns the identity that the peer proves, or the anonymous one. Fails if the peer cannot be
    * asked now.
    */
-  default CompletionStage<Principal> identity(PeerId peer) {
-    return CompletableFuture.completedFuture(Principal.ANONYMOUS);
-  }
+  CompletionStage<Principal> identity(PeerId peer);
 
   /**
    * Returns whether the peer uses blocks sent along with a commit, and fetches a long history as

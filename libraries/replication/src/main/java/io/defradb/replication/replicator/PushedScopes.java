@@ -1,7 +1,6 @@
 package io.defradb.replication.replicator;
 
 import io.defradb.db.ConflictRetry;
-import io.defradb.db.Database;
 import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
 import io.defradb.error.DefraException;
@@ -19,14 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers the scopes by which a replicator has withheld documents, and pushes a collection again
- * when its scope changes. Thread-safe.
- *
- * <pre>
- * 'w' | peer ID text | 00 | collection ID -> filter; empty if nothing is shared, absent if all is
- * </pre>
+ * when its scope changes. They are stored as {@link PeerEntries#SCOPES}. Thread-safe.
  */
 final class PushedScopes {
-  private final Database database;
   private final ReplicatorStore store;
   private final Views views;
   private final PeerId peer;
@@ -34,27 +28,21 @@ final class PushedScopes {
   /** The stored filters by collection ID; {@code null} until they are read. */
   private volatile @Nullable Map<String, String> stored;
 
-  PushedScopes(Database database, ReplicatorStore store, Views views, PeerId peer) {
-    this.database = database;
+  PushedScopes(ReplicatorStore store, Views views, PeerId peer) {
     this.store = store;
     this.views = views;
     this.peer = peer;
-  }
-
-  static byte[] prefix(PeerId peer) {
-    return key(peer, "");
-  }
-
-  private static byte[] key(PeerId peer, String collectionId) {
-    return Bytes.utf8("w" + peer + '\0' + collectionId).toArray();
   }
 
   /** Stores the current scopes. Call it while the peer is connected, before a batch is read. */
   synchronized void update() {
     Map<String, String> before = stored;
     Map<String, String> now = new HashMap<>();
-    try (Transaction transaction = database.begin(true)) {
-      before = before == null ? read(transaction.local()) : before;
+    try (Transaction transaction = store.database().begin(true)) {
+      before =
+          before == null
+              ? PeerEntries.SCOPES.all(transaction.local(), peer, Bytes::toUtf8)
+              : before;
       for (CollectionVersion collection : transaction.catalog().active()) {
         Scope scope = views.of(transaction, peer).scope(collection.collectionId());
         if (!scope.isWhole()) {
@@ -85,24 +73,11 @@ final class PushedScopes {
     }
   }
 
-  private Map<String, String> read(LocalState local) {
-    byte[] prefix = prefix(peer);
-    Map<String, String> filters = new HashMap<>();
-    for (LocalState.Entry entry : local.list(LocalState.Space.REPLICATOR, prefix)) {
-      filters.put(
-          Bytes.wrap(entry.key()).toUtf8().substring(prefix.length),
-          Bytes.wrap(entry.value()).toUtf8());
-    }
-    return filters;
-  }
-
   private void write(Set<String> removed, Map<String, String> filters) {
-    try (Transaction transaction = database.begin(false)) {
+    try (Transaction transaction = store.database().begin(false)) {
       LocalState local = transaction.local();
-      removed.forEach(id -> local.delete(LocalState.Space.REPLICATOR, key(peer, id)));
-      filters.forEach(
-          (id, filter) ->
-              local.put(LocalState.Space.REPLICATOR, key(peer, id), Bytes.utf8(filter).toArray()));
+      PeerEntries.SCOPES.remove(local, peer, removed);
+      filters.forEach((id, filter) -> PeerEntries.SCOPES.put(local, peer, id, Bytes.utf8(filter)));
       transaction.commit();
     }
   }

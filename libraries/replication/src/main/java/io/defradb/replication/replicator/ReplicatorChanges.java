@@ -1,13 +1,15 @@
 package io.defradb.replication.replicator;
 
 import io.defradb.libp2p.peer.PeerAddresses;
-import java.time.Instant;
+import io.defradb.replication.replicator.ReplicatorState.CollectionFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Computes the state of a replicator after a user has changed its settings. */
@@ -45,76 +47,33 @@ final class ReplicatorChanges {
         : state.withTrusted(trusted).restartBackfill(protectedIds);
   }
 
+  /**
+   * Adds addresses, collections and documents. The existing documents of new collections follow.
+   */
   static ReplicatorState withAdded(
-      @Nullable ReplicatorState known,
-      PeerAddresses target,
-      Set<String> collectionIds,
-      List<String> docIds,
-      long lastSeq,
-      Instant now) {
+      ReplicatorState state, PeerAddresses target, Set<String> collectionIds, List<String> docIds) {
     List<String> addresses = new ArrayList<>();
     target.addresses().forEach(address -> addresses.add(address.toString()));
-    if (known == null) {
-      var backfill = new TreeMap<String, String>();
-      collectionIds.forEach(id -> backfill.put(id, ""));
-      return new ReplicatorState(
-          addresses,
-          new TreeSet<>(collectionIds),
-          new TreeSet<>(docIds),
-          true,
-          now,
-          lastSeq,
-          backfill);
-    }
-    known.addresses().stream().filter(text -> !addresses.contains(text)).forEach(addresses::add);
-    var allCollections = new TreeSet<>(known.collectionIds());
-    var allDocuments = new TreeSet<>(known.docIds());
-    var backfill = new TreeMap<>(known.backfill());
-    collectionIds.stream().filter(allCollections::add).forEach(id -> backfill.put(id, ""));
+    state.addresses().stream().filter(text -> !addresses.contains(text)).forEach(addresses::add);
+    var allCollections = new TreeSet<>(state.collectionIds());
+    var allDocuments = new TreeSet<>(state.docIds());
+    List<String> added = collectionIds.stream().filter(allCollections::add).toList();
     allDocuments.addAll(docIds);
-    return new ReplicatorState(
-        addresses,
-        allCollections,
-        allDocuments,
-        known.isActive(),
-        known.since(),
-        known.cursor(),
-        backfill,
-        known.isTrusted(),
-        known.reader(),
-        known.filters(),
-        known.ahead());
+    return state.withTargets(addresses, allCollections, allDocuments).restartBackfill(added);
   }
 
-  static ReplicatorState without(
-      ReplicatorState known, List<String> collections, Set<String> ids, List<String> docIds) {
-    var leftCollections = new TreeSet<>(known.collectionIds());
-    var leftDocuments = new TreeSet<>(known.docIds());
-    var backfill = new TreeMap<>(known.backfill());
-    var filters = new TreeMap<>(known.filters());
-    if (!docIds.isEmpty()) {
-      docIds.forEach(leftDocuments::remove);
-    } else if (collections.isEmpty()) {
-      leftCollections.clear();
-      leftDocuments.clear();
-      backfill.clear();
-      filters.clear();
-    } else {
-      leftCollections.removeAll(ids);
-      backfill.keySet().removeAll(ids);
-      filters.keySet().removeAll(ids);
-    }
-    return new ReplicatorState(
-        known.addresses(),
-        leftCollections,
-        leftDocuments,
-        known.isActive(),
-        known.since(),
-        known.cursor(),
-        backfill,
-        known.isTrusted(),
-        known.reader(),
-        filters,
-        known.ahead());
+  /** Removes collections and documents. Returns {@code null} if nothing is left. */
+  static @Nullable ReplicatorState without(
+      ReplicatorState state,
+      Predicate<String> isCollectionRemoved,
+      Predicate<String> isDocumentRemoved) {
+    ReplicatorState rest =
+        state.withTargets(
+            state.addresses(),
+            state.collectionIds().stream()
+                .filter(isCollectionRemoved.negate())
+                .collect(Collectors.toSet()),
+            state.docIds().stream().filter(isDocumentRemoved.negate()).toList());
+    return rest.isEmpty() ? null : rest;
   }
 }

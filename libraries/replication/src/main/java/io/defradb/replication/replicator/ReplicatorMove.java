@@ -49,7 +49,8 @@ public record ReplicatorMove(Database database, Replicators replicators) {
     backfill.keySet().retainAll(ids);
     filters.keySet().retainAll(ids);
     ReplicatorState moved =
-        ReplicatorChanges.withAdded(null, to, ids, List.of(), source.cursor(), source.since())
+        ReplicatorChanges.withAdded(
+                ReplicatorState.empty(source.since(), source.cursor()), to, ids, List.of())
             .withBackfill(backfill)
             .withFilters(filters);
     for (String id : ids) {

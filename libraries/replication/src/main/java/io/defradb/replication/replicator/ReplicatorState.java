@@ -4,6 +4,7 @@ import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.Sharing;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -84,51 +85,65 @@ record ReplicatorState(
   }
 
   /**
-   * Creates the state for a peer that is not trusted and whose identity was not requested yet,
-   * without filters.
+   * Returns a new replicator that pushes nothing yet. Its peer is neither trusted nor identified.
    */
-  ReplicatorState(
-      List<String> addresses,
-      SortedSet<String> collectionIds,
-      SortedSet<String> docIds,
-      boolean isActive,
-      Instant since,
-      long cursor,
-      SortedMap<String, String> backfill) {
-    this(
-        addresses,
-        collectionIds,
-        docIds,
-        isActive,
-        since,
+  static ReplicatorState empty(Instant now, long cursor) {
+    return new ReplicatorState(
+        List.of(),
+        new TreeSet<>(),
+        new TreeSet<>(),
+        true,
+        now,
         cursor,
-        backfill,
+        new TreeMap<>(),
         false,
         null,
         new TreeMap<>(),
         new TreeMap<>());
   }
 
+  /** Replaces what is pushed and where. Removed collections lose their backfills and filters. */
+  ReplicatorState withTargets(
+      List<String> newAddresses,
+      Collection<String> newCollectionIds,
+      Collection<String> newDocIds) {
+    var leftBackfill = new TreeMap<>(backfill);
+    var leftFilters = new TreeMap<>(filters);
+    leftBackfill.keySet().retainAll(newCollectionIds);
+    leftFilters.keySet().retainAll(newCollectionIds);
+    return new ReplicatorState(
+        newAddresses,
+        new TreeSet<>(newCollectionIds),
+        new TreeSet<>(newDocIds),
+        isActive,
+        since,
+        cursor,
+        leftBackfill,
+        isTrusted,
+        reader,
+        leftFilters,
+        ahead);
+  }
+
   ReplicatorState withActive(boolean active, Instant now) {
-    return active == isActive ? this : with(active, now, cursor, backfill, isTrusted, reader);
+    return active == isActive ? this : with(active, now, backfill, isTrusted, reader);
   }
 
   ReplicatorState withBackfill(SortedMap<String, String> newBackfill) {
-    return with(isActive, since, cursor, newBackfill, isTrusted, reader);
+    return with(isActive, since, newBackfill, isTrusted, reader);
   }
 
   ReplicatorState withTrusted(boolean trusted) {
-    return with(isActive, since, cursor, backfill, trusted, reader);
+    return with(isActive, since, backfill, trusted, reader);
   }
 
   ReplicatorState withReader(String newReader) {
-    return with(isActive, since, cursor, backfill, isTrusted, newReader);
+    return with(isActive, since, backfill, isTrusted, newReader);
   }
 
   private ReplicatorState with(
       boolean active,
       Instant activeSince,
-      long newCursor,
       SortedMap<String, String> newBackfill,
       boolean trusted,
       @Nullable String newReader) {
@@ -138,7 +153,7 @@ record ReplicatorState(
         docIds,
         active,
         activeSince,
-        newCursor,
+        cursor,
         newBackfill,
         trusted,
         newReader,
@@ -240,8 +255,13 @@ record ReplicatorState(
 
   /** Returns whether only matching documents of a collection are pushed. */
   boolean isFiltered(String collectionId) {
+    return !filter(collectionId).equals(CollectionFilter.NONE);
+  }
+
+  /** Returns the filter of a collection as JSON; {@link CollectionFilter#NONE} if it has none. */
+  String filter(String collectionId) {
     CollectionFilter filter = filters.get(collectionId);
-    return filter != null && !filter.isRemoved();
+    return filter == null ? CollectionFilter.NONE : filter.json();
   }
 
   /** Returns whether existing documents of a collection may have been pushed. */
@@ -255,19 +275,19 @@ record ReplicatorState(
 
   byte[] encode() {
     var out = new ByteSink().octet(filters.isEmpty() ? VERSION : VERSION_WITH_FILTERS);
-    out.octet(isActive ? 1 : 0);
+    out.bool(isActive);
     out.varint(since.getEpochSecond()).varint(since.getNano()).varint(cursor);
     write(out, addresses);
     write(out, collectionIds);
     write(out, docIds);
     out.varint(backfill.size());
     backfill.forEach((collectionId, docId) -> out.text(collectionId).text(docId));
-    out.octet(isTrusted ? 1 : 0).octet(reader == null ? 0 : 1).text(reader == null ? "" : reader);
+    out.bool(isTrusted).bool(reader != null).text(reader == null ? "" : reader);
     if (!filters.isEmpty()) {
       out.varint(filters.size());
       filters.forEach(
           (collectionId, filter) ->
-              out.text(collectionId).text(filter.json()).octet(filter.wasWhole() ? 1 : 0));
+              out.text(collectionId).text(filter.json()).bool(filter.wasWhole()));
     }
     if (!ahead.isEmpty()) {
       out.varint(ahead.size());
@@ -290,9 +310,9 @@ record ReplicatorState(
     boolean isActive = in.octet() == 1;
     Instant since = Instant.ofEpochSecond(in.varint(), in.small());
     long cursor = in.varint();
-    List<String> addresses = texts(in);
-    var collectionIds = new TreeSet<>(texts(in));
-    var docIds = new TreeSet<>(texts(in));
+    List<String> addresses = in.list(ByteSource::text);
+    var collectionIds = new TreeSet<>(in.list(ByteSource::text));
+    var docIds = new TreeSet<>(in.list(ByteSource::text));
     var backfill = new TreeMap<String, String>();
     for (int i = in.count(); i > 0; i--) {
       backfill.put(in.text(), in.text());
@@ -324,11 +344,21 @@ record ReplicatorState(
         ahead);
   }
 
-  private static List<String> texts(ByteSource in) {
-    List<String> texts = new ArrayList<>();
-    for (int i = in.count(); i > 0; i--) {
-      texts.add(in.text());
+  /**
+   * The filter condition that limits which documents of one collection a replicator pushes to its
+   * peer. A removed one stays as {@link #NONE} until all existing documents were pushed, so that it
+   * remains known until then which of them the peer has.
+   *
+   * @param json conditions as in GraphQL
+   * @param wasWhole whether the peer received the whole collection before it had a filter; false
+   *     again once all existing documents were tested
+   */
+  record CollectionFilter(String json, boolean wasWhole) {
+    /** The filter that all documents match. */
+    static final String NONE = Sharing.UNFILTERED;
+
+    boolean isRemoved() {
+      return json.equals(NONE);
     }
-    return texts;
   }
 }

@@ -1,5 +1,9 @@
 package io.defradb.replication.replicator;
 
+import static io.defradb.replication.replicator.PeerEntries.PENDING;
+import static io.defradb.replication.replicator.PeerEntries.REJECTED;
+import static io.defradb.replication.replicator.PeerEntries.UNAPPLIED;
+
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.LocalState;
@@ -7,9 +11,10 @@ import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.replicator.SentDocuments.SentDocument;
 import io.defradb.schema.CollectionVersion;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,21 +32,13 @@ import org.jspecify.annotations.Nullable;
  * in one transaction, which is retried after a conflict.
  *
  * <pre>
- * 'r' | peer ID text            -> state
- * 'o' | peer ID text | 00 | DocID or collection ID -> empty: its newest heads are pending
- * 'x' | peer ID text | 00 | DocID or collection ID -> empty: the peer rejects its newest heads
+ * 'r' | peer ID text -> state
  * </pre>
  *
- * <p>For the documents of filtered collections see {@link SentDocuments}.
+ * <p>For the names see {@link PeerEntries}, and for the documents of filtered collections {@link
+ * SentDocuments}.
  */
-final class ReplicatorStore {
-  private static final byte[] EMPTY = {};
-
-  private final Database database;
-
-  ReplicatorStore(Database database) {
-    this.database = database;
-  }
+record ReplicatorStore(Database database) {
 
   Map<PeerId, ReplicatorState> all() {
     try (Transaction transaction = database.begin(true)) {
@@ -50,7 +48,7 @@ final class ReplicatorStore {
 
   static Map<PeerId, ReplicatorState> all(LocalState local) {
     Map<PeerId, ReplicatorState> all = new TreeMap<>();
-    for (LocalState.Entry entry : local.list(Space.REPLICATOR, ascii("r"))) {
+    for (LocalState.Entry entry : local.list(Space.REPLICATOR, new byte[] {'r'})) {
       String peer = new String(entry.key(), 1, entry.key().length - 1, StandardCharsets.US_ASCII);
       all.put(PeerId.parse(peer), ReplicatorState.decode(Bytes.wrap(entry.value())));
     }
@@ -68,17 +66,16 @@ final class ReplicatorStore {
    * at most {@code max} names after {@code last}.
    */
   List<String> pending(PeerId peer, String last, int max) {
-    byte[] prefix = pendingPrefix(peer);
-    byte[] from = pendingKey(peer, last + '\0');
+
     try (Transaction transaction = database.begin(true)) {
-      return names(prefix, transaction.local().list(Space.REPLICATOR, prefix, from, max));
+      return PENDING.names(transaction.local(), peer, last, max);
     }
   }
 
   /** Returns the number of pending names. */
   int countPending(PeerId peer) {
     try (Transaction transaction = database.begin(true)) {
-      return transaction.local().count(Space.REPLICATOR, pendingPrefix(peer));
+      return PENDING.count(transaction.local(), peer);
     }
   }
 
@@ -86,20 +83,9 @@ final class ReplicatorStore {
   boolean canAdd(PeerId peer, Collection<String> names, int max) {
     try (Transaction transaction = database.begin(true)) {
       LocalState local = transaction.local();
-      long more =
-          names.stream()
-              .filter(name -> local.get(Space.REPLICATOR, pendingKey(peer, name)) == null)
-              .count();
-      return more == 0 || local.count(Space.REPLICATOR, pendingPrefix(peer)) + more <= max;
+      long more = names.stream().filter(name -> !PENDING.contains(local, peer, name)).count();
+      return more == 0 || PENDING.count(local, peer) + more <= max;
     }
-  }
-
-  private static List<String> names(byte[] prefix, List<LocalState.Entry> pending) {
-    int from = prefix.length;
-    return pending.stream()
-        .map(LocalState.Entry::key)
-        .map(key -> new String(key, from, key.length - from, StandardCharsets.US_ASCII))
-        .toList();
   }
 
   /**
@@ -140,32 +126,18 @@ final class ReplicatorStore {
             ReplicatorState before = read(local, peer);
             ReplicatorState after = change.apply(before);
             if (after == null) {
-              remove(local, peer);
+              local.delete(Space.REPLICATOR, stateKey(peer));
+              Arrays.stream(PeerEntries.values()).forEach(entries -> entries.clear(local, peer));
             } else {
               local.put(Space.REPLICATOR, stateKey(peer), after.encode());
-              pending.forEach(name -> local.put(Space.REPLICATOR, pendingKey(peer, name), EMPTY));
-              acknowledged.forEach(name -> local.delete(Space.REPLICATOR, pendingKey(peer, name)));
+              PENDING.add(local, peer, pending);
+              PENDING.remove(local, peer, acknowledged);
               SentDocuments.put(local, peer, sent);
             }
             transaction.commit();
             return after;
           }
         });
-  }
-
-  private static void remove(LocalState local, PeerId peer) {
-    local.delete(Space.REPLICATOR, stateKey(peer));
-    for (byte[] prefix :
-        List.of(
-            pendingPrefix(peer),
-            rejectedPrefix(peer),
-            PushedScopes.prefix(peer),
-            ProblemStore.unshownPrefix(peer),
-            ProblemStore.listedPrefix(peer))) {
-      local
-          .list(Space.REPLICATOR, prefix)
-          .forEach(entry -> local.delete(Space.REPLICATOR, entry.key()));
-    }
   }
 
   /** Returns the documents and chains whose current heads the peer rejects. */
@@ -176,18 +148,14 @@ final class ReplicatorStore {
   }
 
   static List<String> rejected(LocalState local, PeerId peer) {
-    byte[] prefix = rejectedPrefix(peer);
-    return names(prefix, local.list(Space.REPLICATOR, prefix));
+    return REJECTED.names(local, peer, "", Integer.MAX_VALUE);
   }
 
-  /** Returns the first names of each kind: pending, rejected, and not shown by the peer. */
+  /** Returns the first names of each kind: pending, rejected, and not applied by the peer. */
   static List<String> unconfirmed(LocalState local, PeerId peer) {
-    List<String> names = new ArrayList<>();
-    for (byte[] prefix :
-        List.of(pendingPrefix(peer), rejectedPrefix(peer), ProblemStore.unshownPrefix(peer))) {
-      names.addAll(names(prefix, local.list(Space.REPLICATOR, prefix, ReplicatorTask.PENDING_MAX)));
-    }
-    return names;
+    return Stream.of(PENDING, REJECTED, UNAPPLIED)
+        .flatMap(entries -> entries.names(local, peer, "", ReplicatorTask.PENDING_MAX).stream())
+        .toList();
   }
 
   /** Adds rejected names and removes those that the peer has accepted since. */
@@ -197,9 +165,9 @@ final class ReplicatorStore {
           try (Transaction transaction = database.begin(false)) {
             LocalState local = transaction.local();
             if (read(local, peer) != null) {
-              rejected.forEach(name -> local.put(Space.REPLICATOR, rejectedKey(peer, name), EMPTY));
+              REJECTED.add(local, peer, rejected);
             }
-            accepted.forEach(name -> local.delete(Space.REPLICATOR, rejectedKey(peer, name)));
+            REJECTED.remove(local, peer, accepted);
             transaction.commit();
           }
         });
@@ -241,26 +209,6 @@ final class ReplicatorStore {
   }
 
   private static byte[] stateKey(PeerId peer) {
-    return ascii("r" + peer);
-  }
-
-  private static byte[] pendingPrefix(PeerId peer) {
-    return ascii("o" + peer + '\0');
-  }
-
-  private static byte[] rejectedPrefix(PeerId peer) {
-    return ascii("x" + peer + '\0');
-  }
-
-  private static byte[] rejectedKey(PeerId peer, String name) {
-    return ascii("x" + peer + '\0' + name);
-  }
-
-  private static byte[] pendingKey(PeerId peer, String name) {
-    return ascii("o" + peer + '\0' + name);
-  }
-
-  private static byte[] ascii(String text) {
-    return text.getBytes(StandardCharsets.US_ASCII);
+    return ("r" + peer).getBytes(StandardCharsets.US_ASCII);
   }
 }

@@ -6,13 +6,11 @@ import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.libp2p.transport.LinkException;
-import io.defradb.replication.Problem;
 import io.defradb.schedule.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Task;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
@@ -77,12 +75,7 @@ final class ReplicatorTask {
   record Setting(
       PushTarget target, Scheduler scheduler, InstantSource clock, List<Duration> retryIntervals) {}
 
-  ReplicatorTask(
-      PeerId peer,
-      ReplicatorStore store,
-      ProblemStore problemStore,
-      BatchReader reader,
-      Setting setting) {
+  ReplicatorTask(PeerId peer, ReplicatorStore store, BatchReader reader, Setting setting) {
     this.peer = peer;
     this.store = store;
     this.reader = reader;
@@ -90,6 +83,7 @@ final class ReplicatorTask {
     this.scheduler = setting.scheduler();
     Backoff backoff = UNREACHABLE.atMost(Backoff.intervals(setting.retryIntervals()));
     this.task = scheduler.task("Pushing commits", peer, backoff, this::step);
+    var problemStore = new ProblemStore(store.database(), peer);
     this.problems = new ReplicatorProblems(problemStore, scheduler.loop()::nanoTime);
     this.recheckTask = new RecheckTask(peer, store, problems, reader, setting);
     this.progress =
@@ -108,35 +102,18 @@ final class ReplicatorTask {
     retryTask.pushSoon(names);
   }
 
-  @Nullable Instant lastSuccess() {
-    return progress.lastSuccess();
+  ReplicatorProgress progress() {
+    return progress;
   }
 
-  @Nullable String lastFailure() {
-    return progress.lastFailure();
-  }
-
-  List<Problem> problems() {
-    return progress.problems();
-  }
-
-  void warn(Problem problem) {
-    problems.warn(problem);
-  }
-
-  /** Returns the number of documents that the peer has stored and does not show. */
-  int countUnshown() {
-    return problems.countUnshown();
+  ReplicatorProblems problems() {
+    return problems;
   }
 
   /** Pushes the rejected documents once more, and empties the list of problems. */
   void reconfigured() {
     problems.clear();
     progress.pushRejectedAgain();
-  }
-
-  int countRejected() {
-    return progress.countRejected();
   }
 
   /** Resumes from the stored state, without waiting for any delay. */

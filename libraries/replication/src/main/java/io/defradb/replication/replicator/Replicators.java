@@ -18,11 +18,11 @@ import io.defradb.replication.PeerStatus;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Replicator;
 import io.defradb.replication.pushlog.PushLog;
+import io.defradb.replication.replicator.ReplicatorState.CollectionFilter;
 import io.defradb.replication.scope.Scope;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -100,18 +100,14 @@ public final class Replicators implements AutoCloseable {
     host.peers().keep(new PeerAddresses(peer, addresses));
     replace(peer, state);
     if (!isClosed) {
-      tasks
-          .computeIfAbsent(
-              peer,
-              any ->
-                  new ReplicatorTask(
-                      peer, store, new ProblemStore(database, peer), reader(peer), setting))
-          .start();
+      tasks.computeIfAbsent(peer, this::newTask).start();
     }
   }
 
-  private BatchReader reader(PeerId peer) {
-    return new BatchReader(database, host.id(), peer, setting.target(), store, filterCompiler);
+  private ReplicatorTask newTask(PeerId peer) {
+    var reader =
+        new BatchReader(database, host.id(), peer, setting.target(), store, filterCompiler);
+    return new ReplicatorTask(peer, store, reader, setting);
   }
 
   /**
@@ -151,19 +147,17 @@ public final class Replicators implements AutoCloseable {
     if (isTrusted) {
       store.find(target.id()).ifPresent(known -> pending.addAll(known.docIds()));
     }
-    Instant now = setting.clock().instant();
+    ReplicatorState empty = ReplicatorState.empty(setting.clock().instant(), lastSeq);
+    Set<String> added = docIds.isEmpty() ? ids : Set.of();
     ReplicatorState state =
         store.change(
             target.id(),
-            known ->
-                ReplicatorChanges.withTrust(
-                    ReplicatorChanges.withFilters(
-                        ReplicatorChanges.withAdded(
-                            known, target, docIds.isEmpty() ? ids : Set.of(), docIds, lastSeq, now),
-                        known,
-                        filtersById),
-                    trusted,
-                    protectedIds),
+            known -> {
+              ReplicatorState next =
+                  ReplicatorChanges.withAdded(known == null ? empty : known, target, added, docIds);
+              next = ReplicatorChanges.withFilters(next, known, filtersById);
+              return ReplicatorChanges.withTrust(next, trusted, protectedIds);
+            },
             pending,
             Set.of());
     if (state != null) {
@@ -195,11 +189,6 @@ public final class Replicators implements AutoCloseable {
     return checked;
   }
 
-  /** Starts pushing to a peer without changing whether it is trusted, and without new filters. */
-  public void set(PeerAddresses target, List<String> collections, List<String> docIds) {
-    set(target, collections, docIds, null, Map.of());
-  }
-
   /**
    * Removes collections or documents from a replicator, and the replicator once it has none left.
    *
@@ -211,6 +200,7 @@ public final class Replicators implements AutoCloseable {
     try (Transaction transaction = database.begin(true)) {
       collections(transaction, collections).forEach(found -> ids.add(found.collectionId()));
     }
+    boolean isAll = collections.isEmpty() && docIds.isEmpty();
     ReplicatorState left =
         store.change(
             peer,
@@ -218,8 +208,12 @@ public final class Replicators implements AutoCloseable {
               if (known == null) {
                 throw new DefraException(ErrorCode.KEY_NOT_FOUND, "replicator not found");
               }
-              ReplicatorState rest = ReplicatorChanges.without(known, collections, ids, docIds);
-              return rest.isEmpty() ? null : rest;
+              return isAll
+                  ? null
+                  : ReplicatorChanges.without(
+                      known,
+                      id -> docIds.isEmpty() && ids.contains(id),
+                      Set.copyOf(docIds)::contains);
             });
     use(peer, left);
   }
@@ -234,18 +228,10 @@ public final class Replicators implements AutoCloseable {
     ReplicatorState left =
         store.change(
             peer,
-            known -> {
-              List<String> ids =
-                  known == null
-                      ? List.of()
-                      : known.collectionIds().stream().filter(isRemoved).toList();
-              if (known == null || ids.isEmpty()) {
-                return known;
-              }
-              ReplicatorState rest =
-                  ReplicatorChanges.without(known, ids, Set.copyOf(ids), List.of());
-              return rest.isEmpty() ? null : rest;
-            });
+            known ->
+                known == null || known.collectionIds().stream().noneMatch(isRemoved)
+                    ? known
+                    : ReplicatorChanges.without(known, isRemoved, any -> false));
     use(peer, left);
   }
 
@@ -352,47 +338,35 @@ public final class Replicators implements AutoCloseable {
   public void warn(PeerId peer, Problem problem) {
     ReplicatorTask task = tasks.get(peer);
     if (task != null) {
-      task.warn(problem);
+      task.problems().warn(problem);
     }
   }
 
   /** Returns the replicators in the form that users see, sorted by peer ID. */
   public List<Replicator> list() {
-    List<Replicator> list = new ArrayList<>();
-    store
-        .all()
-        .forEach(
-            (peer, state) ->
-                list.add(
-                    new Replicator(
-                        new PeerInfo(peer.toString(), state.addresses()),
-                        List.copyOf(state.collectionIds()),
-                        List.copyOf(state.docIds()),
-                        state.isActive(),
-                        state.since(),
-                        state.isTrusted(),
-                        filtersByName(state))));
-    return list;
+    return store.all().entrySet().stream().map(it -> describe(it.getKey(), it.getValue())).toList();
+  }
+
+  private Replicator describe(PeerId peer, ReplicatorState state) {
+    return new Replicator(
+        new PeerInfo(peer.toString(), state.addresses()),
+        List.copyOf(state.collectionIds()),
+        List.copyOf(state.docIds()),
+        state.isActive(),
+        state.since(),
+        state.isTrusted(),
+        filtersByName(state));
   }
 
   private Map<String, String> filtersByName(ReplicatorState state) {
     var filters = new TreeMap<String, String>();
-    if (!state.filters().isEmpty()) {
-      try (Transaction transaction = database.begin(true)) {
-        state
-            .filters()
-            .forEach(
-                (id, filter) -> {
-                  if (!filter.isRemoved()) {
-                    filters.put(
-                        transaction
-                            .catalog()
-                            .activeById(id)
-                            .map(CollectionVersion::name)
-                            .orElse(id),
-                        filter.json());
-                  }
-                });
+    try (Transaction transaction = database.begin(true)) {
+      for (String id : state.filters().keySet()) {
+        if (state.isFiltered(id)) {
+          String name =
+              transaction.catalog().activeById(id).map(CollectionVersion::name).orElse(id);
+          filters.put(name, state.filter(id));
+        }
       }
     }
     return filters;
@@ -448,13 +422,14 @@ public final class Replicators implements AutoCloseable {
         .forEach(
             (peer, state) -> {
               ReplicatorTask task = tasks.get(peer);
-              List<Problem> problems = task == null ? List.of() : task.problems();
+              List<Problem> problems = task == null ? List.of() : task.progress().problems();
               String failure = pause(state);
               if (failure == null && connected.contains(peer)) {
                 failure = withholding(peer, state);
               }
               if (failure == null && task != null) {
-                failure = problems.isEmpty() ? task.lastFailure() : problems.get(0).text();
+                failure =
+                    problems.isEmpty() ? task.progress().lastFailure() : problems.get(0).text();
               }
               status.add(
                   new PeerStatus(
@@ -462,9 +437,10 @@ public final class Replicators implements AutoCloseable {
                       connected.contains(peer),
                       state.backfill().isEmpty() ? state.cursor() : 0,
                       lastSeq,
-                      store.countPending(peer) + (task == null ? 0 : task.countUnshown()),
-                      task == null ? 0 : task.countRejected(),
-                      task == null ? null : task.lastSuccess(),
+                      store.countPending(peer)
+                          + (task == null ? 0 : task.problems().countUnshown()),
+                      task == null ? 0 : task.progress().countRejected(),
+                      task == null ? null : task.progress().lastSuccess(),
                       failure,
                       problems));
             });

@@ -18,14 +18,10 @@ public interface ConnectedSubscribers {
   boolean isEmpty();
 
   /** Returns the rules that decide who may learn of a commit. */
-  default PeerRules rules() {
-    return PeerRules.OPEN;
-  }
+  PeerRules rules();
 
   /** Returns whether a document is or was within the scope of a peer. */
-  default boolean isShared(Transaction transaction, PeerId peer, DocId docId) {
-    return true;
-  }
+  boolean isShared(Transaction transaction, PeerId peer, DocId docId);
 
   /**
    * Returns whether any peer traverses the whole history at each commit and requests every block of

@@ -160,11 +160,6 @@ public final class RequestReplyTopics implements AutoCloseable {
                         .thenCompose(sent -> sent));
   }
 
-  /** Returns a snapshot of the connected peers that subscribe to the topic. */
-  CompletionStage<Set<PeerId>> peers(String topic) {
-    return pubSub.peers(topic);
-  }
-
   /** See {@link PubSub#subscribers}. */
   CompletionStage<Map<String, Set<PeerId>>> subscribers(Collection<String> topics) {
     return pubSub.subscribers(topics);

@@ -14,6 +14,7 @@ import io.defradb.replication.PeerStatus;
 import io.defradb.replication.Problem;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.replication.testing.MemoryNode;
+import io.defradb.replication.testing.PlainTarget;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -40,7 +41,7 @@ class LongHistoryTest {
   }
 
   /** A target that responds when the test decides. */
-  private static final class SilentTarget implements PushTarget {
+  private static final class SilentTarget implements PlainTarget {
     private final List<Push> pushed = new ArrayList<>();
     private final List<Push> staged = new ArrayList<>();
     private final List<Push> merged = new ArrayList<>();
@@ -120,7 +121,7 @@ class LongHistoryTest {
   }
 
   private void replicate() {
-    replicators.set(MemoryHosts.addresses(b.host()), List.of("User"), List.of());
+    replicators.set(MemoryHosts.addresses(b.host()), List.of("User"), List.of(), null, Map.of());
     run();
   }
 

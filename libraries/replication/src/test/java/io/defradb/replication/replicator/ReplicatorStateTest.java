@@ -4,23 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.db.log.ByteSink;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.replicator.ReplicatorState.CollectionFilter;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class ReplicatorStateTest {
   private static final ReplicatorState STATE =
-      new ReplicatorState(
-          List.of("/ip4/127.0.0.1/tcp/9171"),
-          new TreeSet<>(Set.of("users")),
-          new TreeSet<>(),
-          true,
-          Instant.ofEpochSecond(7),
-          300,
-          new TreeMap<>());
+      ReplicatorState.empty(Instant.ofEpochSecond(7), 300)
+          .withTargets(List.of("/ip4/127.0.0.1/tcp/9171"), Set.of("users"), Set.of());
 
   /** A peer that received everything before is asked for its identity from now on. */
   @Test

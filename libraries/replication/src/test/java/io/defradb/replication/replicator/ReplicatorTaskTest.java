@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -82,7 +83,7 @@ class ReplicatorTaskTest {
   @Test
   void givenAsManyPendingAsAreKept_whenMoreIsWritten_thenItArrivesAndOnlyAnotherRefusedOneWaits() {
     refused.add(user("first"));
-    replicators.set(MemoryHosts.addresses(b.host()), List.of(), List.of());
+    replicators.set(MemoryHosts.addresses(b.host()), List.of(), List.of(), null, Map.of());
     await(() -> status().owedDocuments() == 1);
     hasNoEnd = true; // so that nothing else is acknowledged meanwhile
     await(() -> endless.getNumberOfDependents() > 0);
@@ -104,13 +105,13 @@ class ReplicatorTaskTest {
 
   @Test
   void givenManyOlderDocumentsOfACollectionThatIsAdded_whenAnotherIsWritten_thenItDoesNotWait() {
-    replicators.set(MemoryHosts.addresses(b.host()), List.of("User"), List.of());
+    replicators.set(MemoryHosts.addresses(b.host()), List.of("User"), List.of(), null, Map.of());
     a.replica().addSchema("type Event { t: String }");
     for (int i = 0; i < 3000; i++) {
       a.replica().create("Event", "{\"t\":\"" + i + "\"}", EncryptionChoice.NONE);
     }
     hosts.network().schedule().runUntil(() -> false, Duration.ofSeconds(5)); // until it is idle
-    replicators.set(MemoryHosts.addresses(b.host()), List.of("Event"), List.of());
+    replicators.set(MemoryHosts.addresses(b.host()), List.of("Event"), List.of(), null, Map.of());
     await(() -> acknowledged.size() > 100);
 
     user("new");
@@ -126,7 +127,7 @@ class ReplicatorTaskTest {
   @Test
   void givenNoFreeWorker_whenADocumentIsWritten_thenThatDoesNotWaitAndThePeerIsInformedLater()
       throws Exception {
-    replicators.set(MemoryHosts.addresses(b.host()), List.of(), List.of());
+    replicators.set(MemoryHosts.addresses(b.host()), List.of(), List.of(), null, Map.of());
     hosts.network().schedule().runUntil(() -> false, Duration.ofSeconds(5)); // until it is idle
     areWorkersBusy = true;
     CompletableFuture.runAsync(() -> user("one")).get(1, TimeUnit.MINUTES);

@@ -17,6 +17,7 @@ import io.defradb.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
@@ -41,7 +42,8 @@ class ReplicatorsTest {
   }
 
   private void setReplicator(String... collections) {
-    a.replicators().set(MemoryHosts.addresses(b.host()), List.of(collections), List.of());
+    a.replicators()
+        .set(MemoryHosts.addresses(b.host()), List.of(collections), List.of(), null, Map.of());
   }
 
   private PeerStatus status() {
@@ -90,7 +92,8 @@ class ReplicatorsTest {
   void givenOneDocument_whenSet_thenOnlyItIsPushed() {
     DocId one = user(a, "one");
     user(a, "two");
-    a.replicators().set(MemoryHosts.addresses(b.host()), List.of("User"), List.of(one.text()));
+    a.replicators()
+        .set(MemoryHosts.addresses(b.host()), List.of("User"), List.of(one.text()), null, Map.of());
     await(this::isCaughtUp);
     a.replica().update("User", one, "{\"n\":5}");
     await(this::isCaughtUp);
@@ -134,7 +137,8 @@ class ReplicatorsTest {
   void givenACollectionThatThePeerLacks_whenItIsAddedThere_thenWhatIsPendingArrives() {
     var c = new MemoryNode(hosts, "c", "type Other { x: Int }");
     user(a, "u");
-    a.replicators().set(MemoryHosts.addresses(c.host()), List.of("User"), List.of());
+    a.replicators()
+        .set(MemoryHosts.addresses(c.host()), List.of("User"), List.of(), null, Map.of());
     await(() -> status().owedDocuments() == 1);
     assertThat(status().lastFailure()).contains("collection not found");
     assertThat(a.replicators().list().get(0).isActive()).isFalse();
@@ -148,7 +152,7 @@ class ReplicatorsTest {
   void givenAPendingDocument_whenItsCollectionIsTakenFromTheReplicator_thenItIsPushedNoMore() {
     var c = new MemoryNode(hosts, "c", "type Other { x: Int }");
     user(a, "u");
-    a.replicators().set(MemoryHosts.addresses(c.host()), List.of(), List.of());
+    a.replicators().set(MemoryHosts.addresses(c.host()), List.of(), List.of(), null, Map.of());
     await(() -> status().owedDocuments() == 1);
     a.replicators().delete(c.host().id(), List.of("User"), List.of());
     c.replica().addSchema(SDL);
@@ -218,7 +222,9 @@ class ReplicatorsTest {
   @Test
   void givenItself_whenSet_thenItIsRefused() {
     assertThatThrownBy(
-            () -> a.replicators().set(MemoryHosts.addresses(a.host()), List.of(), List.of()))
+            () ->
+                a.replicators()
+                    .set(MemoryHosts.addresses(a.host()), List.of(), List.of(), null, Map.of()))
         .hasMessageContaining("can't target ourselves");
   }
 
@@ -226,7 +232,7 @@ class ReplicatorsTest {
   @Test
   void givenBothDirections_whenQuiet_thenBothAreEqualAndNothingEchoes() {
     setReplicator();
-    b.replicators().set(MemoryHosts.addresses(a.host()), List.of(), List.of());
+    b.replicators().set(MemoryHosts.addresses(a.host()), List.of(), List.of(), null, Map.of());
     DocId docId = user(a, "u");
     await(this::isCaughtUp);
     a.replica().update("User", docId, "{\"name\":\"a\",\"n\":10}");

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Random;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -58,8 +57,7 @@ class RetryTaskTest {
   private RetryTask run(PushTarget target) {
     var users = new TreeSet<>(Set.of(a.replica().collectionId("User")));
     var replicator =
-        new ReplicatorState(
-            List.of(), users, new TreeSet<>(), true, Instant.EPOCH, 0, new TreeMap<>());
+        ReplicatorState.empty(Instant.EPOCH, 0).withTargets(List.of(), users, List.of());
     new ReplicatorStore(a.replica().database()).change(PEER, none -> replicator);
     var setting =
         new ReplicatorTask.Setting(

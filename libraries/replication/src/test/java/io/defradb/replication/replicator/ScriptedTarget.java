@@ -7,6 +7,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
 import io.defradb.replication.pushlog.PushLog;
+import io.defradb.replication.testing.PlainTarget;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -16,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** A peer of this project whose response to each push is set by a test. */
-record ScriptedTarget(Function<PushLog, CompletionStage<Void>> answers) implements PushTarget {
+record ScriptedTarget(Function<PushLog, CompletionStage<Void>> answers) implements PlainTarget {
   static CompletionStage<Void> acknowledged() {
     return CompletableFuture.completedFuture(null);
   }

@@ -13,6 +13,7 @@ import io.defradb.replication.PeerStatus;
 import io.defradb.replication.Problem;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.replication.testing.MemoryNode;
+import io.defradb.replication.testing.PlainTarget;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -34,7 +35,7 @@ class SlowPeerTest {
   private final Replicators replicators = a.replicators(target);
 
   /** Acknowledges everything immediately, except the slow document after a while. */
-  private final class SlowTarget implements PushTarget {
+  private final class SlowTarget implements PlainTarget {
     private final List<PushLog> acknowledged = new ArrayList<>();
     private String slow = "";
 
@@ -113,7 +114,7 @@ class SlowPeerTest {
   @Test
   void givenADocumentThatTakesMinutes_whenOthersAreWritten_thenTheyDoNotWaitAndItArrives() {
     target.slow = user("slow").text();
-    replicators.set(MemoryHosts.addresses(b.host()), List.of("User"), List.of());
+    replicators.set(MemoryHosts.addresses(b.host()), List.of("User"), List.of(), null, Map.of());
     run(Duration.ofSeconds(15));
     assertThat(status().owedDocuments()).isEqualTo(1);
     for (int i = 0; i < 5; i++) {
@@ -133,7 +134,7 @@ class SlowPeerTest {
   void givenASlowDocument_whenItIsUpdatedMeanwhile_thenItsNewestCommitArrivesToo() {
     DocId slow = user("slow");
     target.slow = slow.text();
-    replicators.set(MemoryHosts.addresses(b.host()), List.of("User"), List.of());
+    replicators.set(MemoryHosts.addresses(b.host()), List.of("User"), List.of(), null, Map.of());
     run(Duration.ofSeconds(60));
     a.replica().update("User", slow, "{\"name\":\"newest\"}");
     run(Duration.ofMinutes(15));

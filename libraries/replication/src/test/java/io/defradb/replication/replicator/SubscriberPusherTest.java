@@ -13,6 +13,7 @@ import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.replication.testing.MemoryNode;
+import io.defradb.replication.testing.PlainTarget;
 import io.defradb.schedule.Scheduler;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -53,7 +54,7 @@ class SubscriberPusherTest {
           InstantSource.system());
 
   /** Traverses everything below a commit before merging it, unless it is stopped. */
-  private final class Reference implements PushTarget {
+  private final class Reference implements PlainTarget {
     private final Map<DocId, List<Cid>> merged = new HashMap<>();
     private final List<PushLog> pushed = new ArrayList<>();
     private int calls;

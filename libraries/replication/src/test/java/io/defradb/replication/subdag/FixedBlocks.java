@@ -5,6 +5,7 @@ import io.defradb.db.write.WriteRandom;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.host.Stream;
 import io.defradb.libp2p.protocol.bitswap.BlockSource;
+import io.defradb.replication.FlowSettings;
 import io.defradb.replication.pacing.FlowPacer;
 import io.defradb.replication.rpc.Protocol;
 import io.defradb.replication.rpc.ProtocolServer;
@@ -18,7 +19,7 @@ record FixedBlocks<Q>(ProtocolServer.OfStreams<BlockSource, Q> server, BlockSour
     implements ProtocolServer.OfStreams<BlockSource, Q> {
   /** Serves blocks on a host, and returns the client of that host. */
   static SubDags serve(Host host, BlockSource blocks) {
-    var subDags = new SubDags(host, FlowPacer.none());
+    var subDags = new SubDags(host, new FlowPacer(() -> FlowSettings.DEFAULT, () -> 0));
     var empty = new Replica("type Unused { name: String }", WriteRandom.of(new Random(1)), null);
     ProtocolRegistry registry = TestGates.registry(empty, host);
     subDags.servers().forEach(server -> registry.serve(new FixedBlocks<>(server, blocks)));

@@ -13,6 +13,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.identify.Identify;
 import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.FlowSettings;
 import io.defradb.replication.Problem;
 import io.defradb.replication.access.PeerIdentities;
 import io.defradb.replication.pacing.FlowPacer;
@@ -89,7 +90,7 @@ public final class MemoryNode {
         new PeerIdentities(client, host.id(), null, InstantSource.system(), peer -> false);
     ProtocolRegistry protocols = TestGates.registry(replica, host);
     var exchange = protocols.serveBitswap(blocks -> blocks);
-    subDags = new SubDags(host, FlowPacer.none());
+    subDags = new SubDags(host, new FlowPacer(() -> FlowSettings.DEFAULT, () -> 0));
     subDags.servers().forEach(protocols::serve);
     receiver =
         new PushLogReceiver(
@@ -128,7 +129,7 @@ public final class MemoryNode {
         FilterCompiler.UNSUPPORTED);
   }
 
-  private final class Target implements PushTarget {
+  private final class Target implements PlainTarget {
     @Override
     public CompletionStage<List<Problem>> push(PeerId peer, PushLog log, Duration limit) {
       return sender.send(peer, log, limit);

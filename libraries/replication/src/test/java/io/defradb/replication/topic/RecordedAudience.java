@@ -2,8 +2,11 @@ package io.defradb.replication.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.defradb.db.Transaction;
+import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.pushlog.PushLog;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -74,5 +77,15 @@ final class RecordedAudience implements ConnectedSubscribers {
   public CompletableFuture<Void> call(PeerId peer, PushLog log) {
     calls.add(new Call(peer, log));
     return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public PeerRules rules() {
+    return PeerRules.OPEN;
+  }
+
+  @Override
+  public boolean isShared(Transaction transaction, PeerId peer, DocId docId) {
+    return true;
   }
 }

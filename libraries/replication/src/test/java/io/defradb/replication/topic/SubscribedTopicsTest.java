@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -67,7 +68,11 @@ class SubscribedTopicsTest {
     hosts.network().schedule().runFor(Duration.ofSeconds(2));
     List<Integer> found = new ArrayList<>();
     for (int i = 0; i < DOCUMENTS; i++) {
-      if (hosts.await(written.peers(docIds.get(i))).contains(follower.id())) {
+      String topic = docIds.get(i);
+      if (hosts
+          .await(written.subscribers(List.of(topic)))
+          .getOrDefault(topic, Set.of())
+          .contains(follower.id())) {
         found.add(i);
       }
     }

@@ -1,0 +1,67 @@
+package io.defradb.replication.testing;
+
+import io.defradb.acp.Principal;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.FlowSettings;
+import io.defradb.replication.Problem;
+import io.defradb.replication.gate.PeerRules;
+import io.defradb.replication.gate.Views;
+import io.defradb.replication.pacing.FlowPacer;
+import io.defradb.replication.pushlog.PushLog;
+import io.defradb.replication.pushlog.Receipt;
+import io.defradb.replication.replicator.FilterCompiler;
+import io.defradb.replication.replicator.PushProgress;
+import io.defradb.replication.replicator.PushTarget;
+import io.defradb.replication.scope.Scopes;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** A peer without batches, problem reports, rate limits or an identity. */
+public interface PlainTarget extends PushTarget {
+  @Override
+  default CompletionStage<Boolean> hasApplied(PeerId peer, PushLog log, Duration limit) {
+    return CompletableFuture.completedFuture(false);
+  }
+
+  @Override
+  default CompletionStage<List<Problem>> unshown(PeerId peer, String collectionId) {
+    return CompletableFuture.completedFuture(List.of());
+  }
+
+  @Override
+  default boolean takesBatches(PeerId peer) {
+    return false;
+  }
+
+  @Override
+  default List<CompletionStage<Receipt>> pushAll(PeerId peer, List<PushLog> logs, Duration limit) {
+    return Collections.nCopies(logs.size(), CompletableFuture.completedFuture(Receipt.DECLINED));
+  }
+
+  @Override
+  default FlowPacer pacer() {
+    return new FlowPacer(() -> FlowSettings.DEFAULT, () -> 0);
+  }
+
+  @Override
+  default Views views() {
+    return new Views(
+        "",
+        () -> PeerRules.OPEN,
+        new Scopes(FilterCompiler.UNSUPPORTED::compile),
+        PushProgress::new);
+  }
+
+  @Override
+  default CompletionStage<?> connect(PeerId peer) {
+    return CompletableFuture.completedFuture(peer);
+  }
+
+  @Override
+  default CompletionStage<Principal> identity(PeerId peer) {
+    return CompletableFuture.completedFuture(Principal.ANONYMOUS);
+  }
+}
