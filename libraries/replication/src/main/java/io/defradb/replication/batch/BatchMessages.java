@@ -14,7 +14,7 @@ import io.defradb.replication.compact.BlockUnpacker;
 import io.defradb.replication.compact.BlockUnpacker.BlockGroup;
 import io.defradb.replication.compact.Packet;
 import io.defradb.replication.problem.ProblemCodec;
-import io.defradb.replication.pushlog.CommitBundle;
+import io.defradb.replication.pushlog.BundleIntake.CommitBundle;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.replication.pushlog.Receipt;
 import java.util.ArrayList;

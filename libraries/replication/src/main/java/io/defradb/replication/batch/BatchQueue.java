@@ -8,7 +8,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.compact.Packet;
-import io.defradb.replication.pushlog.CommitBundle;
+import io.defradb.replication.pushlog.BundleIntake.CommitBundle;
 import io.defradb.replication.pushlog.Receipt;
 import java.util.ArrayDeque;
 import java.util.Collections;

@@ -4,7 +4,7 @@ import io.defradb.db.log.ByteSource;
 import io.defradb.libp2p.host.Stream;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.gate.Check;
-import io.defradb.replication.pushlog.CommitBundle;
+import io.defradb.replication.pushlog.BundleIntake.CommitBundle;
 import io.defradb.replication.pushlog.Receipt;
 import io.defradb.replication.rpc.Protocol;
 import io.defradb.replication.rpc.ProtocolServer;

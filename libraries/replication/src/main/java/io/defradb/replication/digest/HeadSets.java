@@ -71,9 +71,7 @@ public final class HeadSets implements AutoCloseable {
       return CompletableFuture.supplyAsync(
           () -> {
             checkOpen();
-            try (Transaction transaction = database.begin(true)) {
-              return query.apply(transaction);
-            }
+            return database.read(query);
           },
           workers);
     } catch (RejectedExecutionException full) {
@@ -110,13 +108,9 @@ public final class HeadSets implements AutoCloseable {
 
   /** Removes what is stored about deleted collections. */
   public void forget(Set<String> collectionIds) {
-    ConflictRetry.OWN.execute(
-        () -> {
-          try (Transaction transaction = database.begin(false)) {
-            collectionIds.forEach(id -> SumStore.delete(transaction.local(), id));
-            transaction.commit();
-          }
-        });
+    ConflictRetry.OWN.commit(
+        database,
+        transaction -> collectionIds.forEach(id -> StoredSums.delete(transaction.local(), id)));
   }
 
   /** Ends running scans, so that the store can be closed. */
@@ -147,7 +141,7 @@ public final class HeadSets implements AutoCloseable {
         }
         HeadSelection selected = selection.apply(transaction);
         SumIndex index = indexes.get(transaction, selected);
-        HeadScan heads = new SelectedHeads(transaction, selected);
+        HeadScan heads = new SelectedHeads(transaction, selected, HeadSets.this::checkOpen);
         if (!index.refresh(heads, chainsMax)) {
           chainsMax += 1 + chainsMax / TURN_GROWTH;
           return false;
@@ -176,14 +170,8 @@ public final class HeadSets implements AutoCloseable {
   }
 
   /** Reads the heads of a selection in one transaction. */
-  private final class SelectedHeads implements HeadScan {
-    private final Transaction transaction;
-    private final HeadSelection selected;
-
-    SelectedHeads(Transaction transaction, HeadSelection selected) {
-      this.transaction = transaction;
-      this.selected = selected;
-    }
+  private record SelectedHeads(Transaction transaction, HeadSelection selected, Runnable checkOpen)
+      implements HeadScan {
 
     @Override
     public boolean isVisible(DocId docId) {
@@ -204,7 +192,7 @@ public final class HeadSets implements AutoCloseable {
           selected.collection(),
           range,
           chain -> {
-            checkOpen();
+            checkOpen.run();
             return visitor.test(chain);
           });
     }

@@ -132,7 +132,7 @@ final class SumIndexes {
 
   /** Returns the stored sums, unless reading all documents is hardly slower. */
   private SumIndex load(Transaction transaction, String collectionId) {
-    SumStore.StoredSums stored = SumStore.read(transaction.local(), collectionId);
+    StoredSums stored = StoredSums.read(transaction.local(), collectionId);
     if (stored == null
         || stored.seq() > position
         || position - stored.seq() > stored.index().size()) {
@@ -161,18 +161,9 @@ final class SumIndexes {
               && index.isComplete()
               && index.chainsReadSinceStored() >= storedFrom) {
             index.markStored(); // a failure is not repeated at once
-            store(database, key.collectionId, index);
-          }
-        });
-  }
-
-  private void store(Database database, String collectionId, SumIndex index) {
-    ConflictRetry.OWN.execute(
-        () -> {
-          try (Transaction transaction = database.begin(false)) {
-            SumStore.write(
-                transaction.local(), collectionId, new SumStore.StoredSums(position, index));
-            transaction.commit();
+            var sums = new StoredSums(position, index);
+            ConflictRetry.OWN.commit(
+                database, transaction -> sums.write(transaction.local(), key.collectionId));
           }
         });
   }

@@ -1,7 +1,6 @@
 package io.defradb.replication.docsync;
 
 import io.defradb.acp.Principal;
-import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
@@ -13,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
@@ -26,11 +24,9 @@ public final class SubscribedDocumentSync {
   private static final int DOCUMENTS_MAX = 500;
   private static final int PEERS_MAX = 8;
 
-  private final Database database;
   private final PeerHeads heads;
   private final DocumentSync documentSync;
   private final Supplier<List<PeerId>> peers;
-  private final Executor workers;
 
   private final Pass singleDocuments = new Pass(false);
   private final Pass collections = new Pass(true);
@@ -51,19 +47,12 @@ public final class SubscribedDocumentSync {
    * Creates the service.
    *
    * @param peers returns the connected peers without the head exchange
-   * @param workers reads the store
    */
   public SubscribedDocumentSync(
-      Database database,
-      PeerHeads heads,
-      DocumentSync documentSync,
-      Supplier<List<PeerId>> peers,
-      Executor workers) {
-    this.database = database;
+      PeerHeads heads, DocumentSync documentSync, Supplier<List<PeerId>> peers) {
     this.heads = heads;
     this.documentSync = documentSync;
     this.peers = peers;
-    this.workers = workers;
   }
 
   /** Fetches what is missing of the next documents. Call it periodically. Reads the store. */
@@ -77,10 +66,7 @@ public final class SubscribedDocumentSync {
   }
 
   private void fetchNext(Pass pass, List<PeerId> asked) {
-    List<DocId> next;
-    try (Transaction transaction = database.begin(true)) {
-      next = pass.pages.next(transaction);
-    }
+    List<DocId> next = documentSync.database().read(pass.pages::next);
     int count = Math.min(asked.size(), PEERS_MAX);
     for (int i = 0; i < count && !next.isEmpty(); i++) {
       request(asked.get((pass.firstPeer + i) % asked.size()), next);
@@ -98,7 +84,7 @@ public final class SubscribedDocumentSync {
                 found ->
                     missing(requested, found)
                         .forEach((collection, documents) -> fetch(peer, collection, documents)),
-                workers);
+                documentSync.scheduler().workers());
   }
 
   private void fetch(PeerId peer, CollectionVersion collection, List<DocumentHeads> documents) {
@@ -112,7 +98,7 @@ public final class SubscribedDocumentSync {
   private Map<CollectionVersion, List<DocumentHeads>> missing(
       List<DocId> requested, Map<DocId, List<Cid>> found) {
     Map<CollectionVersion, List<DocumentHeads>> missing = new HashMap<>();
-    try (Transaction transaction = database.begin(true)) {
+    try (Transaction transaction = documentSync.database().begin(true)) {
       for (DocId docId : requested) {
         List<Cid> unknown =
             found.getOrDefault(docId, List.of()).stream()

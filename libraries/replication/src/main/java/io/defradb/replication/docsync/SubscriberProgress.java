@@ -48,18 +48,16 @@ record SubscriberProgress(long seq, Set<String> lacking) {
   }
 
   void write(Database database, PeerId peer) {
-    ConflictRetry.OWN.execute(
-        () -> {
-          try (Transaction transaction = database.begin(false)) {
-            LocalState local = transaction.local();
-            byte[] key = key(peer.toString());
-            if (local.get(Space.REPLICATOR, key) == null
-                && local.count(Space.REPLICATOR, key("")) >= PEERS_MAX) {
-              removeOldest(local);
-            }
-            local.put(Space.REPLICATOR, key, encode());
-            transaction.commit();
+    ConflictRetry.OWN.commit(
+        database,
+        transaction -> {
+          LocalState local = transaction.local();
+          byte[] key = key(peer.toString());
+          if (local.get(Space.REPLICATOR, key) == null
+              && local.count(Space.REPLICATOR, key("")) >= PEERS_MAX) {
+            removeOldest(local);
           }
+          local.put(Space.REPLICATOR, key, encode());
         });
   }
 

@@ -2,9 +2,11 @@ package io.defradb.replication.headexchange;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.replication.digest.HeadSet;
 import io.defradb.replication.gate.PeerAccess;
 import io.defradb.replication.gate.reader.VisibleHeads;
 import io.defradb.replication.headexchange.ExchangeRequest.RangeFingerprint;
+import io.defradb.replication.headexchange.RangeComparison.HeadDifference;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +23,6 @@ final class CollectionComparison {
   /** Enough for all documents of a collection of 100 million to differ. */
   private static final int REQUESTS_MAX = 500_000;
 
-  private final VisibleHeads heads;
   private final ExchangeProtocol protocol;
   private final PeerAccess peer;
   private final String collectionId;
@@ -39,14 +40,12 @@ final class CollectionComparison {
    * @param receiver handles the differences found by one request, and returns whether to continue
    */
   CollectionComparison(
-      VisibleHeads heads,
       ExchangeProtocol protocol,
       PeerAccess peer,
       String collectionId,
       DocumentSubset selection,
       VisibleHeads.Use use,
       Function<List<HeadDifference>, CompletionStage<Boolean>> receiver) {
-    this.heads = heads;
     this.protocol = protocol;
     this.peer = peer;
     this.collectionId = collectionId;
@@ -66,13 +65,7 @@ final class CollectionComparison {
 
   private void next() {
     var unused =
-        heads
-            .read(
-                peer,
-                collectionId,
-                use,
-                own ->
-                    comparison.next(own, protocol.fitted(peer.peer(), RangeComparison.RANGES_MAX)))
+        read(own -> comparison.next(own, protocol.fitted(peer.peer(), RangeComparison.RANGES_MAX)))
             .thenCompose(this::compare)
             .thenCompose(receiver)
             .whenComplete(
@@ -101,8 +94,11 @@ final class CollectionComparison {
                     "CollectionID",
                     collectionId);
               }
-              return heads.read(
-                  peer, collectionId, use, own -> comparison.accept(ranges, results, own));
+              return read(own -> comparison.accept(ranges, results, own));
             });
+  }
+
+  private <T> CompletionStage<T> read(Function<HeadSet, T> task) {
+    return protocol.heads().read(peer, collectionId, use, task);
   }
 }

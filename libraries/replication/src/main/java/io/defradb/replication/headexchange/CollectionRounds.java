@@ -1,6 +1,7 @@
 package io.defradb.replication.headexchange;
 
 import io.defradb.libp2p.transport.EventLoop;
+import io.defradb.replication.headexchange.Transfer.ExchangedCollection;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;

@@ -8,6 +8,7 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.replication.gate.Check;
 import io.defradb.replication.gate.PeerAccess;
 import io.defradb.replication.gate.reader.VisibleHeads;
+import io.defradb.replication.headexchange.CompareResponse.RangeResult;
 import io.defradb.replication.rpc.Protocol;
 import io.defradb.replication.rpc.ProtocolServer;
 import io.defradb.replication.rpc.SingleMessages;

@@ -13,6 +13,8 @@ import io.defradb.replication.gate.Gate;
 import io.defradb.replication.gate.reader.VisibleHeads;
 import io.defradb.replication.headexchange.MissingDocuments.FetchCount;
 import io.defradb.replication.headexchange.MissingDocuments.Fetched;
+import io.defradb.replication.headexchange.RangeComparison.HeadDifference;
+import io.defradb.replication.headexchange.Transfer.ExchangedCollection;
 import io.defradb.replication.replicator.PushProgress;
 import io.defradb.replication.rpc.ProtocolServer;
 import io.defradb.replication.topic.SubscribedTopics;
@@ -70,7 +72,6 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
   private final SubscribedTopics subscriptions;
   private final HeadSets sets;
   private final Gate gate;
-  private final VisibleHeads heads;
   private final MissingDocuments missing;
   private final ChangeWatches watches;
   private final ExchangeProtocol protocol;
@@ -91,10 +92,9 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
     this.host = host;
     this.subscriptions = subscriptions;
     this.sets = sets;
-    this.heads = new VisibleHeads(sets);
     this.gate = gate;
     this.missing = new MissingDocuments(gate.database(), fetcher, gate.workers(), host.loop());
-    this.protocol = new ExchangeProtocol(host, heads, this::fetch);
+    this.protocol = new ExchangeProtocol(host, new VisibleHeads(sets), this::fetch);
     this.watches = new ChangeWatches(host, scheduler);
     host.listen(this);
   }
@@ -286,13 +286,7 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
         collection.isReplicated() ? VisibleHeads.Use.PUSH : VisibleHeads.Use.PULL;
     var comparison =
         new CollectionComparison(
-            heads,
-            protocol,
-            gate.access(peer),
-            collection.collectionId(),
-            compared,
-            use,
-            transfer::take);
+            protocol, gate.access(peer), collection.collectionId(), compared, use, transfer::take);
     return ExchangeProtocol.unlessUnknown(comparison.run().thenApply(done -> true), false)
         .thenCompose(isKnown -> transfer.finish());
   }
@@ -315,10 +309,9 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
    *
    * @param max maximum number of documents
    */
-  public CompletionStage<List<HeadDifference>> compare(PeerId peer, String collectionId, int max) {
+  CompletionStage<List<HeadDifference>> compare(PeerId peer, String collectionId, int max) {
     List<HeadDifference> differences = new ArrayList<>();
     return new CollectionComparison(
-            heads,
             protocol,
             gate.access(peer),
             collectionId,

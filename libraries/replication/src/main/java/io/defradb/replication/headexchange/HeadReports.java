@@ -13,6 +13,7 @@ import io.defradb.replication.digest.DocIdRange;
 import io.defradb.replication.digest.HeadSelection;
 import io.defradb.replication.digest.HeadSet;
 import io.defradb.replication.digest.HeadSets;
+import io.defradb.replication.headexchange.RangeComparison.HeadDifference;
 import io.defradb.schema.CollectionVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -26,16 +27,7 @@ import java.util.function.BiFunction;
  * Produces the reports with which users check that replicas have converged: a digest of each
  * collection, and the documents that differ from a peer's. Thread-safe.
  */
-public final class HeadReports {
-  private final HeadSets sets;
-  private final HeadExchange exchange;
-  private final UnshownDocuments unshown;
-
-  public HeadReports(HeadSets sets, HeadExchange exchange, UnshownDocuments unshown) {
-    this.unshown = unshown;
-    this.sets = sets;
-    this.exchange = exchange;
-  }
+public record HeadReports(HeadSets sets, HeadExchange exchange, UnshownDocuments unshown) {
 
   /** Returns the digests of collections, sorted by name. Fails with COLLECTION_NOT_FOUND. */
   public CompletionStage<List<CollectionDigest>> digest(List<String> names) {

@@ -2,6 +2,7 @@ package io.defradb.replication.headexchange;
 
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
+import io.defradb.replication.headexchange.Transfer.ExchangedCollection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

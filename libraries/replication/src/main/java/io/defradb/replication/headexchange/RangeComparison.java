@@ -9,6 +9,7 @@ import io.defradb.replication.digest.ChainHeads;
 import io.defradb.replication.digest.DocIdRange;
 import io.defradb.replication.digest.HeadSet;
 import io.defradb.replication.digest.HeadSum;
+import io.defradb.replication.headexchange.CompareResponse.RangeResult;
 import io.defradb.replication.headexchange.ExchangeRequest.RangeFingerprint;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -169,5 +170,20 @@ final class RangeComparison {
 
   private static DefraException fault(String text) {
     return new DefraException(ErrorCode.PEER_FAULT, text);
+  }
+
+  /**
+   * A document whose heads (newest commits) differ between this node and a peer, with the head CIDs
+   * of both sides.
+   *
+   * @param docId see {@link ChainHeads#docId()}
+   * @param here heads on this node; empty if it lacks the document
+   * @param there heads on the peer; empty if it lacks the document
+   */
+  record HeadDifference(DocId docId, List<Cid> here, List<Cid> there) {
+    HeadDifference {
+      here = List.copyOf(here);
+      there = List.copyOf(there);
+    }
   }
 }

@@ -4,6 +4,7 @@ import io.defradb.document.DocId;
 import io.defradb.replication.digest.DocIdRange;
 import io.defradb.replication.digest.HeadSet;
 import io.defradb.replication.digest.HeadSum;
+import io.defradb.replication.headexchange.CompareResponse.RangeResult;
 import io.defradb.replication.headexchange.ExchangeRequest.RangeFingerprint;
 import java.util.ArrayList;
 import java.util.List;

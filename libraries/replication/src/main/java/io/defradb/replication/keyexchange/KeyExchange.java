@@ -170,7 +170,6 @@ public final class KeyExchange implements KeySource, AutoCloseable {
     private int reading;
     private RequestReplyTopics.@Nullable Request request;
     private EventLoop.@Nullable Timer repeat;
-    private EventLoop.@Nullable Timer limit;
 
     KeyQuery(Set<Cid> keys) {
       this.keys = keys;
@@ -179,11 +178,9 @@ public final class KeyExchange implements KeySource, AutoCloseable {
 
     /** Starts the request. Like the methods that it calls, it runs on the event loop. */
     void begin() {
-      end.whenComplete((isMet, never) -> loop.run(this::finish));
-      if (!end.isDone()) {
-        limit = loop.schedule(LIMIT, () -> end.complete(false));
-        request();
-      }
+      EventLoop.Timer limit = loop.schedule(LIMIT, () -> end.complete(false));
+      end.whenComplete((isMet, never) -> loop.run(() -> finish(limit)));
+      request();
     }
 
     private void request() {
@@ -241,15 +238,13 @@ public final class KeyExchange implements KeySource, AutoCloseable {
       }
     }
 
-    private void finish() {
+    private void finish(EventLoop.Timer limit) {
+      limit.cancel();
       if (request != null) {
         request.close();
       }
       if (repeat != null) {
         repeat.cancel();
-      }
-      if (limit != null) {
-        limit.cancel();
       }
       synchronized (pending) {
         keys.forEach(key -> pending.remove(key, end));

@@ -7,7 +7,6 @@ import io.defradb.db.merge.MergeQueue;
 import io.defradb.db.merge.PendingCommit;
 import io.defradb.error.DefraException;
 import io.defradb.libp2p.host.Host;
-import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import java.time.Duration;
@@ -110,13 +109,6 @@ public final class PendingCommitSearch {
 
   private void connectProviders(Cid cid) {
     var unused =
-        providers
-            .providers(cid, PROVIDERS_MAX)
-            .thenAccept(
-                found -> {
-                  for (PeerAddresses provider : found) {
-                    var unusedConnection = host.connect(provider);
-                  }
-                });
+        providers.providers(cid, PROVIDERS_MAX).thenAccept(found -> found.forEach(host::connect));
   }
 }

@@ -1,7 +1,6 @@
 package io.defradb.replication.provider;
 
 import io.defradb.libp2p.host.Host;
-import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import java.time.Duration;
@@ -60,18 +59,12 @@ public final class TopicPeers {
                     }
                   })
               .thenCompose(informed -> providers.providers(key, PEERS_MAX))
-              .thenAccept(this::connect);
+              .thenAccept(found -> found.forEach(host::connect));
     }
   }
 
   private boolean isDue(String topic, long now) {
     Long last = searched.get(topic);
     return last == null || now - last >= REPEAT.toNanos();
-  }
-
-  private void connect(List<PeerAddresses> found) {
-    for (PeerAddresses peer : found) {
-      var unused = host.connect(peer);
-    }
   }
 }

@@ -2,13 +2,13 @@ package io.defradb.replication.pushlog;
 
 import io.defradb.acp.Principal;
 import io.defradb.dag.BlockCodec;
-import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
 import io.defradb.db.merge.MergeQueue;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.pushlog.BundleIntake.CommitBundle;
 import io.defradb.replication.subdag.SubDagRequest;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayDeque;
@@ -22,7 +22,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 
 /**
  * Fetches the missing history of many documents per round trip, and merges them together. It stops
@@ -34,7 +33,6 @@ final class BundleFetch {
   private static final int REQUEST_BYTES_MAX = 2 << 20;
 
   private final DagFetch.Services services;
-  private final Executor workers;
   private final BundleIntake intake;
   private final PeerId from;
   private final Principal assumedAuthor;
@@ -44,7 +42,6 @@ final class BundleFetch {
   BundleFetch(
       DagFetch.Services services, BundleIntake intake, PeerId from, Principal assumedAuthor) {
     this.services = services;
-    this.workers = services.workers();
     this.intake = intake;
     this.from = from;
     this.assumedAuthor = assumedAuthor;
@@ -69,9 +66,9 @@ final class BundleFetch {
     }
     var request = new Request();
     return CompletableFuture.completedFuture(next)
-        .thenComposeAsync(request::fetch, workers)
+        .thenComposeAsync(request::fetch, services.workers())
         .exceptionally(this::stop)
-        .thenComposeAsync(fetched -> request.merge(), workers)
+        .thenComposeAsync(fetched -> request.merge(), services.workers())
         .exceptionally(this::stop)
         .thenCompose(
             merged -> {
@@ -104,11 +101,7 @@ final class BundleFetch {
         for (CommitBundle bundle : heads) {
           DocId docId = bundle.docId();
           if (docId != null && !transaction.merger().isStored(bundle.cid())) {
-            transaction
-                .commits()
-                .tip(collection, docId)
-                .map(CommitReader.Tip::heads)
-                .ifPresent(known::addAll);
+            known.addAll(IncomingCommit.heads(transaction.commits(), collection, docId));
             bundles.add(bundle);
             wanted.put(bundle.cid(), bundle);
           }
@@ -125,7 +118,8 @@ final class BundleFetch {
               from,
               request,
               blocks ->
-                  CompletableFuture.completedFuture(blocks).thenApplyAsync(this::take, workers))
+                  CompletableFuture.completedFuture(blocks)
+                      .thenApplyAsync(this::take, services.workers()))
           .thenApply(done -> true);
     }
 

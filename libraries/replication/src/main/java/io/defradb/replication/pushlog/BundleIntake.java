@@ -5,7 +5,9 @@ import io.defradb.db.BlockMerger;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
 import io.defradb.db.merge.MergeRequest;
+import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
 import java.util.ArrayList;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Merges many received commits in few transactions, with the checks of a single merge. It fetches
@@ -90,4 +93,13 @@ public final class BundleIntake {
     }
     return found.isEmpty() ? Receipt.STORED : new Receipt(Receipt.Status.STORED, found);
   }
+
+  /**
+   * A received commit with the blocks that came with it.
+   *
+   * @param docId {@code null} for a commit of the collection's own chain
+   * @param blocks the commit and blocks below it, and no others; they match their CIDs
+   */
+  public record CommitBundle(
+      String collectionId, @Nullable DocId docId, Cid cid, Map<Cid, Bytes> blocks) {}
 }

@@ -43,22 +43,15 @@ public final class BundledBlocks {
    * @param isLacking returns whether the peer probably lacks an older commit
    */
   public static List<Bytes> ofCall(CommitReader commits, Cid tip, Predicate<Cid> isLacking) {
-    return of(commits, tip, isLacking, CALL_BYTES_MAX);
+    return new BundledBlocks(commits, CALL_BYTES_MAX).walk(tip, isLacking);
   }
 
   /** Returns the blocks for a message on a topic, like {@link #ofCall}. */
   public static List<Bytes> ofTopic(CommitReader commits, Cid tip, Predicate<Cid> isLacking) {
-    return of(commits, tip, isLacking, TOPIC_BYTES_MAX);
+    return new BundledBlocks(commits, TOPIC_BYTES_MAX).walk(tip, isLacking);
   }
 
-  private static List<Bytes> of(
-      CommitReader commits, Cid tip, Predicate<Cid> isLacking, int bytesMax) {
-    var bundled = new BundledBlocks(commits, bytesMax);
-    bundled.walk(tip, isLacking);
-    return bundled.blocks;
-  }
-
-  private void walk(Cid tip, Predicate<Cid> isLacking) {
+  private List<Bytes> walk(Cid tip, Predicate<Cid> isLacking) {
     Set<Cid> seen = new HashSet<>();
     Deque<Cid> open = new ArrayDeque<>(List.of(tip));
     while (!open.isEmpty() && seen.size() < COMMITS_MAX && bytes < bytesMax) {
@@ -73,6 +66,7 @@ public final class BundledBlocks {
         commit.heads().stream().filter(isLacking).forEach(open::add);
       }
     }
+    return blocks;
   }
 
   private void addParts(Block commit) {

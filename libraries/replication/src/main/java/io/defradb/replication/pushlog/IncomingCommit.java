@@ -363,13 +363,11 @@ final class IncomingCommit {
   }
 
   private boolean isApplied(Cid cid) {
-    try (Transaction transaction = services.fetching.database().begin(true)) {
-      return transaction.merger().isApplied(cid);
-    }
+    return services.fetching.database().read(transaction -> transaction.merger().isApplied(cid));
   }
 
   /** Returns this node's heads of the document or collection that the commit belongs to. */
-  private static List<Cid> heads(
+  static List<Cid> heads(
       CommitReader commits, CollectionVersion collection, @Nullable DocId docId) {
     return docId == null
         ? commits.collectionHeads(collection)

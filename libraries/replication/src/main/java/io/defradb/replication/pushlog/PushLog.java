@@ -138,8 +138,7 @@ public record PushLog(
   }
 
   private Bytes encode(boolean isProbe) {
-    int belowBytes = below.stream().mapToInt(Bytes::length).sum();
-    var out = new CborWriter(256 + block.length() + belowBytes + 4 * below.size());
+    var out = new CborWriter(256 + Math.toIntExact(blockBytes()) + 4 * below.size());
     out.mapHeader(below.isEmpty() && !isProbe ? 5 : 6);
     if (isProbe) {
       out.text("Probe").bool(true);

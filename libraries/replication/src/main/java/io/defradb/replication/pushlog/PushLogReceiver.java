@@ -39,8 +39,7 @@ public final class PushLogReceiver {
 
   private final MergeQueue merges;
   private final BlockExchange exchange;
-  private final SubDags subDags;
-  private final UnauthorizedCommits unauthorized = new UnauthorizedCommits(System::nanoTime);
+  private final UnauthorizedCommits unauthorized = new UnauthorizedCommits();
   private final ReceivedProblems problems;
   private final IncomingCommits incoming;
   private final DagFetch.Services fetching;
@@ -66,7 +65,6 @@ public final class PushLogReceiver {
       int cidsMax) {
     this.merges = merges;
     this.exchange = exchange;
-    this.subDags = subDags;
     this.problems = new ReceivedProblems(database);
     var roundRobin = new RetryRoundRobin(merges);
     var peerMerges = new PeerMerges(merges, proof, unauthorized);
@@ -163,7 +161,7 @@ public final class PushLogReceiver {
       @Override
       public CompletionStage<Set<Cid>> fetchAndMergeAll(
           String collectionId, Map<Cid, DocId> heads, PeerId from) {
-        return heads.size() > 1 && subDags.isSupportedBy(from)
+        return heads.size() > 1 && fetching.subDags().isSupportedBy(from)
             ? new BundleFetch(fetching, bundles, from, assumedAuthor).run(collectionId, heads)
             : CompletableFuture.completedFuture(Set.of());
       }
@@ -176,7 +174,8 @@ public final class PushLogReceiver {
   }
 
   private CompletionStage<Void> fetch(ReportedCommit reportedCommit, PeerId from, List<Cid> below) {
-    if (below.isEmpty() || subDags.isSupportedBy(from)) { // the peer sends everything at once
+    if (below.isEmpty()
+        || fetching.subDags().isSupportedBy(from)) { // the peer sends everything at once
       return incoming.receive(reportedCommit, from, List.of()).thenAccept(logged -> {});
     }
     Set<Cid> expected = new LinkedHashSet<>(List.of(reportedCommit.cid()));

@@ -1,6 +1,7 @@
 package io.defradb.replication.pushlog;
 
 import io.defradb.replication.Problem;
+import io.defradb.replication.pushlog.BundleIntake.CommitBundle;
 import java.util.List;
 
 /**

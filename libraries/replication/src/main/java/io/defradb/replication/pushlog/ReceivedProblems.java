@@ -33,9 +33,7 @@ final class ReceivedProblems {
 
   /** Returns the problems of a commit that is applied or waits for a key. Reads the store. */
   List<Problem> find(ReportedCommit commit, MergeOutcome outcome) {
-    try (Transaction transaction = database.begin(true)) {
-      return find(transaction, transaction.merger(), commit, outcome);
-    }
+    return database.read(transaction -> find(transaction, transaction.merger(), commit, outcome));
   }
 
   List<Problem> find(

@@ -7,7 +7,6 @@ import io.defradb.logging.Loggers;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
 /**
@@ -19,16 +18,10 @@ final class UnauthorizedCommits {
   private static final int LINES_MAX = 10;
   private static final long WINDOW_NANOS = Duration.ofMinutes(1).toNanos();
 
-  private final LongSupplier nanoTime;
   private final LongAdder count = new LongAdder();
-  private long windowBegan;
+  private long windowBegan = System.nanoTime();
   private int lines;
   private long unlogged;
-
-  UnauthorizedCommits(LongSupplier nanoTime) {
-    this.nanoTime = nanoTime;
-    this.windowBegan = nanoTime.getAsLong();
-  }
 
   long count() {
     return count.sum();
@@ -65,7 +58,7 @@ final class UnauthorizedCommits {
    * must not be logged either.
    */
   private synchronized long admitLine(int others) {
-    long now = nanoTime.getAsLong();
+    long now = System.nanoTime();
     if (now - windowBegan >= WINDOW_NANOS) {
       windowBegan = now;
       lines = 0;

@@ -60,17 +60,13 @@ public final class Backlog {
     this.state = peer == null ? null : ReplicatorStore.read(transaction.local(), peer);
     filters.forEach(
         (name, filter) ->
-            transaction
-                .catalog()
-                .activeByName(name)
-                .ifPresent(
-                    version ->
-                        collections.put(
-                            version.collectionId(),
-                            new Pushed(
-                                version,
-                                matcher(version, filter, compiler),
-                                backfill(version.collectionId(), filter)))));
+            transaction.catalog().activeByName(name).ifPresent(it -> add(it, filter, compiler)));
+  }
+
+  private void add(CollectionVersion version, String filter, FilterCompiler compiler) {
+    String id = version.collectionId();
+    collections.put(
+        id, new Pushed(version, matcher(version, filter, compiler), backfill(id, filter)));
   }
 
   private Predicate<DocId> matcher(

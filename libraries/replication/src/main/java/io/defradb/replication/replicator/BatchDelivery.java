@@ -57,7 +57,7 @@ final class BatchDelivery {
   private final PeerId peer;
   private final Duration limit;
   private final BooleanSupplier isStopped;
-  private final Queue<DeliveryProgress> waiting = new ArrayDeque<>();
+  private final Queue<Progress> waiting = new ArrayDeque<>();
   private final Set<String> unfinished = new HashSet<>();
   private final Set<String> failed = new HashSet<>();
   private final Set<String> rejected = new HashSet<>();
@@ -72,12 +72,7 @@ final class BatchDelivery {
 
   /** One of the pushes that deliver an item. */
   private record Item(
-      DeliveryProgress deliveryProgress,
-      PushLog log,
-      Set<Cid> last,
-      Duration limit,
-      int weight,
-      boolean isPush) {
+      Progress progress, PushLog log, Set<Cid> last, Duration limit, int weight, boolean isPush) {
     boolean isStage() {
       return weight == 0;
     }
@@ -86,19 +81,19 @@ final class BatchDelivery {
     boolean isBundled() {
       return isPush
           && weight == 1
-          && deliveryProgress.stages.isEmpty()
+          && progress.stages.isEmpty()
           && (!log.below().isEmpty() || log.parts().isEmpty());
     }
   }
 
   /** The remaining pushes of one item: first all stages at once, then the logs in turn. */
-  private static final class DeliveryProgress {
+  private static final class Progress {
     private final String name;
     private final Queue<Item> stages = new ArrayDeque<>();
     private final Queue<Item> logs = new ArrayDeque<>();
     private int openStages;
 
-    DeliveryProgress(PushItem pushItem, Duration limit) {
+    Progress(PushItem pushItem, Duration limit) {
       name = pushItem.name();
       Duration each = limit.compareTo(pushItem.timeoutMin()) > 0 ? limit : pushItem.timeoutMin();
       for (PushItem.Stage stage : pushItem.stages()) {
@@ -158,7 +153,7 @@ final class BatchDelivery {
     this.isStopped = isStopped;
     for (PushItem pushItem : items) {
       if (!pushItem.logs().isEmpty()) {
-        waiting.add(new DeliveryProgress(pushItem, limit));
+        waiting.add(new Progress(pushItem, limit));
         unfinished.add(pushItem.name());
       }
     }
@@ -205,7 +200,7 @@ final class BatchDelivery {
   /** Handles the result of a commit in a batch. One that was not stored is pushed alone later. */
   private synchronized void received(
       Item item, @Nullable Receipt receipt, @Nullable Throwable thrown) {
-    DeliveryProgress progress = item.deliveryProgress();
+    Progress progress = item.progress();
     if (!progress.logs.removeIf(next -> next.log().cid().equals(item.log().cid()))) {
       return; // another head of the document has failed
     }
@@ -291,23 +286,21 @@ final class BatchDelivery {
    * Returns the next push of the first waiting item, which stays first until all its stages were
    * sent.
    */
-  private Item next(DeliveryProgress deliveryProgress) {
-    Item stage = deliveryProgress.stages.poll();
+  private Item next(Progress progress) {
+    Item stage = progress.stages.poll();
     if (stage != null) {
-      deliveryProgress.openStages++;
+      progress.openStages++;
       stages++;
     }
-    if (deliveryProgress.stages.isEmpty()) {
+    if (progress.stages.isEmpty()) {
       waiting.remove();
     }
-    return stage == null ? deliveryProgress.logs.remove() : stage;
+    return stage == null ? progress.logs.remove() : stage;
   }
 
   private synchronized void note(Item item, List<Problem> found) {
     if (!found.isEmpty()) {
-      problems
-          .computeIfAbsent(item.deliveryProgress().name, name -> new ArrayList<>())
-          .addAll(found);
+      problems.computeIfAbsent(item.progress().name, name -> new ArrayList<>()).addAll(found);
     }
   }
 
@@ -315,23 +308,21 @@ final class BatchDelivery {
     synchronized (this) {
       underWay--;
       weight -= item.weight();
-      DeliveryProgress deliveryProgress = item.deliveryProgress();
+      Progress progress = item.progress();
       if (item.isStage()) {
         stages--;
-        deliveryProgress.openStages--;
+        progress.openStages--;
       }
       if (thrown == null && !item.isStage() && !item.isPush()) {
-        deliveryProgress.logs.remove(); // the peer has it already
+        progress.logs.remove(); // the peer has it already
       }
       if (thrown != null && item.isPush()) {
         noteFailure(item, Causes.of(thrown));
       }
-      if (deliveryProgress.stages.isEmpty()
-          && deliveryProgress.openStages == 0
-          && !deliveryProgress.logs.isEmpty()) {
-        waiting.add(deliveryProgress);
-      } else if (deliveryProgress.logs.isEmpty()) {
-        unfinished.remove(deliveryProgress.name);
+      if (progress.stages.isEmpty() && progress.openStages == 0 && !progress.logs.isEmpty()) {
+        waiting.add(progress);
+      } else if (progress.logs.isEmpty()) {
+        unfinished.remove(progress.name);
       }
     }
     fill();
@@ -339,15 +330,15 @@ final class BatchDelivery {
 
   /** Guarded by this. */
   private void noteFailure(Item item, Throwable cause) {
-    DeliveryProgress deliveryProgress = item.deliveryProgress();
+    Progress progress = item.progress();
     note(item, List.of(PushFailures.ofCommit(cause)));
     if (cause instanceof DefraException known && known.code() == ErrorCode.FORBIDDEN) {
-      rejected.add(deliveryProgress.name); // the peer may accept its other heads
+      rejected.add(progress.name); // the peer may accept its other heads
     } else {
       failure = failure == null ? cause : failure;
       isUnreachable |= isOfConnection(cause);
-      failed.add(deliveryProgress.name);
-      deliveryProgress.logs.clear();
+      failed.add(progress.name);
+      progress.logs.clear();
     }
   }
 

@@ -60,16 +60,15 @@ final class DocumentSelection {
       return true;
     }
     String collectionId = transaction.commits().collectionOf(docId).orElse("");
-    return !state.filters().containsKey(collectionId)
-        || transaction
-            .catalog()
-            .activeById(collectionId)
-            .flatMap(
-                collection ->
-                    transaction
-                        .documents(Principal.NODE)
-                        .get(collection, docId, true)
-                        .map(document -> selects(collection, document, occasion)))
+    if (!state.filters().containsKey(collectionId)) {
+      return true;
+    }
+    CollectionVersion collection = transaction.catalog().activeById(collectionId).orElse(null);
+    return collection != null
+        && transaction
+            .documents(Principal.NODE)
+            .get(collection, docId, true)
+            .map(document -> selects(collection, document, occasion))
             .orElse(false);
   }
 

@@ -3,7 +3,6 @@ package io.defradb.replication.replicator;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.LocalState;
-import io.defradb.db.Transaction;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.Problem;
 import io.defradb.replication.problem.ProblemCodec;
@@ -16,21 +15,17 @@ record ProblemStore(Database database, PeerId peer) {
 
   /** Returns at most {@code max} unshown names after {@code last}. */
   List<String> unshown(String last, int max) {
-    try (Transaction transaction = database.begin(true)) {
-      return PeerEntries.UNAPPLIED.names(transaction.local(), peer, last, max);
-    }
+    return database.read(
+        transaction -> PeerEntries.UNAPPLIED.names(transaction.local(), peer, last, max));
   }
 
   int countUnshown() {
-    try (Transaction transaction = database.begin(true)) {
-      return PeerEntries.UNAPPLIED.count(transaction.local(), peer);
-    }
+    return database.read(transaction -> PeerEntries.UNAPPLIED.count(transaction.local(), peer));
   }
 
   Map<String, List<Problem>> listed() {
-    try (Transaction transaction = database.begin(true)) {
-      return PeerEntries.PROBLEMS.all(transaction.local(), peer, ProblemCodec::decode);
-    }
+    return database.read(
+        transaction -> PeerEntries.PROBLEMS.all(transaction.local(), peer, ProblemCodec::decode));
   }
 
   /**
@@ -43,16 +38,14 @@ record ProblemStore(Database database, PeerId peer) {
     if (unshown.isEmpty() && shown.isEmpty() && listed.isEmpty()) {
       return;
     }
-    ConflictRetry.OWN.execute(
-        () -> {
-          try (Transaction transaction = database.begin(false)) {
-            LocalState local = transaction.local();
-            if (ReplicatorStore.read(local, peer) != null) {
-              PeerEntries.UNAPPLIED.add(local, peer, unshown);
-              PeerEntries.UNAPPLIED.remove(local, peer, shown);
-              listed.forEach((name, problems) -> put(local, name, problems));
-              transaction.commit();
-            }
+    ConflictRetry.OWN.commit(
+        database,
+        transaction -> {
+          LocalState local = transaction.local();
+          if (ReplicatorStore.read(local, peer) != null) {
+            PeerEntries.UNAPPLIED.add(local, peer, unshown);
+            PeerEntries.UNAPPLIED.remove(local, peer, shown);
+            listed.forEach((name, problems) -> put(local, name, problems));
           }
         });
   }

@@ -60,7 +60,7 @@ final class PushedScopes {
             store.find(peer).map(ReplicatorState::docIds).orElseGet(TreeSet::new),
             Set.of());
       }
-      ConflictRetry.OWN.execute(() -> write(changed.keySet(), now));
+      ConflictRetry.OWN.commit(store.database(), it -> write(it.local(), changed.keySet(), now));
     }
     stored = now;
   }
@@ -73,12 +73,8 @@ final class PushedScopes {
     }
   }
 
-  private void write(Set<String> removed, Map<String, String> filters) {
-    try (Transaction transaction = store.database().begin(false)) {
-      LocalState local = transaction.local();
-      PeerEntries.SCOPES.remove(local, peer, removed);
-      filters.forEach((id, filter) -> PeerEntries.SCOPES.put(local, peer, id, Bytes.utf8(filter)));
-      transaction.commit();
-    }
+  private void write(LocalState local, Set<String> removed, Map<String, String> filters) {
+    PeerEntries.SCOPES.remove(local, peer, removed);
+    filters.forEach((id, filter) -> PeerEntries.SCOPES.put(local, peer, id, Bytes.utf8(filter)));
   }
 }

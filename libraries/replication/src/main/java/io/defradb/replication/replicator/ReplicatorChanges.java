@@ -29,7 +29,7 @@ final class ReplicatorChanges {
     filters.forEach(
         (id, json) -> {
           CollectionFilter last = all.get(id);
-          if (json.equals(last == null ? CollectionFilter.NONE : last.json())) {
+          if (json.equals(state.filter(id))) {
             return;
           }
           changed.add(id);

@@ -9,7 +9,9 @@ import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.problem.ProblemLog;
+import io.defradb.replication.pushlog.PushLog;
 import io.defradb.schema.CollectionVersion;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -181,19 +183,12 @@ final class ReplicatorProblems {
     Map<String, List<Problem>> found = new TreeMap<>();
     try (Transaction transaction = store.database().begin(true)) {
       for (PushItem item : items) {
-        found.put(
-            item.name(),
-            result.problems().getOrDefault(item.name(), List.of()).stream()
-                .flatMap(
-                    problem ->
-                        own(
-                            problem,
-                            item.logs().get(0).collectionId(),
-                            item.logs().get(0).docId(),
-                            transaction)
-                            .stream())
-                .distinct()
-                .toList());
+        List<Problem> own = new ArrayList<>();
+        for (Problem problem : result.problems().getOrDefault(item.name(), List.of())) {
+          PushLog head = item.logs().get(0);
+          own(problem, head.collectionId(), head.docId(), transaction).ifPresent(own::add);
+        }
+        found.put(item.name(), own.stream().distinct().toList());
       }
     }
     return found;

@@ -41,9 +41,7 @@ import org.jspecify.annotations.Nullable;
 record ReplicatorStore(Database database) {
 
   Map<PeerId, ReplicatorState> all() {
-    try (Transaction transaction = database.begin(true)) {
-      return all(transaction.local());
-    }
+    return database.read(transaction -> all(transaction.local()));
   }
 
   static Map<PeerId, ReplicatorState> all(LocalState local) {
@@ -56,9 +54,7 @@ record ReplicatorStore(Database database) {
   }
 
   Optional<ReplicatorState> find(PeerId peer) {
-    try (Transaction transaction = database.begin(true)) {
-      return Optional.ofNullable(read(transaction.local(), peer));
-    }
+    return database.read(transaction -> Optional.ofNullable(read(transaction.local(), peer)));
   }
 
   /**
@@ -67,16 +63,12 @@ record ReplicatorStore(Database database) {
    */
   List<String> pending(PeerId peer, String last, int max) {
 
-    try (Transaction transaction = database.begin(true)) {
-      return PENDING.names(transaction.local(), peer, last, max);
-    }
+    return database.read(transaction -> PENDING.names(transaction.local(), peer, last, max));
   }
 
   /** Returns the number of pending names. */
   int countPending(PeerId peer) {
-    try (Transaction transaction = database.begin(true)) {
-      return PENDING.count(transaction.local(), peer);
-    }
+    return database.read(transaction -> PENDING.count(transaction.local(), peer));
   }
 
   /** Returns whether at most {@code max} names are pending after adding these. */
@@ -142,9 +134,7 @@ record ReplicatorStore(Database database) {
 
   /** Returns the documents and chains whose current heads the peer rejects. */
   List<String> rejected(PeerId peer) {
-    try (Transaction transaction = database.begin(true)) {
-      return rejected(transaction.local(), peer);
-    }
+    return database.read(transaction -> rejected(transaction.local(), peer));
   }
 
   static List<String> rejected(LocalState local, PeerId peer) {
@@ -160,16 +150,14 @@ record ReplicatorStore(Database database) {
 
   /** Adds rejected names and removes those that the peer has accepted since. */
   void noteRejected(PeerId peer, Collection<String> rejected, Collection<String> accepted) {
-    ConflictRetry.OWN.execute(
-        () -> {
-          try (Transaction transaction = database.begin(false)) {
-            LocalState local = transaction.local();
-            if (read(local, peer) != null) {
-              REJECTED.add(local, peer, rejected);
-            }
-            REJECTED.remove(local, peer, accepted);
-            transaction.commit();
+    ConflictRetry.OWN.commit(
+        database,
+        transaction -> {
+          LocalState local = transaction.local();
+          if (read(local, peer) != null) {
+            REJECTED.add(local, peer, rejected);
           }
+          REJECTED.remove(local, peer, accepted);
         });
   }
 

@@ -24,10 +24,10 @@ import io.defradb.schedule.Scheduler;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * peer. Replicators are changed one after the other, so that what is kept in memory and for their
  * filters agrees with the stored state.
  */
-public final class Replicators implements AutoCloseable {
+public final class Replicators implements ConnectionListener, AutoCloseable {
   private static final Duration RIGHTS_PAUSE = Duration.ofSeconds(30);
 
   private final Database database;
@@ -76,7 +76,7 @@ public final class Replicators implements AutoCloseable {
     this.store = new ReplicatorStore(database);
     this.setting = new ReplicatorTask.Setting(target, scheduler, clock, retryIntervals);
     this.subscription = events.subscribe(advanced -> tasks.values().forEach(ReplicatorTask::wake));
-    host.listen(new Arrivals());
+    host.listen(this);
   }
 
   /** Resumes the stored replicators. */
@@ -86,6 +86,12 @@ public final class Replicators implements AutoCloseable {
         .scheduler()
         .periodic("Checking the rights of replicators", RIGHTS_PAUSE, this::checkRights)
         .request(RIGHTS_PAUSE);
+  }
+
+  /** Resumes a replicator as soon as its peer connects. */
+  @Override
+  public void connected(Connection connection) {
+    Optional.ofNullable(tasks.get(connection.remotePeer())).ifPresent(ReplicatorTask::connected);
   }
 
   /** Lets replicators notice changed rights of their peers, which add nothing to the log. */
@@ -410,41 +416,33 @@ public final class Replicators implements AutoCloseable {
 
   /** Returns the progress of each replicator. */
   public List<PeerStatus> status() {
-    long lastSeq;
-    try (Transaction transaction = database.begin(true)) {
-      lastSeq = transaction.log().newestSeq();
+    long lastSeq = database.read(transaction -> transaction.log().newestSeq());
+    return store.all().entrySet().stream()
+        .map(it -> status(it.getKey(), it.getValue(), lastSeq))
+        .toList();
+  }
+
+  private PeerStatus status(PeerId peer, ReplicatorState state, long lastSeq) {
+    ReplicatorTask task = tasks.get(peer);
+    List<Problem> problems = task == null ? List.of() : task.progress().problems();
+    boolean isConnected = host.isConnected(peer);
+    String failure = pause(state);
+    if (failure == null && isConnected) {
+      failure = withholding(peer, state);
     }
-    Set<PeerId> connected = new TreeSet<>();
-    host.connections().forEach(connection -> connected.add(connection.remotePeer()));
-    List<PeerStatus> status = new ArrayList<>();
-    store
-        .all()
-        .forEach(
-            (peer, state) -> {
-              ReplicatorTask task = tasks.get(peer);
-              List<Problem> problems = task == null ? List.of() : task.progress().problems();
-              String failure = pause(state);
-              if (failure == null && connected.contains(peer)) {
-                failure = withholding(peer, state);
-              }
-              if (failure == null && task != null) {
-                failure =
-                    problems.isEmpty() ? task.progress().lastFailure() : problems.get(0).text();
-              }
-              status.add(
-                  new PeerStatus(
-                      peer.toString(),
-                      connected.contains(peer),
-                      state.backfill().isEmpty() ? state.cursor() : 0,
-                      lastSeq,
-                      store.countPending(peer)
-                          + (task == null ? 0 : task.problems().countUnshown()),
-                      task == null ? 0 : task.progress().countRejected(),
-                      task == null ? null : task.progress().lastSuccess(),
-                      failure,
-                      problems));
-            });
-    return status;
+    if (failure == null && task != null) {
+      failure = problems.isEmpty() ? task.progress().lastFailure() : problems.get(0).text();
+    }
+    return new PeerStatus(
+        peer.toString(),
+        isConnected,
+        state.backfill().isEmpty() ? state.cursor() : 0,
+        lastSeq,
+        store.countPending(peer) + (task == null ? 0 : task.problems().countUnshown()),
+        task == null ? 0 : task.progress().countRejected(),
+        task == null ? null : task.progress().lastSuccess(),
+        failure,
+        problems);
   }
 
   /** Stops pushing. The acknowledged progress is stored. */
@@ -453,16 +451,5 @@ public final class Replicators implements AutoCloseable {
     isClosed = true;
     subscription.close();
     tasks.values().forEach(ReplicatorTask::stop);
-  }
-
-  /** Resumes a replicator as soon as its peer connects. */
-  private final class Arrivals implements ConnectionListener {
-    @Override
-    public void connected(Connection connection) {
-      ReplicatorTask task = tasks.get(connection.remotePeer());
-      if (task != null) {
-        task.connected();
-      }
-    }
   }
 }

@@ -63,13 +63,7 @@ final class SentDocuments {
       if (page.isEmpty()) {
         return;
       }
-      ConflictRetry.OWN.execute(
-          () -> {
-            try (Transaction transaction = database.begin(false)) {
-              put(transaction.local(), to, page);
-              transaction.commit();
-            }
-          });
+      ConflictRetry.OWN.commit(database, transaction -> put(transaction.local(), to, page));
     }
   }
 

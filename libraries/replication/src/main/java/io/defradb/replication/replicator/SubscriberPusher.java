@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * peer acknowledges it, disconnects or no longer subscribes. Nothing is stored. Thread-safe and
  * non-blocking.
  */
-public final class SubscriberPusher implements AutoCloseable {
+public final class SubscriberPusher implements ConnectionListener, AutoCloseable {
   /** The delay combines several commits of a document into one call. */
   private static final RetryTask.Pace PACE =
       new RetryTask.Pace(Duration.ofMillis(10), Duration.ofSeconds(30));
@@ -79,7 +79,7 @@ public final class SubscriberPusher implements AutoCloseable {
     this.host = host;
     this.peerSubscriptions = peerSubscriptions;
     this.setting = new ReplicatorTask.Setting(target, scheduler, clock, PEER_PAUSES);
-    host.listen(new DisconnectionListener());
+    host.listen(this);
   }
 
   /**
@@ -222,6 +222,11 @@ public final class SubscriberPusher implements AutoCloseable {
     }
   }
 
+  @Override
+  public void disconnected(Connection connection) {
+    forgetIfDisconnected(connection.remotePeer());
+  }
+
   private void forgetIfDisconnected(PeerId peer) {
     if (!host.isConnected(peer)) {
       forget(key -> key.peer().equals(peer));
@@ -229,23 +234,12 @@ public final class SubscriberPusher implements AutoCloseable {
   }
 
   private void forget(Predicate<QueueKey> isOver) {
-    queues
-        .entrySet()
-        .removeIf(
-            entry -> {
-              boolean isForgotten = isOver.test(entry.getKey());
-              if (isForgotten) {
-                entry.getValue().retryTask.stop();
-              }
-              return isForgotten;
-            });
-  }
-
-  private final class DisconnectionListener implements ConnectionListener {
-    @Override
-    public void disconnected(Connection connection) {
-      forgetIfDisconnected(connection.remotePeer());
-    }
+    queues.forEach(
+        (key, queue) -> {
+          if (isOver.test(key) && queues.remove(key, queue)) {
+            queue.retryTask.stop();
+          }
+        });
   }
 
   @Override

@@ -84,9 +84,7 @@ public final class CommitRecovery implements ConnectionListener {
     this.commitReturn = commitReturn;
     this.workers = scheduler.workers();
     this.scheduler = scheduler;
-    try (Transaction transaction = database.begin(true)) {
-      this.startSeq = transaction.log().newestSeq();
-    }
+    this.startSeq = database.read(transaction -> transaction.log().newestSeq());
   }
 
   /** Continues with all targets. Call it at the start of the node and then periodically. */
@@ -164,10 +162,7 @@ public final class CommitRecovery implements ConnectionListener {
     }
 
     private CompletionStage<Void> advanceIfDue() {
-      long seq;
-      try (Transaction transaction = database.begin(true)) {
-        seq = new PushProgress(transaction, peer).cursor();
-      }
+      long seq = database.read(transaction -> new PushProgress(transaction, peer).cursor());
       long now = host.loop().nanoTime();
       Duration interval = seq == advancedSeq ? IDLE_PAUSE : POSITION_PAUSE;
       if (seq - advancedSeq < POSITION_ENTRIES && now - advancedNanos < interval.toNanos()) {

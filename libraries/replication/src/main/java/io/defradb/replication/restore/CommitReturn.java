@@ -34,37 +34,18 @@ import org.slf4j.Logger;
 /**
  * Fetches those of the commits that a peer has from this node which this node has lost, and reports
  * the ones that do not return. Thread-safe.
+ *
+ * @param self this node's DID; empty if it has none
  */
-public final class CommitReturn {
+public record CommitReturn(
+    Database database,
+    Views views,
+    DocumentFetcher fetcher,
+    RightsExchange rights,
+    Replicators replicators,
+    String self,
+    Executor workers) {
   private static final Logger LOG = Loggers.get("net");
-
-  private final Database database;
-  private final Views views;
-  private final DocumentFetcher fetcher;
-  private final RightsExchange rights;
-  private final Replicators replicators;
-  private final LostWrites lostWrites;
-  private final String self;
-  private final Executor workers;
-
-  /** Creates the service. {@code self} is this node's DID, empty if it has none. */
-  public CommitReturn(
-      Database database,
-      Views views,
-      DocumentFetcher fetcher,
-      RightsExchange rights,
-      Replicators replicators,
-      String self,
-      Executor workers) {
-    this.database = database;
-    this.views = views;
-    this.fetcher = fetcher;
-    this.rights = rights;
-    this.replicators = replicators;
-    this.lostWrites = new LostWrites(database, self);
-    this.self = self;
-    this.workers = workers;
-  }
 
   /** Fetches the lost commits, and returns whether no later attempt is needed. Reads the store. */
   CompletionStage<Boolean> fetch(PeerId peer, List<SentCommit> sent) {
@@ -196,7 +177,7 @@ public final class CommitReturn {
       }
       applied++;
       if (docId != null) {
-        lostWrites
+        new LostWrites(database, self)
             .repeat(collection, docId, commit.cid())
             .ifPresent(problem -> replicators.warn(peer, problem));
       }
@@ -216,9 +197,7 @@ public final class CommitReturn {
 
   /** Returns false for a commit that retention has removed, so that it was never lost. */
   private boolean isStored(SentCommit commit) {
-    try (Transaction transaction = database.begin(true)) {
-      return transaction.commits().entry(commit.cid()).isPresent();
-    }
+    return database.read(transaction -> transaction.commits().entry(commit.cid()).isPresent());
   }
 
   /**

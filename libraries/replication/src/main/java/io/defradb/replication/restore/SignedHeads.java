@@ -41,8 +41,18 @@ import java.util.concurrent.Executor;
  * heads of the documents that have changed last, and recognizes own commits by their signatures. It
  * finds no documents that this node lacks. It skips protected documents, because every subscriber
  * of the topic receives the request with their DocIDs. Thread-safe.
+ *
+ * @param self this node's DID; empty if it has none
  */
-public final class SignedHeads {
+public record SignedHeads(
+    Database database,
+    Views views,
+    PeerHeads heads,
+    BlockExchange exchange,
+    Replicators replicators,
+    String self,
+    SignatureCheck signatures,
+    Executor workers) {
   private static final int DOCUMENTS_MAX = 500;
   private static final int ENTRIES_MAX = 100_000;
 
@@ -52,33 +62,6 @@ public final class SignedHeads {
   private static final int REMEMBERED_MAX = 10_000;
   private static final int ATTEMPTS_MAX = 5;
   private static final Duration BLOCK_LIMIT = Duration.ofSeconds(10);
-
-  private final Database database;
-  private final Views views;
-  private final PeerHeads heads;
-  private final BlockExchange exchange;
-  private final Replicators replicators;
-  private final String self;
-  private final Executor workers;
-  private final SignatureCheck signatures = new SignatureCheck();
-
-  /** Creates the service. {@code self} is this node's DID, empty if it has none. */
-  public SignedHeads(
-      Database database,
-      Views views,
-      PeerHeads heads,
-      BlockExchange exchange,
-      Replicators replicators,
-      String self,
-      Executor workers) {
-    this.database = database;
-    this.views = views;
-    this.heads = heads;
-    this.exchange = exchange;
-    this.replicators = replicators;
-    this.self = self;
-    this.workers = workers;
-  }
 
   /** The search on one peer, which follows this node's log. For one call at a time. */
   final class Search {
@@ -194,17 +177,7 @@ public final class SignedHeads {
                     .thenApplyAsync(
                         isOwn -> {
                           if (!isOwn && commit.delta().priority() > concurrentHeight) {
-                            replicators.warn(
-                                peer,
-                                new Problem(
-                                    Cause.LOST_WRITE,
-                                    head.collection(),
-                                    head.document(),
-                                    "",
-                                    head.cid().toString(),
-                                    "a write may not have won: the peer has a higher concurrent"
-                                        + " commit. Fetch the document with `p2p document sync` and"
-                                        + " write again"));
+                            warnOfLostWrite(peer, head);
                           }
                           return isOwn ? Optional.of(head) : Optional.<SentCommit>empty();
                         },
@@ -220,5 +193,15 @@ public final class SignedHeads {
         : session
             .fetch(signature, BLOCK_LIMIT)
             .thenApplyAsync(raw -> signatures.signer(commit, raw).equals(self), workers);
+  }
+
+  private void warnOfLostWrite(PeerId peer, SentCommit head) {
+    String detail =
+        "a write may not have won: the peer has a higher concurrent commit. Fetch the document with"
+            + " `p2p document sync` and write again";
+    String commit = head.cid().toString();
+    replicators.warn(
+        peer,
+        new Problem(Cause.LOST_WRITE, head.collection(), head.document(), "", commit, detail));
   }
 }

@@ -102,11 +102,7 @@ public final class PeerServices implements AutoCloseable {
         new ProvidedHeads(database, context.rules(), providers, host.loop()::nanoTime);
     var polling =
         new SubscribedDocumentSync(
-            database,
-            links.gossip.heads,
-            receiving.documentSync,
-            this::peersWithoutHeadExchange,
-            context.workers());
+            links.gossip.heads, receiving.documentSync, this::peersWithoutHeadExchange);
     var topicPeers = new TopicPeers(receiving.subscriptions::topicNames, providers, host);
     var pending =
         new PendingCommitSearch(database, receiving.merges, providers, host, context.clock());

@@ -1,5 +1,6 @@
 package io.defradb.replication.service;
 
+import io.defradb.dag.SignatureCheck;
 import io.defradb.db.Database;
 import io.defradb.db.retention.Retention;
 import io.defradb.db.retention.RetentionPeers;
@@ -85,7 +86,14 @@ final class PushingServices implements AutoCloseable {
             replicators,
             receiving.sentCommits,
             new SignedHeads(
-                database, blocks.views, gossip.heads, blocks.bitswap, replicators, did, workers),
+                database,
+                blocks.views,
+                gossip.heads,
+                blocks.bitswap,
+                replicators,
+                did,
+                new SignatureCheck(),
+                workers),
             new CommitReturn(
                 database, blocks.views, own, receiving.rights, replicators, did, workers),
             context.scheduler());

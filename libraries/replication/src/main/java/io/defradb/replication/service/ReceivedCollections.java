@@ -8,7 +8,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.batch.BatchServer;
 import io.defradb.replication.gate.Admission;
-import io.defradb.replication.pushlog.CommitBundle;
+import io.defradb.replication.pushlog.BundleIntake.CommitBundle;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.schema.CollectionVersion;
 import java.util.concurrent.CompletableFuture;

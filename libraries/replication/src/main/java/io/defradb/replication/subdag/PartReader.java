@@ -7,6 +7,7 @@ import io.defradb.libp2p.host.Stream;
 import io.defradb.libp2p.host.StreamReader;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.subdag.PartServer.PartRequest;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -1,5 +1,7 @@
 package io.defradb.replication.subdag;
 
+import io.defradb.db.log.ByteSink;
+import io.defradb.db.log.ByteSource;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.FairShareLimiter;
@@ -9,8 +11,8 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.bitswap.BlockSource;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
 import io.defradb.replication.gate.Check;
-import io.defradb.replication.pacing.FlowPacer;
 import io.defradb.replication.rpc.Protocol;
 import io.defradb.replication.rpc.ProtocolServer;
 import java.nio.ByteBuffer;
@@ -25,7 +27,7 @@ import java.util.concurrent.CompletionStage;
  * the requested bytes. Thread-safe and non-blocking.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures reset the stream
-final class PartServer implements ProtocolServer.OfStreams<BlockSource, PartRequest> {
+final class PartServer implements ProtocolServer.OfStreams<BlockSource, PartServer.PartRequest> {
   private static final Duration IDLE_MAX = Duration.ofSeconds(30);
   private static final int WRITE_BYTES = 64 << 10;
 
@@ -39,19 +41,13 @@ final class PartServer implements ProtocolServer.OfStreams<BlockSource, PartRequ
 
   private static final int FAIR_BYTES = 256 << 10;
 
-  private final EventLoop loop;
-
-  private final ServedRequests served;
-  private final FlowPacer pacer;
+  private final SubDagResponder.Services services;
 
   private final FairShareLimiter<PeerId> memory;
 
   /** Creates a server that holds at most {@code memoryBytes} of blocks, plus the peers' shares. */
-  PartServer(EventLoop loop, ServedRequests served, FlowPacer pacer, int memoryBytes) {
-    this.loop = loop;
-
-    this.served = served;
-    this.pacer = pacer;
+  PartServer(SubDagResponder.Services services, int memoryBytes) {
+    this.services = services;
     this.memory = new FairShareLimiter<>(memoryBytes, FAIR_BYTES);
   }
 
@@ -71,7 +67,7 @@ final class PartServer implements ProtocolServer.OfStreams<BlockSource, PartRequ
                     .read(stream.remotePeer(), List.of(request.cid()), 1)
                     .thenCompose(
                         blocks -> respond(stream, request, blocks.get(0).orElse(Bytes.EMPTY))),
-            loop)
+            services.loop())
         .thenRun(stream::closeWrite);
   }
 
@@ -82,8 +78,8 @@ final class PartServer implements ProtocolServer.OfStreams<BlockSource, PartRequ
     if (!memory.tryAcquire(peer, length)) {
       throw new DefraException(ErrorCode.BUSY, "too many blocks are being sent");
     }
-    served.add(peer, request.cid(), from);
-    pacer.sent(peer, List.of(block), length);
+    services.served().add(peer, request.cid(), from);
+    services.pacer().sent(peer, List.of(block), length);
     stream.write(Bytes.wrap(ByteBuffer.allocate(Integer.BYTES).putInt(block.length()).array()));
     var sent = new CompletableFuture<Void>();
     write(stream, block.slice(from, from + length), 0, sent);
@@ -108,5 +104,30 @@ final class PartServer implements ProtocolServer.OfStreams<BlockSource, PartRequ
                 sent.completeExceptionally(failure);
               }
             });
+  }
+
+  /**
+   * A request to a peer for a range of one block's bytes.
+   *
+   * <pre>
+   * CID, 36 bytes | offset varint | maximum length varint
+   * </pre>
+   */
+  record PartRequest(Cid cid, int offset, int bytesMax) {
+    static final int BYTES_MAX = 64;
+
+    Bytes encode() {
+      return Bytes.wrap(new ByteSink().cid(cid).varint(offset).varint(bytesMax).toBytes());
+    }
+
+    /** Decodes a request. Throws PEER_FAULT if it is malformed. */
+    static PartRequest decode(Bytes message) {
+      try {
+        var in = new ByteSource(message.unsafeArray());
+        return new PartRequest(in.cid(), in.small(), in.small());
+      } catch (RuntimeException malformed) {
+        throw SubDags.fault("malformed request for a part of a block");
+      }
+    }
   }
 }

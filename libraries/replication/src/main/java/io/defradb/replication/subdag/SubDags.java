@@ -65,16 +65,13 @@ public final class SubDags {
 
   private final Host host;
 
-  private final FlowPacer pacer;
+  private final SubDagResponder.Services serving;
 
   /** The connected peers whose protocols are known, and whether they support this one. */
   private final Map<PeerId, Boolean> support = new ConcurrentHashMap<>();
 
   private final Map<PeerId, CompletableFuture<Void>> identifications = new ConcurrentHashMap<>();
 
-  private final FairShareLimiter<PeerId> cidLimiter = new FairShareLimiter<>(CIDS_MAX, FAIR_CIDS);
-
-  private final ServedRequests served = new ServedRequests();
   private final Reconnects reconnects;
 
   /** Used on the host's event loop only. */
@@ -97,7 +94,9 @@ public final class SubDags {
    * Creates the client before the host listens. The servers report their bytes to {@code pacer}.
    */
   public SubDags(Host host, FlowPacer pacer) {
-    this.pacer = pacer;
+    this.serving =
+        new SubDagResponder.Services(
+            host.loop(), new FairShareLimiter<>(CIDS_MAX, FAIR_CIDS), new ServedRequests(), pacer);
     this.host = host;
     this.reconnects = new Reconnects(host);
     this.partials = new PartialBlocks(host.loop(), PARTS_BYTES);
@@ -107,7 +106,7 @@ public final class SubDags {
 
   /** Returns new servers of sub-DAGs and of parts of blocks. */
   public List<ProtocolServer.OfStreams<BlockSource, ?>> servers() {
-    return List.of(new PartServer(host.loop(), served, pacer, PARTS_BYTES), new Server());
+    return List.of(new PartServer(serving, PARTS_BYTES), new Server());
   }
 
   /** Returns whether the peer is connected and supports this project's protocol extensions. */
@@ -199,7 +198,7 @@ public final class SubDags {
 
   /** Returns a number that grows while a peer's downloads from this node advance. */
   public long countNewRequests(PeerId peer) {
-    return served.count(peer);
+    return serving.served().count(peer);
   }
 
   /** Serves each request for a sub-DAG by a {@link SubDagResponder}. */
@@ -211,8 +210,7 @@ public final class SubDags {
 
     @Override
     public CompletionStage<?> serve(BlockSource source, Stream stream) {
-      var services = new SubDagResponder.Services(host.loop(), cidLimiter, served, pacer);
-      return new SubDagResponder(stream, source, services).start();
+      return new SubDagResponder(stream, source, serving).start();
     }
   }
 

@@ -30,7 +30,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes this node's new commits to subscribing peers on the pub/sub topics of their document
@@ -55,6 +54,10 @@ public final class CommitAnnouncer implements AutoCloseable {
   private final AnnouncementThrottle throttle = new AnnouncementThrottle();
   private final EventBus.Subscription subscription;
   private final Task task;
+
+  /** The messages of the current run. */
+  private final List<Announcement> batch = new ArrayList<>();
+
   private final AtomicLong seen = new AtomicLong();
   private volatile long newest;
 
@@ -78,9 +81,7 @@ public final class CommitAnnouncer implements AutoCloseable {
     this.direct =
         new DirectAnnouncements(database, topics, self, connectedSubscribers, scheduler.workers());
     this.subscriberNotifier = new SubscriberNotifier(topics, connectedSubscribers, loop);
-    try (Transaction transaction = database.begin(true)) {
-      this.newest = transaction.log().newestSeq();
-    }
+    this.newest = database.read(transaction -> transaction.log().newestSeq());
     this.seen.set(newest);
     this.subscription = events.subscribe(event -> advanced(event.lastSeq()));
   }
@@ -104,27 +105,28 @@ public final class CommitAnnouncer implements AutoCloseable {
   }
 
   private CompletionStage<Outcome> run() {
-    List<Announcement> batch = new ArrayList<>();
     List<DirectAnnouncements.Change> changes = new ArrayList<>();
-    Outcome outcome = read(batch, changes);
-    if (!connectedSubscribers.rules().allowsBroadcast()) {
-      batch.clear();
-    }
-    var published = new CompletableFuture<?>[batch.size()];
-    for (int i = 0; i < published.length; i++) {
-      Announcement one = batch.get(i);
-      published[i] = topics.publish(one.id, one.message, one.isRecipient).toCompletableFuture();
-    }
-    CompletableFuture<Void> all = CompletableFuture.allOf(published);
+    Outcome outcome = read(changes);
+    List<Announcement> messages = List.copyOf(batch);
+    batch.clear();
+    CompletableFuture<Void> all =
+        publish(connectedSubscribers.rules().allowsBroadcast() ? messages : List.of());
     return (changes.isEmpty() ? all : all.thenCompose(done -> direct.announce(changes)))
         .handle((done, failure) -> outcome);
   }
 
+  private CompletableFuture<Void> publish(List<Announcement> messages) {
+    return CompletableFuture.allOf(
+        messages.stream()
+            .map(one -> topics.publish(one.id, one.message, one.isRecipient).toCompletableFuture())
+            .toArray(CompletableFuture[]::new));
+  }
+
   /** Collects the commits to announce. Those before a failure are still announced. */
-  private Outcome read(List<Announcement> batch, List<DirectAnnouncements.Change> changes) {
+  private Outcome read(List<DirectAnnouncements.Change> changes) {
     try {
-      throttle.takeDue(loop.nanoTime()).forEach(log -> announceHeldBack(log, batch));
-      readLog(batch, changes);
+      throttle.takeDue(loop.nanoTime()).forEach(this::announceHeldBack);
+      readLog(changes);
     } catch (RuntimeException failure) {
       return Outcome.failed(failure);
     }
@@ -132,7 +134,7 @@ public final class CommitAnnouncer implements AutoCloseable {
     return delay == null ? Outcome.DONE : new Outcome.Repeat(delay);
   }
 
-  private void readLog(List<Announcement> batch, List<DirectAnnouncements.Change> changes) {
+  private void readLog(List<DirectAnnouncements.Change> changes) {
     if (skipUnheard()) {
       return;
     }
@@ -155,7 +157,7 @@ public final class CommitAnnouncer implements AutoCloseable {
           changes.add(
               new DirectAnnouncements.Change(LoggedCollection.id(transaction, entry), entry));
         } else if (collection != null && !(entry.origin() instanceof Origin.Remote)) {
-          announce(transaction, entry, collection, audience == PeerRules.Audience.EVERYBODY, batch);
+          announce(transaction, entry, collection, audience == PeerRules.Audience.EVERYBODY);
         }
         unannounced.clear();
       }
@@ -175,41 +177,40 @@ public final class CommitAnnouncer implements AutoCloseable {
   }
 
   private void announce(
-      Transaction transaction,
-      LogEntry entry,
-      CollectionVersion collection,
-      boolean isOpenToAll,
-      List<Announcement> batch) {
+      Transaction transaction, LogEntry entry, CollectionVersion collection, boolean isOpenToAll) {
     boolean hasSlowPeers = connectedSubscribers.hasSlowPeers();
+    boolean isWithParts = isOpenToAll && !hasSlowPeers; // slow peers request every block anyway
+    CommitReader commits = transaction.commits();
     for (Cid cid : commitsOf(entry)) {
-      PushLog log =
-          log(transaction.commits(), entry, collection, cid, isOpenToAll && !hasSlowPeers);
-      if (log != null) {
-        announceThrottled(log, isOpenToAll, hasSlowPeers, batch);
+      Bytes block = commits.raw(cid);
+      if (block != null) {
+        List<Bytes> below =
+            isWithParts ? BundledBlocks.ofTopic(commits, cid, unannounced::contains) : List.of();
+        var log = new PushLog(entry.docId(), cid, collection.collectionId(), self, block, below);
+        announceThrottled(log, isOpenToAll, hasSlowPeers);
       }
     }
   }
 
-  private void announceThrottled(
-      PushLog log, boolean isOpenToAll, boolean hasSlowPeers, List<Announcement> batch) {
+  private void announceThrottled(PushLog log, boolean isOpenToAll, boolean hasSlowPeers) {
     if (!hasSlowPeers) {
-      announce(log, peer -> true, batch);
+      announce(log, peer -> true);
     } else if (throttle.mayAnnounce(log, loop.nanoTime())) {
-      announceToMixedPeers(log, isOpenToAll, batch);
+      announceToMixedPeers(log, isOpenToAll);
     } else {
       subscriberNotifier.notifySubscribers(log, false, isOpenToAll);
     }
   }
 
   /** Announces a commit that was held back for a while. */
-  private void announceHeldBack(PushLog log, List<Announcement> batch) {
+  private void announceHeldBack(PushLog log) {
     try (Transaction transaction = database.begin(true)) {
       CollectionVersion collection =
           transaction.catalog().activeById(log.collectionId()).orElse(null);
       boolean isOpenToAll =
           connectedSubscribers.rules().audience(transaction, collection, log.docId())
               == PeerRules.Audience.EVERYBODY;
-      announceToMixedPeers(log, isOpenToAll, batch);
+      announceToMixedPeers(log, isOpenToAll);
     }
   }
 
@@ -217,16 +218,13 @@ public final class CommitAnnouncer implements AutoCloseable {
    * Announces a commit while slow peers are connected. They are called about long histories,
    * because after a gossip message they would traverse all of them.
    */
-  private void announceToMixedPeers(PushLog log, boolean isOpenToAll, List<Announcement> batch) {
+  private void announceToMixedPeers(PushLog log, boolean isOpenToAll) {
     subscriberNotifier.notifySubscribers(log, true, isOpenToAll);
     announce(
-        log,
-        isOpenToAll && log.isLong() ? connectedSubscribers::fetchesOnlyMissing : peer -> true,
-        batch);
+        log, isOpenToAll && log.isLong() ? connectedSubscribers::fetchesOnlyMissing : peer -> true);
   }
 
-  private static void announce(
-      PushLog log, Predicate<PeerId> isRecipient, List<Announcement> batch) {
+  private void announce(PushLog log, Predicate<PeerId> isRecipient) {
     Bytes message = log.encode();
     if (log.docId() != null) {
       batch.add(new Announcement(log.docId().text(), message, isRecipient));
@@ -242,25 +240,6 @@ public final class CommitAnnouncer implements AutoCloseable {
       case ACCESS -> entry.heads();
       case SCHEMA, RETURN, ERASURE, GAP -> List.of();
     };
-  }
-
-  /**
-   * Creates the message. With {@code isWithParts} it includes blocks below the commit; slow peers
-   * request every block anyway.
-   */
-  private @Nullable PushLog log(
-      CommitReader commits,
-      LogEntry entry,
-      CollectionVersion collection,
-      Cid cid,
-      boolean isWithParts) {
-    Bytes block = commits.raw(cid);
-    if (block == null) {
-      return null;
-    }
-    List<Bytes> below =
-        isWithParts ? BundledBlocks.ofTopic(commits, cid, unannounced::contains) : List.of();
-    return new PushLog(entry.docId(), cid, collection.collectionId(), self, block, below);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.defradb.replication.topic;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.pushlog.PushLog;
+import io.defradb.replication.topic.RequestReplyTopics.RequestHandler;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;

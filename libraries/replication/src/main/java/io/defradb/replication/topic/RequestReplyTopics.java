@@ -87,23 +87,21 @@ public final class RequestReplyTopics implements AutoCloseable {
   /** Subscribes to a topic and handles its requests. Idempotent. */
   public void join(String topic, RequestHandler handler) {
     synchronized (joined) {
-      if (!joined.containsKey(topic)) {
-        joined.put(
-            topic,
-            List.of(
-                pubSub.join(topic, Validator.ALL, message -> respond(message, handler)),
-                pubSub.join(responses(topic, self), Validator.ALL, this::received)));
-      }
+      joined.computeIfAbsent(
+          topic,
+          any ->
+              List.of(
+                  pubSub.join(topic, Validator.ALL, message -> respond(message, handler)),
+                  pubSub.join(responses(topic, self), Validator.ALL, this::received)));
     }
   }
 
   /** Subscribes to a topic whose messages need no response. Idempotent. */
   void subscribe(String topic, RequestHandler handler) {
     synchronized (joined) {
-      if (!joined.containsKey(topic)) {
-        joined.put(
-            topic, List.of(pubSub.join(topic, Validator.ALL, message -> handle(message, handler))));
-      }
+      joined.computeIfAbsent(
+          topic,
+          any -> List.of(pubSub.join(topic, Validator.ALL, message -> handle(message, handler))));
     }
   }
 
@@ -252,5 +250,18 @@ public final class RequestReplyTopics implements AutoCloseable {
     synchronized (joined) {
       List.copyOf(joined.keySet()).forEach(this::leave);
     }
+  }
+
+  /**
+   * A callback that handles a peer's request on a libp2p pub/sub topic, such as a request for
+   * encryption keys or a commit announcement, and returns the response.
+   */
+  @FunctionalInterface
+  public interface RequestHandler {
+    /**
+     * Handles a request. Called on the host's event loop; must not block. The result is sent to the
+     * peer that delivered the message; a failure is sent as its text.
+     */
+    CompletionStage<Bytes> respond(TopicMessage message);
   }
 }

@@ -10,11 +10,14 @@ import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
 import io.defradb.replication.Subscriptions;
+import io.defradb.replication.topic.RequestReplyTopics.RequestHandler;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -38,7 +41,7 @@ public final class SubscribedTopics {
   private final boolean isAutomatic;
 
   /** Guards itself and the stored subscriptions of documents, so that they agree. */
-  private final DocumentTopics documentTopics;
+  private final DocumentTopics documentTopics = new DocumentTopics();
 
   /** The last log entry that was searched. Guarded by {@link #documentTopics}. */
   private long position;
@@ -62,7 +65,6 @@ public final class SubscribedTopics {
     this.receiver = receiver;
     this.documentsMax = documentsMax;
     this.isAutomatic = isAutomatic;
-    this.documentTopics = new DocumentTopics(topics, receiver, documentsMax);
   }
 
   /** Restores the stored subscriptions after a start. */
@@ -261,6 +263,44 @@ public final class SubscribedTopics {
         ids.forEach(id -> change.accept(transaction.local(), id));
         transaction.commit();
         return ids;
+      }
+    }
+  }
+
+  /**
+   * Limits the number of per-document pub/sub topics on which this node receives new commits, by
+   * leaving the topics of the least recently used documents. Not thread-safe.
+   */
+  private final class DocumentTopics {
+    /** The documents with a subscription, the one used last at the end. */
+    private final Map<String, Boolean> joined = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** Returns the documents with a subscription, the one used last at the end. */
+    List<String> joined() {
+      return List.copyOf(joined.keySet());
+    }
+
+    /** Subscribes to documents that were used, the last one most recently, instead of others. */
+    void use(Collection<String> docIds) {
+      Set<String> before = new HashSet<>(joined.keySet());
+      docIds.forEach(docId -> joined.put(docId, true));
+      var eldest = joined.keySet().iterator();
+      for (int excess = joined.size() - documentsMax; excess > 0; excess--) {
+        eldest.next();
+        eldest.remove();
+      }
+      before.stream().filter(docId -> !joined.containsKey(docId)).forEach(topics::leave);
+      joined.keySet().stream()
+          .filter(docId -> !before.contains(docId))
+          .forEach(docId -> topics.join(docId, receiver));
+    }
+
+    /** Ends the subscriptions of documents, if they have one. */
+    void leave(Collection<String> docIds) {
+      for (String docId : docIds) {
+        if (joined.remove(docId) != null) {
+          topics.leave(docId);
+        }
       }
     }
   }

@@ -117,14 +117,12 @@ final class PeerSubscription {
   }
 
   private void fetch(CollectionVersion collection, List<DocumentHeads> documents) {
-    var unused =
-        services
-            .fetcher()
-            .fetch(peer, collection, documents)
-            .thenAccept(
-                results ->
-                    results.stream()
-                        .filter(result -> result.state() == FetchedDocument.State.APPLIED)
-                        .forEach(result -> outdated.remove(new DocId(result.docId()))));
+    var unused = services.fetcher().fetch(peer, collection, documents).thenAccept(this::fetched);
+  }
+
+  private void fetched(List<FetchedDocument> results) {
+    results.stream()
+        .filter(result -> result.state() == FetchedDocument.State.APPLIED)
+        .forEach(result -> outdated.remove(new DocId(result.docId())));
   }
 }

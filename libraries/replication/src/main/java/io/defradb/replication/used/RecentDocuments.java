@@ -49,8 +49,7 @@ final class RecentDocuments {
       var in = new ByteSource(value);
       in.octet();
       position = in.varint();
-      for (int i = in.count(); i > 0; i--) {
-        var docId = new DocId(in.text());
+      for (DocId docId : in.list(next -> new DocId(next.text()))) {
         transaction
             .commits()
             .collectionOf(docId)

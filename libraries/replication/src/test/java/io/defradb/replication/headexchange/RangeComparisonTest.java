@@ -9,6 +9,7 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.digest.DocIdRange;
 import io.defradb.replication.digest.MemoryHeads;
+import io.defradb.replication.headexchange.CompareResponse.RangeResult;
 import io.defradb.replication.headexchange.ExchangeRequest.RangeFingerprint;
 import io.defradb.testing.Seeds;
 import java.util.HashMap;

@@ -21,22 +21,14 @@ import org.jspecify.annotations.Nullable;
  * collection ID text -> 01 | seq varint | chains per range varint
  *                          | count varint, (first UUID bytes, chains varint, total bytes)*
  * </pre>
+ *
+ * @param seq the last log entry that the sums contain
  */
-final class SumStore {
+record StoredSums(long seq, SumIndex index) {
   private static final int VERSION = 1;
 
-  private SumStore() {}
-
-  /**
-   * The sums of a collection.
-   *
-   * @param seq the last log entry that they contain
-   */
-  record StoredSums(long seq, SumIndex index) {}
-
-  static void write(LocalState local, String collectionId, StoredSums stored) {
-    SumIndex index = stored.index;
-    var out = new ByteSink().octet(VERSION).varint(stored.seq).varint(index.chainsPerRange());
+  void write(LocalState local, String collectionId) {
+    var out = new ByteSink().octet(VERSION).varint(seq).varint(index.chainsPerRange());
     out.varint(index.size());
     index
         .sums()
