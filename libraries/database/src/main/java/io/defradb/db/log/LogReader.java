@@ -4,7 +4,9 @@ import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyRange;
 import io.defradb.storage.Snapshot;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -161,6 +163,11 @@ public final class LogReader {
     private Entries(Cursor cursor, long after) {
       this.cursor = cursor;
       this.after = after;
+    }
+
+    /** Returns the remaining entries. They are read as the stream needs them. */
+    public Stream<LogEntry> stream() {
+      return Stream.generate(this::next).takeWhile(Objects::nonNull).map(Objects::requireNonNull);
     }
 
     /** Returns the next entry, or {@code null} at the end. */

@@ -2,7 +2,6 @@ package io.defradb.fleet.flow;
 
 import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
-import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
@@ -69,14 +68,11 @@ record BacklogSize(long documents, @Nullable Instant oldest) {
         .flatMap(head -> commits.entry(head).stream())
         .forEach(entry -> times.add(entry.time()));
     try (LogReader.Entries entries = transaction.log().after(cursor)) {
-      for (LogEntry entry = entries.next();
-          entry != null && entry.seq() <= cursor + COUNTED_MAX;
-          entry = entries.next()) {
-        if (found.contains(entry.docId())) {
-          times.add(entry.time());
-          break;
-        }
-      }
+      entries.stream()
+          .takeWhile(entry -> entry.seq() <= cursor + COUNTED_MAX)
+          .filter(entry -> found.contains(entry.docId()))
+          .findFirst()
+          .ifPresent(entry -> times.add(entry.time()));
     }
     return times.stream().min(Instant::compareTo).orElse(null);
   }

@@ -45,7 +45,7 @@ record Handshake(Membership membership, Enrolment enrolment, long instance) {
   Fields respond(Connection connection, Fields hello) {
     PeerId peer = connection.remotePeer();
     if (!hello.bytes("fleet").equals(membership.records().require().charter().fleetId())) {
-      throw MemberCheck.rejection("the two nodes belong to different fleets");
+      throw Membership.rejection("the two nodes belong to different fleets");
     }
     membership.records().merge(RecordBatch.ofCharter(hello.optional("charter", SignedRecord::of)));
     FleetState before = membership.records().require();
@@ -94,8 +94,7 @@ record Handshake(Membership membership, Enrolment enrolment, long instance) {
             Inventory.read(hello),
             told,
             membership.clock().instant());
-    session.certificate =
-        new MemberCheck(membership).verify(peer, hello.optional("certificate", SignedRecord::of));
+    session.certificate = membership.verify(peer, hello.optional("certificate", SignedRecord::of));
     membership.sessions().add(session);
     membership.recordContact(peer, null);
     return session;

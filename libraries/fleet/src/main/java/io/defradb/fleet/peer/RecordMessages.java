@@ -41,7 +41,7 @@ record RecordMessages(Membership membership) {
 
   Fields respond(Session session, Fields request) {
     FleetState state = membership.records().require();
-    new MemberCheck(membership).require(state, session.peer(), session.certificate);
+    membership.require(state, session.peer(), session.certificate);
     Inventory remote = Inventory.read(request);
     Inventory own = Inventory.of(state);
     session.received(

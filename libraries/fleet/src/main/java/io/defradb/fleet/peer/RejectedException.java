@@ -16,6 +16,6 @@ public final class RejectedException extends DefraException {
 
   /** Returns whether the peer holds a revocation of this node. */
   public boolean isRevocation() {
-    return reason.equals(MemberCheck.REVOKED);
+    return reason.equals(Membership.REVOKED);
   }
 }

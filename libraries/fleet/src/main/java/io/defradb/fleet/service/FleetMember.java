@@ -5,7 +5,7 @@ import io.defradb.fleet.FleetStatus;
 import io.defradb.fleet.flow.Flows;
 import io.defradb.fleet.hub.Enrolment;
 import io.defradb.fleet.hub.RootKey;
-import io.defradb.fleet.peer.Admission;
+import io.defradb.fleet.peer.HelloProtocol;
 import io.defradb.fleet.peer.Membership;
 import io.defradb.fleet.peer.RecordExchange;
 import io.defradb.fleet.rollout.Rollout;
@@ -42,7 +42,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
   final Rollout rollout;
   final Flows flows;
   final DescriptionFollower follower;
-  final Admission admission;
+  final HelloProtocol hello;
   final RecordExchange exchange;
   final Reporter reporter;
   private final LinkServices links;
@@ -73,10 +73,10 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
             records, store, membership.registry(), rootKey, links.clock(), links.random());
     flows = new Flows(links);
     follower = new DescriptionFollower(records, store, links, flows, rollout);
-    admission = new Admission(membership, enrolment, links.random().nextLong());
+    hello = new HelloProtocol(membership, enrolment, links.random().nextLong());
     exchange = new RecordExchange(membership, links.scheduler());
     reporter = new Reporter(membership, links, node, flows, follower, exchange);
-    view = new StatusView(membership, admission, rootKey, reporter);
+    view = new StatusView(membership, hello, rootKey, reporter);
     visits = new HubVisits(links.host(), flows, links.scheduler());
     updates =
         links.scheduler().task("Following the fleet's description", Backoff.LOCAL, this::update);
@@ -96,11 +96,11 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
   void activate() {
     if (isActive.compareAndSet(false, true)) {
       links.protocols().serve(exchange);
-      links.protocols().serve(admission);
+      links.protocols().serve(hello);
       links.host().listen(exchange);
-      admission.guard();
+      hello.guard();
       links.host().listen(this);
-      admission.recheck();
+      hello.recheck();
       if (isStarted) {
         ticks.request(TICK);
       }
@@ -109,8 +109,8 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
 
   /** Prepares to redeem a token at {@link #start}; see {@link FleetServices#join}. */
   CompletionStage<Void> join(JoinToken token) {
-    admission.joinWith(token, node.identity());
-    var attempt = new Joining(links.host(), admission, token, links.scheduler());
+    hello.joinWith(token, node.identity());
+    var attempt = new Joining(links.host(), hello, token, links.scheduler());
     joining = attempt;
     activate();
     return attempt.admitted().thenCompose(admitted -> described);
@@ -131,7 +131,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
   }
 
   private void recordsChanged() {
-    admission.recheck();
+    hello.recheck();
     exchange.update();
     queueUpdate();
   }
@@ -172,7 +172,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
   }
 
   private void tick() {
-    admission.recheck();
+    hello.recheck();
     exchange.update();
     membership.registry().save();
     membership

@@ -3,7 +3,7 @@ package io.defradb.fleet.service;
 import io.defradb.fleet.FleetStatus;
 import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.MemberStatus;
-import io.defradb.fleet.peer.Admission;
+import io.defradb.fleet.peer.HelloProtocol;
 import io.defradb.fleet.peer.RejectedException;
 import io.defradb.fleet.signed.JoinToken;
 import io.defradb.libp2p.host.Host;
@@ -28,15 +28,15 @@ final class Joining {
       Backoff.doubling(Duration.ofMillis(500), Duration.ofSeconds(30));
 
   private final Host host;
-  private final Admission admission;
+  private final HelloProtocol hello;
   private final JoinToken token;
   private final Task dials;
   private final CompletableFuture<Void> admitted = new CompletableFuture<>();
   private volatile String problem = "the hub has not responded yet";
 
-  Joining(Host host, Admission admission, JoinToken token, Scheduler scheduler) {
+  Joining(Host host, HelloProtocol hello, JoinToken token, Scheduler scheduler) {
     this.host = host;
-    this.admission = admission;
+    this.hello = hello;
     this.token = token;
     this.dials = scheduler.task("Joining the fleet", BACKOFF, this::dial);
   }
@@ -63,7 +63,7 @@ final class Joining {
   }
 
   private Outcome dialled(@Nullable Throwable failure) {
-    RejectedException rejection = admission.rejection().orElse(null);
+    RejectedException rejection = hello.rejection().orElse(null);
     if (failure == null) {
       if (admitted.complete(null)) {
         LOG.atInfo().addKeyValue("Hub", token.hub().id()).log("Joined the fleet");
@@ -100,6 +100,6 @@ final class Joining {
             null,
             report);
     return new FleetStatus(
-        "", token.fleetId().toHex(), "", 0, false, List.of(self), admission.countRejected());
+        "", token.fleetId().toHex(), "", 0, false, List.of(self), hello.countRejected());
   }
 }

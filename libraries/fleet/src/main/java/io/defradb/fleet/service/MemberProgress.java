@@ -41,7 +41,7 @@ public final class MemberProgress {
 
   /** Throws {@code FORBIDDEN} if a hub has rejected the token, or has revoked this member. */
   public void requireNotRejected() {
-    RejectedException rejection = member.admission.rejection().orElse(null);
+    RejectedException rejection = member.hello.rejection().orElse(null);
     if (rejection != null && (rejection.isRevocation() || member.unfinishedJoin().isPresent())) {
       throw rejection;
     }

@@ -8,7 +8,7 @@ import io.defradb.fleet.description.ListedPeer;
 import io.defradb.fleet.hub.RegisteredDevice;
 import io.defradb.fleet.hub.RootKey;
 import io.defradb.fleet.hub.Roster;
-import io.defradb.fleet.peer.Admission;
+import io.defradb.fleet.peer.HelloProtocol;
 import io.defradb.fleet.peer.Membership;
 import io.defradb.fleet.peer.Presence;
 import io.defradb.fleet.peer.RejectedException;
@@ -26,7 +26,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Computes the status of the fleet's members from what this node knows. Reads the store. */
-record StatusView(Membership membership, Admission admission, RootKey rootKey, Reporter reporter) {
+record StatusView(Membership membership, HelloProtocol hello, RootKey rootKey, Reporter reporter) {
   private static final Duration LAG_MAX = Duration.ofMinutes(1);
 
   FleetStatus read(FleetState state) {
@@ -52,7 +52,7 @@ record StatusView(Membership membership, Admission admission, RootKey rootKey, R
         state.descriptionNumber(),
         rootKey.isPresent(),
         members,
-        admission.countRejected());
+        hello.countRejected());
   }
 
   private MemberStatus own(FleetState state) {
@@ -67,7 +67,7 @@ record StatusView(Membership membership, Admission admission, RootKey rootKey, R
     boolean isRevoked =
         state.isRevoked(state.self())
             || state.member().isEmpty()
-            || admission.rejection().filter(RejectedException::isRevocation).isPresent();
+            || hello.rejection().filter(RejectedException::isRevocation).isPresent();
     Signed<Certificate> certificate = state.certificate();
     return new MemberStatus(
         self.name(),

@@ -6,7 +6,7 @@ import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.document.DocId;
 import io.defradb.fleet.MemberStatus.State;
-import io.defradb.fleet.peer.Admission;
+import io.defradb.fleet.peer.HelloProtocol;
 import io.defradb.fleet.peer.RecordExchange;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
@@ -170,7 +170,7 @@ class FleetMatrixTest {
   void givenTheDescriptorsOfAHub_thenEachIsInTheMatrix() {
     Set<String> tested = ProtocolRows.tested();
     tested.add(RecordExchange.PROTOCOL); // see below
-    tested.add(Admission.PROTOCOL); // every row begins with it
+    tested.add(HelloProtocol.PROTOCOL); // every row begins with it
 
     assertThat(ProtocolRows.described(fleet.hub.protocols())).isEqualTo(tested);
     assertThat(fleet.hub.host().protocols())

@@ -113,11 +113,14 @@ public interface ErasureRules {
         Predicate<PeerId> lacksProtocol) {
       return fleet.members().stream()
           .filter(member -> !member.peer().equals(self))
-          .map(it -> new Node(it.peer().toString(), it.name(), obstacle(it, self, lacksProtocol)))
+          .map(
+              it ->
+                  new Node(
+                      it.peer().toString(), it.name(), blockingReason(it, self, lacksProtocol)))
           .toList();
     }
 
-    private String obstacle(
+    private String blockingReason(
         Members.FleetNode member, PeerId self, Predicate<PeerId> lacksProtocol) {
       if (!fleet.isHub(self)) {
         return "only hubs collect receipts: run the command there";

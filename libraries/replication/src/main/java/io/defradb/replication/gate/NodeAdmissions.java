@@ -1,6 +1,5 @@
 package io.defradb.replication.gate;
 
-import io.defradb.db.Catalog;
 import io.defradb.db.CommitAdmission;
 import io.defradb.db.OfferedCommit;
 import io.defradb.db.OfferedCommits;
@@ -15,6 +14,7 @@ import io.defradb.db.merge.Rejections;
 import io.defradb.db.merge.SenderRights;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.Sharing;
+import io.defradb.replication.scope.Scopes;
 import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,14 +33,8 @@ import org.jspecify.annotations.Nullable;
  * @param current returns the admission that applies now
  * @param did this node's identity; empty if it has none
  */
-public record NodeAdmissions(Supplier<Admission> current, Filters filters, PeerId self, String did)
+public record NodeAdmissions(Supplier<Admission> current, Scopes scopes, PeerId self, String did)
     implements PeerAdmissions {
-
-  /** Compiles a filter; empty if it does not fit the collection. */
-  @FunctionalInterface
-  public interface Filters {
-    Optional<DocumentFilter.Test> test(CollectionVersion collection, String json, Catalog catalog);
-  }
 
   @Override
   public boolean admitsSender(String peerId, CollectionVersion collection) {
@@ -133,7 +127,7 @@ public record NodeAdmissions(Supplier<Admission> current, Filters filters, PeerI
       if (json.filter(Sharing.UNFILTERED::equals).isPresent()) {
         return Optional.empty();
       }
-      var test = json.flatMap(filter -> filters.test(collection, filter, transaction.catalog()));
+      var test = json.flatMap(filter -> scopes.test(collection, filter, transaction.catalog()));
       return Optional.of(
           new WriteFilter(
               json.orElse(""), test.map(DocumentFilter.Test::predicate).orElse(values -> false)));

@@ -75,11 +75,7 @@ public final class PeerAccess {
   public <T> CompletionStage<T> readAs(@Nullable Principal identity, Function<PeerView, T> task) {
     return CompletableFuture.completedFuture(gate.database())
         .thenApplyAsync(
-            database -> {
-              try (Transaction transaction = database.begin(true)) {
-                return task.apply(view(transaction, identity));
-              }
-            },
+            database -> database.read(transaction -> task.apply(view(transaction, identity))),
             gate.workers());
   }
 

@@ -12,12 +12,8 @@ import io.defradb.replication.gate.reader.KnownRights;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schema.CollectionVersion;
 import java.time.InstantSource;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** The resources that all parts of the rights exchange share. */
 record RightsContext(
@@ -40,17 +36,6 @@ record RightsContext(
   /** Returns the executor for tasks that read or write the store. */
   Executor workers() {
     return scheduler.workers();
-  }
-
-  /** Runs a task on a worker. The result fails if no worker is available. */
-  <T> CompletionStage<T> later(Supplier<T> task) {
-    return CompletableFuture.completedFuture(task).thenApplyAsync(Supplier::get, workers());
-  }
-
-  <T> T read(Function<Transaction, T> task) {
-    try (Transaction transaction = database.begin(true)) {
-      return task.apply(transaction);
-    }
   }
 
   /** Commits the changes of {@code task}, which runs again after a conflict. */

@@ -90,7 +90,7 @@ public final class RightsExchange implements RightsSource, AutoCloseable {
    * @param fetcher fetches rejected commits again
    */
   public void start(HeadFetcher fetcher) {
-    if (context.read(RightsExchange::isShared)) {
+    if (context.database().read(RightsExchange::isShared)) {
       context.known().recordRevocations();
     }
     context

@@ -17,7 +17,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 
 /** A request of the rights protocol. Its first byte is its kind. */
 sealed interface RightsRequest {
@@ -58,11 +57,9 @@ sealed interface RightsRequest {
     return switch (in.octet()) {
       case 1 -> {
         Bytes position = in.prefixed();
-        yield new Changes(Stream.generate(in::text).limit(in.count()).toList(), position);
+        yield new Changes(in.list(ByteSource::text), position);
       }
-      case 2 ->
-          new Lookup(
-              in.text(), Stream.generate(() -> ChainCodec.docId(in)).limit(in.count()).toList());
+      case 2 -> new Lookup(in.text(), in.list(ChainCodec::docId));
       case 3 -> new Notice();
       default -> throw ChainCodec.fault();
     };

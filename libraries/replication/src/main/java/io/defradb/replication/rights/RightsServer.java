@@ -21,12 +21,8 @@ record RightsServer(RightsReader reader, Consumer<PeerId> noticed)
     implements ProtocolServer.OfRequests<PeerAccess, RightsRequest> {
   @Override
   public Protocol<PeerAccess, RightsRequest> protocol() {
-    return new Protocol<>(
-        Protocol.Transport.MESSAGE,
-        RightsRequest.PROTOCOL,
-        new Protocol.Limits(RightsRequest.BYTES_MAX, 64, 8),
-        RightsRequest::decode,
-        Check.VIEW);
+    var limits = new Protocol.Limits(RightsRequest.BYTES_MAX, 64, 8);
+    return Protocol.message(RightsRequest.PROTOCOL, limits, RightsRequest::decode, Check.VIEW);
   }
 
   @Override

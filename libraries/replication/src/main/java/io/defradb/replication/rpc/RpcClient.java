@@ -111,7 +111,7 @@ public final class RpcClient {
 
   private void start(PeerId peer, Stream stream, CompletableFuture<RpcConnection> opening) {
     var connection = new RpcConnection(stream, () -> connections.remove(peer, opening));
-    stream.read(connection.engine());
+    stream.read(connection.engine);
     opening.complete(connection);
   }
 }

@@ -23,7 +23,7 @@ final class RpcConnection implements Http2Engine.Calls {
   private static final int OPEN_MAX = 100;
 
   private final Stream stream;
-  private final Http2Engine engine;
+  final Http2Engine engine;
   private final Runnable onClosed;
   private final Map<Http2FrameStream, Call> open = new HashMap<>();
   private boolean isClosed;
@@ -49,10 +49,6 @@ final class RpcConnection implements Http2Engine.Calls {
   /** Returns whether the stream leads through a relay. */
   boolean isRelayed() {
     return stream.connection().remoteAddress().isRelayed();
-  }
-
-  Http2Engine engine() {
-    return engine;
   }
 
   /** Starts a call. Thread-safe. Completing {@code answer} from outside cancels the call. */

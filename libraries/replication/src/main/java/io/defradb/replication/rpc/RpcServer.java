@@ -13,6 +13,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -92,7 +93,7 @@ public final class RpcServer {
     private int requestBytes;
 
     /** A request that is being received or handled. */
-    private record Call(String path, GrpcMessage request) {}
+    private record Call(Handler handler, GrpcMessage request) {}
 
     Session(Stream stream) {
       this.stream = stream;
@@ -101,25 +102,17 @@ public final class RpcServer {
 
     @Override
     public void headers(Http2FrameStream exchange, Http2Headers headers, boolean isEnd) {
-      CharSequence path = headers.path();
-      var call = new Call(path == null ? "" : path.toString(), new GrpcMessage());
-      open.put(exchange, call);
-      if (!call.path.startsWith(SERVICE) || handler(call) == null) {
+      String path = Objects.toString(headers.path(), "");
+      String name = path.substring(path.lastIndexOf('/') + 1);
+      Handler handler = path.startsWith(SERVICE) ? handlers.get(name) : null;
+      if (handler == null) {
         refuse(
-            exchange,
-            UNIMPLEMENTED,
-            "unknown method " + name(call) + " for service defradb.net.Service");
+            exchange, UNIMPLEMENTED, "unknown method " + name + " for service defradb.net.Service");
       } else if (isEnd) {
         refuse(exchange, UNKNOWN, "the request has no message");
+      } else {
+        open.put(exchange, new Call(handler, new GrpcMessage()));
       }
-    }
-
-    private @Nullable Handler handler(Call call) {
-      return handlers.get(name(call));
-    }
-
-    private static String name(Call call) {
-      return call.path.substring(call.path.lastIndexOf('/') + 1);
     }
 
     @Override
@@ -141,11 +134,8 @@ public final class RpcServer {
     }
 
     private void answer(Http2FrameStream call, Call received) {
-      Handler handler = handler(received);
-      if (handler == null) {
-        return;
-      }
-      handler
+      received
+          .handler
           .respond(stream.remotePeer(), received.request.whole())
           .whenComplete((reply, failure) -> stream.execute(() -> finish(call, reply, failure)));
     }

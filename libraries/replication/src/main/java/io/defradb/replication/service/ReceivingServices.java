@@ -87,8 +87,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             workers,
             context.clock(),
             MergeLimits.DEFAULT,
-            new NodeAdmissions(
-                () -> views.rules().admission(), views.scopes()::test, host.id(), did),
+            new NodeAdmissions(() -> views.rules().admission(), views.scopes(), host.id(), did),
             fieldKeys);
     returns = new DocumentReturns(host, database, this::fetchAll, workers);
     filter = new FetchFilter(returns, context.clock(), false);

@@ -1,7 +1,6 @@
 package io.defradb.replication.sync;
 
 import io.defradb.db.Transaction;
-import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
 import io.defradb.ddl.SchemaImport;
@@ -66,14 +65,11 @@ record PeerTypes(SyncContext context, Executor steps, PeerId peer) {
 
   private static boolean hasReceivedCommits(Transaction transaction, CollectionVersion collection) {
     try (LogReader.Entries entries = transaction.log().after(0)) {
-      for (LogEntry entry = entries.next(); entry != null; entry = entries.next()) {
-        if (entry.origin() instanceof Origin.Remote
-            && LoggedCollection.id(transaction, entry).equals(collection.collectionId())) {
-          return true;
-        }
-      }
+      return entries.stream()
+          .filter(entry -> entry.origin() instanceof Origin.Remote)
+          .anyMatch(
+              entry -> LoggedCollection.id(transaction, entry).equals(collection.collectionId()));
     }
-    return false;
   }
 
   private void log(SchemaImport.Change change) {

@@ -3,13 +3,12 @@ package io.defradb.replication.gate.changes;
 import io.defradb.db.log.ByteSink;
 import io.defradb.error.DefraException;
 import io.defradb.multiformats.Bytes;
-import io.defradb.multiformats.Sha256;
+import io.defradb.replication.gate.Offer;
 import io.defradb.replication.gate.PeerView;
 import io.defradb.replication.scope.Scope;
 import io.defradb.replication.scope.Scopes;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class PageSelection {
-  private static final int HASH_BYTES = 12;
 
   private final PeerView view;
   private final Scopes scopes;
@@ -79,7 +77,7 @@ final class PageSelection {
 
   /** Returns a hash that changes if other documents could be selected. */
   Bytes hash() {
-    return Bytes.wrap(Arrays.copyOf(Sha256.hash(hashed.toBytes()), HASH_BYTES));
+    return Offer.hash(hashed);
   }
 
   List<PullPage.Part> parts() {

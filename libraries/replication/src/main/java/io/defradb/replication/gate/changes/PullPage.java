@@ -53,9 +53,9 @@ public record PullPage(Start start, Bytes position, boolean isMore, List<Part> p
   }
 
   Bytes encode() {
-    var out = new ByteSink().octet(start.ordinal()).prefixed(position).octet(isMore ? 1 : 0);
+    var out = new ByteSink().octet(start.ordinal()).prefixed(position).bool(isMore);
     for (Part part : parts) {
-      out.octet(part.isAccepted ? 1 : 0).octet(part.isListed ? 1 : 0).text(part.error);
+      out.bool(part.isAccepted).bool(part.isListed).text(part.error);
       ChainCodec.write(out, part.matching);
       ChainCodec.write(out, part.others);
     }

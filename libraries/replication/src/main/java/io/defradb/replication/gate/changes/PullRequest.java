@@ -48,8 +48,7 @@ public sealed interface PullRequest {
     public Bytes encode() {
       var out = new ByteSink().octet(KIND).varint(selections.size());
       selections.forEach(next -> out.text(next.collectionId()).text(next.filter()));
-      return Bytes.wrap(
-          out.prefixed(position).varint(timeout.toMillis()).octet(omitsOwn ? 1 : 0).toBytes());
+      return Bytes.wrap(out.prefixed(position).varint(timeout.toMillis()).bool(omitsOwn).toBytes());
     }
 
     private static Changes read(ByteSource in) {
@@ -98,9 +97,7 @@ public sealed interface PullRequest {
 
     @Override
     public Bytes encode() {
-      var out = new ByteSink().octet(KIND).prefixed(position).varint(commits.size());
-      commits.forEach(out::cid);
-      return Bytes.wrap(out.toBytes());
+      return Bytes.wrap(new ByteSink().octet(KIND).prefixed(position).cids(commits).toBytes());
     }
   }
 

@@ -19,14 +19,8 @@ import java.util.function.Predicate;
  * concern. Requests with equal filters share one test of each document. It wakes at least the
  * requests to which {@link ListedCollection} would list an entry. For one thread at a time.
  */
-final class WaitScan {
+record WaitScan(PageReader reader) {
   private static final int ENTRIES_MAX = 10_000;
-
-  private final PageReader reader;
-
-  WaitScan(PageReader reader) {
-    this.reader = reader;
-  }
 
   /** Examines some entries, and returns whether more are left. */
   boolean run(List<LogWait> waits) {

@@ -38,26 +38,16 @@ public final class KnownRights {
   public void recordRevocations() {
     if (!isRecording) {
       long replicaId = random.nextLong();
-      ConflictRetry.OWN.execute(
-          () -> {
-            try (Transaction transaction = database.begin(false)) {
-              transaction.rights().share(replicaId);
-              transaction.commit();
-            }
-          });
+      ConflictRetry.OWN.commit(database, transaction -> transaction.rights().share(replicaId));
       isRecording = true;
     }
   }
 
   /** Makes the later changes of the rights of documents go to a peer. Writes the store. */
   void recordCopies(PeerId peer, String collectionId, List<DocId> docIds) {
-    ConflictRetry.OWN.execute(
-        () -> {
-          try (Transaction transaction = database.begin(false)) {
-            docIds.forEach(new PeerCopies(transaction.local(), peer.toString(), collectionId)::add);
-            transaction.commit();
-          }
-        });
+    ConflictRetry.OWN.commit(
+        database,
+        it -> docIds.forEach(new PeerCopies(it.local(), peer.toString(), collectionId)::add));
   }
 
   /** Returns the response for a document that is protected from the peer, or does not exist. */

@@ -39,14 +39,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Admits only the members of the fleet and the listed peers to a host, and disconnects them when
- * they cease to be members. Thread-safe and non-blocking.
+ * Serves and sends the hello of each connection. It admits only the members of the fleet and the
+ * listed peers to a host, and disconnects them when they cease to be members. Thread-safe and
+ * non-blocking.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // each failure ends in a verdict or a time limit
-public final class Admission
+public final class HelloProtocol
     implements ConnectionGate,
         ConnectionListener,
-        ProtocolServer.OfRequests<Admission.Attempt, Fields> {
+        ProtocolServer.OfRequests<HelloProtocol.Attempt, Fields> {
   public static final String PROTOCOL = "/defradb-jvm/fleet/hello/1.0.0";
 
   private static final Logger LOG = Loggers.get("fleet");
@@ -78,7 +79,7 @@ public final class Admission
       AtomicReference<DefraException> rejection) {}
 
   /** Creates the gate. {@code instance} is a random number that identifies this process. */
-  public Admission(Membership membership, Enrolment enrolment, long instance) {
+  public HelloProtocol(Membership membership, Enrolment enrolment, long instance) {
     this.membership = membership;
     this.handshake = new Handshake(membership, enrolment, instance);
     this.warnings =
@@ -125,7 +126,7 @@ public final class Admission
       return expect(connection);
     }
     return state.isRevoked(peer)
-        ? reject(connection, MemberCheck.REVOKED)
+        ? reject(connection, Membership.REVOKED)
         : dial(connection, () -> handshake.hello(state));
   }
 
@@ -138,7 +139,7 @@ public final class Admission
 
   private CompletionStage<Void> reject(Connection connection, String reason) {
     count(connection, reason);
-    return CompletableFuture.failedFuture(MemberCheck.rejection(reason));
+    return CompletableFuture.failedFuture(Membership.rejection(reason));
   }
 
   private void count(Connection connection, String reason) {
@@ -200,7 +201,7 @@ public final class Admission
                     String reason =
                         "the peer has shown no certificate, and is not listed in `peers`";
                     count(connection, reason);
-                    verdict.completeExceptionally(MemberCheck.rejection(reason));
+                    verdict.completeExceptionally(Membership.rejection(reason));
                   }
                 });
     return verdict.whenComplete((admitted, failure) -> late.cancel());
@@ -221,7 +222,7 @@ public final class Admission
   private Attempt begin(Connection connection) {
     CompletableFuture<Void> verdict = expected.remove(connection);
     if (verdict == null) {
-      throw MemberCheck.rejection("a peer has one attempt per connection");
+      throw Membership.rejection("a peer has one attempt per connection");
     }
     return new Attempt(connection, verdict, new AtomicReference<>());
   }
@@ -309,8 +310,8 @@ public final class Admission
           membership
               .sessions()
               .of(connection)
-              .orElseThrow(() -> MemberCheck.rejection("the peer is not a member of the fleet"));
-      new MemberCheck(membership).require(state, peer, session.certificate);
+              .orElseThrow(() -> Membership.rejection("the peer is not a member of the fleet"));
+      membership.require(state, peer, session.certificate);
     } catch (DefraException reason) {
       count(connection, reason.getMessage());
       connection.close();
