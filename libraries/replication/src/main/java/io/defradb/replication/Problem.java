@@ -26,11 +26,11 @@ public record Problem(
     MISSING_BLOCKS(Effect.UNDELIVERED),
     NOT_AUTHORIZED(Effect.UNDELIVERED),
     KEY_WAIT_FULL(Effect.UNDELIVERED),
-    INACTIVE_COLLECTION(Effect.UNSHOWN),
-    MISSING_KEY(Effect.UNSHOWN),
-    MISSING_FIELD(Effect.UNSHOWN),
-    FIELD_KIND(Effect.UNSHOWN),
-    MERGE_TYPE(Effect.UNSHOWN),
+    INACTIVE_COLLECTION(Effect.UNAPPLIED),
+    MISSING_KEY(Effect.UNAPPLIED),
+    MISSING_FIELD(Effect.UNAPPLIED),
+    FIELD_KIND(Effect.UNAPPLIED),
+    MERGE_TYPE(Effect.UNAPPLIED),
     LOST_WRITE(Effect.WARNING),
     LOST_COMMIT(Effect.WARNING),
     DELETED_DOCUMENT(Effect.WARNING),
@@ -58,7 +58,7 @@ public record Problem(
     /** It does not have the commit. */
     UNDELIVERED,
     /** It does not show the commit's values until its keys or its schema change. */
-    UNSHOWN,
+    UNAPPLIED,
     /** It has merged the commits by the rules, with a result that their author may not expect. */
     WARNING
   }

@@ -27,7 +27,7 @@ import java.util.function.BiFunction;
  * Produces the reports with which users check that replicas have converged: a digest of each
  * collection, and the documents that differ from a peer's. Thread-safe.
  */
-public record HeadReports(HeadSets sets, HeadExchange exchange, UnshownDocuments unshown) {
+public record HeadReports(HeadSets sets, HeadExchange exchange, UnappliedDocuments unapplied) {
 
   /** Returns the digests of collections, sorted by name. Fails with COLLECTION_NOT_FOUND. */
   public CompletionStage<List<CollectionDigest>> digest(List<String> names) {
@@ -37,7 +37,7 @@ public record HeadReports(HeadSets sets, HeadExchange exchange, UnshownDocuments
 
   private CompletionStage<Boolean> addDigest(
       CollectionVersion collection, List<CollectionDigest> digests) {
-    return sets.query(transaction -> hashUnshown(transaction, collection))
+    return sets.query(transaction -> hashUnapplied(transaction, collection))
         .thenCompose(
             hash ->
                 sets.read(
@@ -49,7 +49,7 @@ public record HeadReports(HeadSets sets, HeadExchange exchange, UnshownDocuments
    * Returns a hash of the fields that this node does not show, empty if there are none. It makes
    * the digest differ from that of a node that shows the values of the same commits.
    */
-  private static String hashUnshown(Transaction transaction, CollectionVersion collection) {
+  private static String hashUnapplied(Transaction transaction, CollectionVersion collection) {
     var hash = new StringBuilder();
     transaction
         .merger()
@@ -67,12 +67,12 @@ public record HeadReports(HeadSets sets, HeadExchange exchange, UnshownDocuments
   }
 
   private static CollectionDigest digest(
-      CollectionVersion collection, HeadSet heads, String unshownHash) {
+      CollectionVersion collection, HeadSet heads, String unappliedHash) {
     return new CollectionDigest(
         collection.name(),
         collection.collectionId(),
         heads.countDocuments(),
-        heads.sum(DocIdRange.ALL).digest(collection.collectionId() + unshownHash).toHex());
+        heads.sum(DocIdRange.ALL).digest(collection.collectionId() + unappliedHash).toHex());
   }
 
   /**
@@ -112,7 +112,7 @@ public record HeadReports(HeadSets sets, HeadExchange exchange, UnshownDocuments
             .compare(peer, collection.collectionId(), (int) left)
             .thenApply(
                 differences -> differences.stream().map(next -> report(collection, next)).toList())
-            .thenCompose(differences -> withUnshown(peer, collection, differences, (int) left));
+            .thenCompose(differences -> withUnapplied(peer, collection, differences, (int) left));
     var lacking =
         DocumentDifference.ofCollection(collection.name(), "the peer does not have the collection");
     return (isRequired ? compared : ExchangeProtocol.unlessUnknown(compared, List.of(lacking)))
@@ -120,15 +120,15 @@ public record HeadReports(HeadSets sets, HeadExchange exchange, UnshownDocuments
   }
 
   /** Adds the documents with a value that one of the nodes has stored and does not show. */
-  private CompletionStage<List<DocumentDifference>> withUnshown(
+  private CompletionStage<List<DocumentDifference>> withUnapplied(
       PeerId peer, CollectionVersion collection, List<DocumentDifference> differences, int max) {
-    return unshown
+    return unapplied
         .request(peer, collection.collectionId(), false)
         .thenCompose(
             peerProblems ->
                 sets.query(
                     transaction ->
-                        new ShownDifferences(transaction, collection)
+                        new UnappliedDifferences(transaction, collection)
                             .add(differences, peerProblems, max)));
   }
 

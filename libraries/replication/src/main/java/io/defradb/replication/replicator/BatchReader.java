@@ -153,7 +153,7 @@ final class BatchReader {
     CollectionVersion collection = filter == null ? null : active(transaction, collectionId);
     return filter != null
         && collection != null
-        && matcher.misfit(transaction, collection, filter) != null;
+        && matcher.mismatch(transaction, collection, filter) != null;
   }
 
   /**

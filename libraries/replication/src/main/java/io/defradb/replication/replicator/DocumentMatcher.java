@@ -31,13 +31,13 @@ public final class DocumentMatcher {
    *
    * @param generation the catalog generation for which it was compiled
    * @param test {@code null} if the filter does not fit the collection
-   * @param misfit why it does not fit, {@code null} = it does
+   * @param mismatch why it does not fit, {@code null} = it does
    */
   private record CompiledFilter(
       long generation,
       String filter,
       DocumentFilter.@Nullable Test test,
-      @Nullable DefraException misfit) {}
+      @Nullable DefraException mismatch) {}
 
   DocumentMatcher(FilterCompiler compiler) {
     this.compiler = compiler;
@@ -47,9 +47,9 @@ public final class DocumentMatcher {
    * Returns why a filter does not fit the active version of its collection, which can lack a field;
    * {@code null} if it fits.
    */
-  @Nullable DefraException misfit(
+  @Nullable DefraException mismatch(
       Transaction transaction, CollectionVersion collection, CollectionFilter filter) {
-    return filter.isRemoved() ? null : compiled(transaction, collection, filter.json()).misfit;
+    return filter.isRemoved() ? null : compiled(transaction, collection, filter.json()).mismatch;
   }
 
   /**
@@ -67,7 +67,7 @@ public final class DocumentMatcher {
     }
     CompiledFilter usable = compiled(transaction, collection, filter.json());
     if (usable.test == null) {
-      throw Objects.requireNonNull(usable.misfit);
+      throw Objects.requireNonNull(usable.mismatch);
     }
     return usable.test.predicate().test(name -> document.value(collection.indexOf(name)));
   }
@@ -108,8 +108,8 @@ public final class DocumentMatcher {
       try {
         DocumentFilter.Test test = compiler.compile(collection, filter, transaction.catalog());
         last = new CompiledFilter(generation, filter, test, null);
-      } catch (DefraException misfit) {
-        last = new CompiledFilter(generation, filter, null, misfit);
+      } catch (DefraException mismatch) {
+        last = new CompiledFilter(generation, filter, null, mismatch);
       }
       compiled.put(collection.collectionId(), last);
     }

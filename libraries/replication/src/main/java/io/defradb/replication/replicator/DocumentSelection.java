@@ -86,7 +86,7 @@ final class DocumentSelection {
     SentDocument last = SentDocuments.find(transaction.local(), peer, collectionId, docId);
     boolean isReceived = occasion == Occasion.RECEIVED;
     boolean isUpdated = last != null && last.isUpdated();
-    if (matcher.misfit(transaction, collection, filter) != null) {
+    if (matcher.mismatch(transaction, collection, filter) != null) {
       paused.add(collectionId);
       if (isReceived && !isUpdated) {
         entering.add(new SentDocument(collectionId, docId, true));

@@ -13,13 +13,13 @@ import java.util.Map;
 /** Persists the problems of one replicator, see {@link PeerEntries}. */
 record ProblemStore(Database database, PeerId peer) {
 
-  /** Returns at most {@code max} unshown names after {@code last}. */
-  List<String> unshown(String last, int max) {
+  /** Returns at most {@code max} unapplied names after {@code last}. */
+  List<String> unapplied(String last, int max) {
     return database.read(
         transaction -> PeerEntries.UNAPPLIED.names(transaction.local(), peer, last, max));
   }
 
-  int countUnshown() {
+  int countUnapplied() {
     return database.read(transaction -> PeerEntries.UNAPPLIED.count(transaction.local(), peer));
   }
 
@@ -34,8 +34,8 @@ record ProblemStore(Database database, PeerId peer) {
    * @param listed the new problems by name; an empty list removes them
    */
   void change(
-      Collection<String> unshown, Collection<String> shown, Map<String, List<Problem>> listed) {
-    if (unshown.isEmpty() && shown.isEmpty() && listed.isEmpty()) {
+      Collection<String> unapplied, Collection<String> applied, Map<String, List<Problem>> listed) {
+    if (unapplied.isEmpty() && applied.isEmpty() && listed.isEmpty()) {
       return;
     }
     ConflictRetry.OWN.commit(
@@ -43,8 +43,8 @@ record ProblemStore(Database database, PeerId peer) {
         transaction -> {
           LocalState local = transaction.local();
           if (ReplicatorStore.read(local, peer) != null) {
-            PeerEntries.UNAPPLIED.add(local, peer, unshown);
-            PeerEntries.UNAPPLIED.remove(local, peer, shown);
+            PeerEntries.UNAPPLIED.add(local, peer, unapplied);
+            PeerEntries.UNAPPLIED.remove(local, peer, applied);
             listed.forEach((name, problems) -> put(local, name, problems));
           }
         });

@@ -34,7 +34,7 @@ public interface PushTarget {
    * Returns the first problems that a connected peer has with this node's commits of a collection.
    * Fails with the error of the call.
    */
-  CompletionStage<List<Problem>> unshown(PeerId peer, String collectionId);
+  CompletionStage<List<Problem>> unapplied(PeerId peer, String collectionId);
 
   /**
    * Pushes a commit to make the peer fetch what is below it. Completes when the peer has requested

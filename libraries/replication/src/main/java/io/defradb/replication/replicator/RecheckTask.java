@@ -116,7 +116,7 @@ final class RecheckTask {
     CompletionStage<?> done = CompletableFuture.completedFuture(null);
     for (String id : store.find(peer).map(ReplicatorState::collectionIds).orElseGet(TreeSet::new)) {
       done =
-          done.thenCompose(previous -> target.unshown(peer, id))
+          done.thenCompose(previous -> target.unapplied(peer, id))
               .thenAcceptAsync(reported -> suspect(id, reported), scheduler);
     }
     return done.thenApply(all -> Outcome.RETRY);

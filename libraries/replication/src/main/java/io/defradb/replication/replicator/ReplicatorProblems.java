@@ -78,8 +78,8 @@ final class ReplicatorProblems {
         .map(Map.Entry::getKey);
   }
 
-  int countUnshown() {
-    return store.countUnshown();
+  int countUnapplied() {
+    return store.countUnapplied();
   }
 
   /**
@@ -91,19 +91,19 @@ final class ReplicatorProblems {
       return false;
     }
     Map<String, List<Problem>> found = own(items, result);
-    Set<String> unshown = unshown(found);
-    unshown.removeAll(result.failed());
+    Set<String> unapplied = unapplied(found);
+    unapplied.removeAll(result.failed());
     synchronized (this) {
-      store(unshown, Set.of(), found);
-      rechecked.removeAll(unshown);
+      store(unapplied, Set.of(), found);
+      rechecked.removeAll(unapplied);
     }
     // A key usually arrives a moment after its commit, so that only the recheck logs its absence.
     log(found, problem -> problem.cause() != Cause.MISSING_KEY);
-    return !unshown.isEmpty();
+    return !unapplied.isEmpty();
   }
 
   /**
-   * Adds the documents that the peer lists as unshown, so that they are checked. Returns whether
+   * Adds the documents that the peer lists as unapplied, so that they are checked. Returns whether
    * any of them differs from this node's.
    */
   synchronized boolean suspect(String collectionId, List<Problem> reported) {
@@ -121,9 +121,11 @@ final class ReplicatorProblems {
     return !names.isEmpty();
   }
 
-  /** Begins a recheck of at most {@code max} unshown names after {@code last}, and returns them. */
+  /**
+   * Begins a recheck of at most {@code max} unapplied names after {@code last}, and returns them.
+   */
   synchronized List<String> beginRecheck(String last, int max) {
-    List<String> names = store.unshown(last, max);
+    List<String> names = store.unapplied(last, max);
     rechecked.clear();
     rechecked.addAll(names);
     return names;
@@ -133,13 +135,13 @@ final class ReplicatorProblems {
   synchronized boolean endRecheck(List<PushItem> items, BatchDelivery.Result result) {
     Map<String, List<Problem>> found = own(items, result);
     found.keySet().retainAll(rechecked);
-    Set<String> shown = new HashSet<>(found.keySet());
-    shown.removeAll(unshown(found));
-    shown.removeAll(result.failed());
-    shown.removeAll(result.rejected());
-    store(Set.of(), shown, found);
+    Set<String> applied = new HashSet<>(found.keySet());
+    applied.removeAll(unapplied(found));
+    applied.removeAll(result.failed());
+    applied.removeAll(result.rejected());
+    store(Set.of(), applied, found);
     log(found, problem -> true);
-    return !shown.isEmpty();
+    return !applied.isEmpty();
   }
 
   /**
@@ -154,20 +156,22 @@ final class ReplicatorProblems {
     log.add(store.peer(), problem);
   }
 
-  /** Empties the list, except for unshown documents. Failed pushes return with the next attempt. */
+  /**
+   * Empties the list, except for unapplied documents. Failed pushes return with the next attempt.
+   */
   synchronized void clear() {
     Map<String, List<Problem>> none = new HashMap<>();
     listed.keySet().forEach(name -> none.put(name, List.of()));
-    none.keySet().removeAll(unshown(listed));
+    none.keySet().removeAll(unapplied(listed));
     store(Set.of(), Set.of(), none);
   }
 
-  private static Set<String> unshown(Map<String, List<Problem>> found) {
+  private static Set<String> unapplied(Map<String, List<Problem>> found) {
     Set<String> names = new HashSet<>(found.keySet());
     names.removeIf(
         name ->
             found.getOrDefault(name, List.of()).stream()
-                .noneMatch(problem -> problem.cause().effect() == Problem.Effect.UNSHOWN));
+                .noneMatch(problem -> problem.cause().effect() == Problem.Effect.UNAPPLIED));
     return names;
   }
 
@@ -207,7 +211,7 @@ final class ReplicatorProblems {
 
     Problem named = problem.at(collection.name(), docId == null ? "" : docId.text());
     boolean isOfValue =
-        problem.cause().effect() == Problem.Effect.UNSHOWN
+        problem.cause().effect() == Problem.Effect.UNAPPLIED
             && problem.cause() != Cause.MISSING_KEY
             && !problem.commit().isEmpty();
     if (isOfValue
@@ -238,7 +242,7 @@ final class ReplicatorProblems {
   }
 
   /** Stores the names, and lists the problems as far as the limits allow. Guarded by this. */
-  private void store(Set<String> unshown, Set<String> shown, Map<String, List<Problem>> found) {
+  private void store(Set<String> unapplied, Set<String> applied, Map<String, List<Problem>> found) {
     Map<String, List<Problem>> next = new TreeMap<>(listed);
     try (Transaction transaction = store.database().begin(true)) {
       next.values()
@@ -258,7 +262,7 @@ final class ReplicatorProblems {
     listed.keySet().stream()
         .filter(name -> !next.containsKey(name))
         .forEach(name -> changes.put(name, List.of()));
-    store.change(unshown, shown, changes);
+    store.change(unapplied, applied, changes);
     if (next.isEmpty() && !listed.isEmpty()) {
       log.reset();
     }

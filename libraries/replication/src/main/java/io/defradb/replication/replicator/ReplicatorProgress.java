@@ -29,7 +29,7 @@ final class ReplicatorProgress implements RetryQueue {
   private final ReplicatorStore store;
   private final InstantSource clock;
   private final ReplicatorProblems problems;
-  private final Runnable onUnshown;
+  private final Runnable onUnapplied;
   private final Runnable onProblem;
 
   /** The stored rejections. */
@@ -42,19 +42,19 @@ final class ReplicatorProgress implements RetryQueue {
   private @Nullable Problem connectionProblem;
 
   /**
-   * Creates the record. {@code onUnshown} runs after the peer has not shown a pushed document, and
-   * {@code onProblem} after any problem of a push.
+   * Creates the record. {@code onUnapplied} runs after the peer has not shown a pushed document,
+   * and {@code onProblem} after any problem of a push.
    */
   ReplicatorProgress(
       PeerId peer,
       ReplicatorStore store,
       InstantSource clock,
       ReplicatorProblems problems,
-      Runnable onUnshown,
+      Runnable onUnapplied,
       Runnable onProblem) {
     this.onProblem = onProblem;
     this.problems = problems;
-    this.onUnshown = onUnshown;
+    this.onUnapplied = onUnapplied;
     this.peer = peer;
     this.store = store;
     this.clock = clock;
@@ -87,7 +87,7 @@ final class ReplicatorProgress implements RetryQueue {
       addRejected(result.rejected());
     }
     if (problems.report(items, result)) {
-      onUnshown.run();
+      onUnapplied.run();
     }
     if (!result.problems().isEmpty()) {
       onProblem.run();

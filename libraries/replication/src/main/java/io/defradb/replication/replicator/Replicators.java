@@ -389,7 +389,9 @@ public final class Replicators implements ConnectionListener, AutoCloseable {
         CollectionVersion collection =
             transaction.catalog().activeById(filter.getKey()).orElse(null);
         DefraException mismatch =
-            collection == null ? null : matcher.misfit(transaction, collection, filter.getValue());
+            collection == null
+                ? null
+                : matcher.mismatch(transaction, collection, filter.getValue());
         if (collection != null && mismatch != null) {
           return collection.name()
               + " is not pushed, as its active version does not fit the filter: "
@@ -438,7 +440,7 @@ public final class Replicators implements ConnectionListener, AutoCloseable {
         isConnected,
         state.backfill().isEmpty() ? state.cursor() : 0,
         lastSeq,
-        store.countPending(peer) + (task == null ? 0 : task.problems().countUnshown()),
+        store.countPending(peer) + (task == null ? 0 : task.problems().countUnapplied()),
         task == null ? 0 : task.progress().countRejected(),
         task == null ? null : task.progress().lastSuccess(),
         failure,

@@ -12,7 +12,7 @@ import io.defradb.replication.batch.BatchSender;
 import io.defradb.replication.docsync.PeerHeads;
 import io.defradb.replication.gate.Views;
 import io.defradb.replication.headexchange.HeadExchange;
-import io.defradb.replication.headexchange.UnshownDocuments;
+import io.defradb.replication.headexchange.UnappliedDocuments;
 import io.defradb.replication.pacing.FlowPacer;
 import io.defradb.replication.pushlog.BlockRequestTracker;
 import io.defradb.replication.pushlog.PushLog;
@@ -37,7 +37,7 @@ record HostPushTarget(
     BlockRequestTracker requestTracker,
     PeerHeads heads,
     PeerIdentities identities,
-    UnshownDocuments unshown,
+    UnappliedDocuments unapplied,
     Views views,
     BatchSender batches,
     FlowPacer pacer)
@@ -76,9 +76,9 @@ record HostPushTarget(
   }
 
   @Override
-  public CompletionStage<List<Problem>> unshown(PeerId peer, String collectionId) {
+  public CompletionStage<List<Problem>> unapplied(PeerId peer, String collectionId) {
     return host.isConnected(peer) && HeadExchange.isSupportedBy(host, peer)
-        ? unshown.request(peer, collectionId, true)
+        ? unapplied.request(peer, collectionId, true)
         : CompletableFuture.completedFuture(List.of());
   }
 

@@ -63,7 +63,7 @@ final class PushingServices implements AutoCloseable {
             blocks.requestTracker,
             gossip.heads,
             identities,
-            receiving.unshown,
+            receiving.unapplied,
             blocks.views,
             new BatchSender(host, blocks.pacer),
             blocks.pacer);

@@ -21,7 +21,7 @@ import io.defradb.replication.gate.NodeAdmissions;
 import io.defradb.replication.gate.Views;
 import io.defradb.replication.headexchange.HeadExchange;
 import io.defradb.replication.headexchange.HeadReports;
-import io.defradb.replication.headexchange.UnshownDocuments;
+import io.defradb.replication.headexchange.UnappliedDocuments;
 import io.defradb.replication.keeper.DocumentReturns;
 import io.defradb.replication.keeper.FetchFilter;
 import io.defradb.replication.keeper.KeptHistory;
@@ -49,7 +49,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
   final MergeQueue merges;
   final PushLogReceiver receiver;
   final BatchServer batches;
-  final UnshownDocuments unshown;
+  final UnappliedDocuments unapplied;
   final SentCommits sentCommits;
   final SubscribedTopics subscriptions;
   final DocumentSync documentSync;
@@ -102,7 +102,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             new KeptHistory(returns),
             scheduler,
             PushLogReceiver.CIDS_MAX);
-    unshown = new UnshownDocuments(blocks.client);
+    unapplied = new UnappliedDocuments(blocks.client);
     sentCommits = new SentCommits(blocks.client);
     received = new ReceivedCollections(context);
     BatchServer.Intake intake = receiver.bundles()::receive;
@@ -127,7 +127,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
     var headSets = new HeadSets(database, workers);
     headExchange =
         new HeadExchange(host, blocks.gate, subscriptions, headSets, this::fetch, scheduler);
-    reports = new HeadReports(headSets, headExchange, unshown);
+    reports = new HeadReports(headSets, headExchange, unapplied);
     used =
         new UsedDocuments(
             new UsedDocuments.Services(
@@ -148,7 +148,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             blocks::isMember);
     List.of(
             pushes,
-            unshown,
+            unapplied,
             sentCommits,
             rights.server(),
             documentSync.server(),

@@ -18,7 +18,7 @@ import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
-import io.defradb.replication.headexchange.UnshownDocuments;
+import io.defradb.replication.headexchange.UnappliedDocuments;
 import io.defradb.replication.restore.SentCommits;
 import io.defradb.replication.rpc.RpcClient;
 import io.defradb.replication.testing.KeeperCalls;
@@ -57,7 +57,7 @@ class PeerMatrixTest {
 
   /** The calls that list documents without transferring them. */
   private static final List<String> LISTING_CALLS =
-      List.of(UnshownDocuments.METHOD, SentCommits.METHOD);
+      List.of(UnappliedDocuments.METHOD, SentCommits.METHOD);
 
   /** Longer than the pauses of the head exchange and of the announcements in the DHT. */
   private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -306,7 +306,7 @@ class PeerMatrixTest {
   @ParameterizedTest
   @MethodSource("listings")
   void
-      givenAnUnshownCommitFromAPeer_whenThePeerRequestsAList_thenItNamesTheNoteOnlyIfThePeerMayRead(
+      givenAnUnappliedCommitFromAPeer_whenThePeerRequestsAList_thenItNamesTheNoteOnlyIfThePeerMayRead(
           String call, PeerRole role, Kind kind) {
     PeerPair pair = pair(role, kind);
     mergeUnknownField(pair);

@@ -16,7 +16,7 @@ import io.defradb.replication.DocumentDifference;
 import io.defradb.replication.PeerStatus;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Problem.Cause;
-import io.defradb.replication.headexchange.UnshownDocuments;
+import io.defradb.replication.headexchange.UnappliedDocuments;
 import io.defradb.replication.problem.ProblemCodec;
 import io.defradb.replication.rpc.RpcClient;
 import io.defradb.replication.testing.ProtectedNotes;
@@ -386,11 +386,11 @@ class ReplicationProblemsTest {
     replicate();
     SimulatedNode stranger = node("stranger", 3);
 
-    assertThat(unshown(edge)).extracting(Problem::field).containsExactly("x");
-    assertThat(unshown(stranger)).isEmpty();
+    assertThat(unapplied(edge)).extracting(Problem::field).containsExactly("x");
+    assertThat(unapplied(stranger)).isEmpty();
   }
 
-  private List<Problem> unshown(SimulatedNode caller) {
+  private List<Problem> unapplied(SimulatedNode caller) {
     caller.host().connect(hub.addresses());
     run(2);
     var request =
@@ -399,7 +399,7 @@ class ReplicationProblemsTest {
         new RpcClient(caller.host())
             .call(
                 hub.id(),
-                UnshownDocuments.METHOD,
+                UnappliedDocuments.METHOD,
                 Bytes.wrap(request.toBytes()),
                 Duration.ofSeconds(5))
             .toCompletableFuture();

@@ -27,7 +27,7 @@ public interface PlainTarget extends PushTarget {
   }
 
   @Override
-  default CompletionStage<List<Problem>> unshown(PeerId peer, String collectionId) {
+  default CompletionStage<List<Problem>> unapplied(PeerId peer, String collectionId) {
     return CompletableFuture.completedFuture(List.of());
   }
 

@@ -25,8 +25,8 @@ import java.util.concurrent.CompletionStage;
  * <p>A request is a CBOR array of the collection ID and a boolean that limits the list to commits
  * received from the caller. The response is described in {@link ProblemCodec}.
  */
-public record UnshownDocuments(RpcClient client)
-    implements ProtocolServer.OfRequests<PeerAccess, UnshownDocuments.Request> {
+public record UnappliedDocuments(RpcClient client)
+    implements ProtocolServer.OfRequests<PeerAccess, UnappliedDocuments.Request> {
   public static final String METHOD = "GetUnshown";
 
   private static final Duration LIMIT = Duration.ofSeconds(30);

@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * Finds the documents that differ between this node and a peer because only one of the nodes shows
  * a value that both have stored.
  */
-record ShownDifferences(Transaction transaction, CollectionVersion collection) {
+record UnappliedDifferences(Transaction transaction, CollectionVersion collection) {
   /**
    * Adds these documents to those whose heads differ, and returns the first {@code max} by DocID.
    *
