@@ -11,7 +11,6 @@ import io.defradb.error.DefraException;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.digest.ChainHeads;
-import io.defradb.replication.replicator.ReplicatorState.CollectionFilter;
 import io.defradb.replication.replicator.SentDocuments.SentDocument;
 import io.defradb.replication.scope.Scope;
 import io.defradb.replication.scope.Scopes;

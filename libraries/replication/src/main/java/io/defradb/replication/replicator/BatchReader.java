@@ -13,7 +13,6 @@ import io.defradb.replication.pacing.FlowGroup;
 import io.defradb.replication.pacing.FlowPacer;
 import io.defradb.replication.pushlog.PushLog;
 import io.defradb.replication.replicator.DocumentSelection.Occasion;
-import io.defradb.replication.replicator.ReplicatorState.CollectionFilter;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.ArrayList;

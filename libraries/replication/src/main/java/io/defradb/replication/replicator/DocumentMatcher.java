@@ -8,7 +8,6 @@ import io.defradb.db.log.LogImage;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.multiformats.Cid;
-import io.defradb.replication.replicator.ReplicatorState.CollectionFilter;
 import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
 import java.util.Map;

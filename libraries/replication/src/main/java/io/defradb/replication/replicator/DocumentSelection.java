@@ -6,7 +6,6 @@ import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
-import io.defradb.replication.replicator.ReplicatorState.CollectionFilter;
 import io.defradb.replication.replicator.SentDocuments.SentDocument;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;

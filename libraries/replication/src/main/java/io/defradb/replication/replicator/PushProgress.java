@@ -8,7 +8,6 @@ import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.gate.PushedDocuments;
-import io.defradb.replication.replicator.ReplicatorState.CollectionFilter;
 import io.defradb.replication.replicator.SentDocuments.SentDocument;
 import java.util.HashSet;
 import java.util.List;

@@ -1,7 +1,6 @@
 package io.defradb.replication.replicator;
 
 import io.defradb.libp2p.peer.PeerAddresses;
-import io.defradb.replication.replicator.ReplicatorState.CollectionFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -18,7 +18,6 @@ import io.defradb.replication.PeerStatus;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Replicator;
 import io.defradb.replication.pushlog.PushLog;
-import io.defradb.replication.replicator.ReplicatorState.CollectionFilter;
 import io.defradb.replication.scope.Scope;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schema.CollectionVersion;

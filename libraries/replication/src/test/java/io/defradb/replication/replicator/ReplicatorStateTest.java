@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.db.log.ByteSink;
 import io.defradb.multiformats.Bytes;
-import io.defradb.replication.replicator.ReplicatorState.CollectionFilter;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
