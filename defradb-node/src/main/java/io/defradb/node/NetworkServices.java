@@ -5,6 +5,7 @@ import io.defradb.event.EventBus;
 import io.defradb.fleet.rollout.Rollout;
 import io.defradb.fleet.service.FleetServices;
 import io.defradb.fleet.service.LocalNode;
+import io.defradb.replication.service.PeerNetwork;
 import io.defradb.replication.service.PeerServices;
 import io.defradb.replication.service.ServedDatabase;
 import java.security.SecureRandom;
@@ -33,7 +34,9 @@ record NetworkServices(PeerServices peers, FleetServices fleet) implements AutoC
     var fleet = new FleetServices(database.database(), node);
     var peers =
         new PeerServices(
-            PeerSettings.network(config.net()),
+            PeerNetwork.open(
+                PeerSettings.network(config.net()), peerKey, random, InstantSource.system()),
+            PeerServices.newWorkers(),
             PeerSettings.replication(config.net(), keys.identity()),
             fleet::rules,
             peerKey,

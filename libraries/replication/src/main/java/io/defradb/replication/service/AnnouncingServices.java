@@ -25,10 +25,10 @@ final class AnnouncingServices implements AutoCloseable {
   private final CommitAnnouncer announcer;
 
   AnnouncingServices(LinkServices links) {
-    GossipServices gossip = links.gossip;
+    TransportServices transport = links.transport;
     Host host = links.host();
     Database database = links.database();
-    CommitTopics topics = gossip.commitTopics;
+    CommitTopics topics = transport.commitTopics;
     pusher =
         new SubscriberPusher(
             database,
@@ -37,11 +37,11 @@ final class AnnouncingServices implements AutoCloseable {
             topics::subscriptions,
             links.scheduler(),
             links.clock());
-    var subscribers = new HostSubscribers(host, links.blocks, links.replicators(), pusher);
+    var subscribers = new HostSubscribers(host, transport, links.replicators(), pusher);
     announcer =
         new CommitAnnouncer(
             database, topics, host.id(), links.events(), links.scheduler(), subscribers);
-    gossip.pubSub.listen(
+    transport.pubSub.listen(
         new NewPeerNotifier(
             database, topics, host.id(), subscribers, links.workers(), links.clock()));
     var catchUp =
@@ -50,11 +50,11 @@ final class AnnouncingServices implements AutoCloseable {
                 host,
                 database,
                 topics,
-                gossip.heads,
+                transport.heads,
                 subscribers,
                 peer -> HeadExchange.isSupportedBy(host, peer),
                 links.scheduler()));
-    gossip.pubSub.listen(catchUp);
+    transport.pubSub.listen(catchUp);
     host.listen(catchUp);
   }
 
@@ -70,7 +70,7 @@ final class AnnouncingServices implements AutoCloseable {
    * ConnectedSubscribers} with the node's host, replicators and pusher to subscribers.
    */
   private record HostSubscribers(
-      Host host, BlockServices blocks, Replicators replicators, SubscriberPusher pusher)
+      Host host, TransportServices transport, Replicators replicators, SubscriberPusher pusher)
       implements ConnectedSubscribers {
     @Override
     public boolean isEmpty() {
@@ -79,27 +79,27 @@ final class AnnouncingServices implements AutoCloseable {
 
     @Override
     public PeerRules rules() {
-      return blocks.views.rules();
+      return transport.views.rules();
     }
 
     @Override
     public boolean isShared(Transaction transaction, PeerId peer, DocId docId) {
-      return blocks.views.of(transaction, peer).isShared(docId);
+      return transport.views.of(transaction, peer).isShared(docId);
     }
 
     @Override
     public boolean hasSlowPeers() {
-      return blocks.subDags.hasPeersWithoutSupport();
+      return transport.subDags.hasPeersWithoutSupport();
     }
 
     @Override
     public boolean fetchesOnlyMissing(PeerId peer) {
-      return blocks.subDags.isSupportedBy(peer);
+      return transport.subDags.isSupportedBy(peer);
     }
 
     @Override
     public CompletableFuture<Void> awaitRequested(PeerId peer, Collection<Cid> cids) {
-      return blocks.requestTracker.watch(peer, cids);
+      return transport.requestTracker.watch(peer, cids);
     }
 
     /** Pushes to a peer, unless a replicator does already. */

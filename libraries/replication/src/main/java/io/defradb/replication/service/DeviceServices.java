@@ -52,7 +52,7 @@ public final class DeviceServices implements AutoCloseable {
     RelayTransport.serve(host);
     var settings =
         new ReplicationSettings(ReplicationSettings.Topics.DEFAULT, RETRY_INTERVALS, policy);
-    var workers = PeerContext.newWorkers();
+    var workers = PeerServices.newWorkers();
     var context =
         new PeerContext(
             host,
@@ -90,7 +90,7 @@ public final class DeviceServices implements AutoCloseable {
 
   /** Receives the commits of a collection that connected peers announce by gossip. Idempotent. */
   public void subscribe(String collectionId) {
-    links.gossip.commitTopics.join(collectionId, links.receiving::receiveIfAdmitted);
+    links.transport.commitTopics.join(collectionId, links.receiving::receiveIfAdmitted);
   }
 
   /** Imports a type from a connected peer, see {@link LinkServices#pullTypes}. */
@@ -102,7 +102,7 @@ public final class DeviceServices implements AutoCloseable {
   }
 
   public PeerHeads peerHeads() {
-    return links.gossip.heads;
+    return links.transport.heads;
   }
 
   @Override

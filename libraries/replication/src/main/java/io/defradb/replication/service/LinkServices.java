@@ -38,18 +38,16 @@ import java.util.random.RandomGenerator;
  */
 public final class LinkServices {
   final PeerContext context;
-  final GossipServices gossip;
-  final BlockServices blocks;
+  final TransportServices transport;
   final ReceivingServices receiving;
   final PushingServices pushing;
 
   /** Creates the services. {@code isSelective} is true if an application names its collections. */
   LinkServices(PeerContext context, boolean isSelective) {
     this.context = context;
-    gossip = new GossipServices(context);
-    blocks = new BlockServices(context, gossip);
-    receiving = new ReceivingServices(context, gossip, blocks, isSelective);
-    pushing = new PushingServices(context, gossip, blocks, receiving);
+    transport = new TransportServices(context);
+    receiving = new ReceivingServices(context, transport, isSelective);
+    pushing = new PushingServices(context, transport, receiving);
   }
 
   /** Starts the periodic search for commits that have not arrived, or were lost. */
@@ -88,7 +86,7 @@ public final class LinkServices {
   }
 
   public FilterCompiler filters() {
-    return blocks.filters;
+    return transport.filters;
   }
 
   public Replicators replicators() {
@@ -169,7 +167,7 @@ public final class LinkServices {
   }
 
   public ProtocolRegistry protocols() {
-    return blocks.protocols;
+    return transport.protocols;
   }
 
   /** See {@link ErasureExchange#catchUpAfterRestore}. */
@@ -188,7 +186,7 @@ public final class LinkServices {
   public CompletableFuture<Long> fetchMatching(String collection, String filter) {
     try (Transaction transaction = database().begin(true)) {
       CollectionVersion version = transaction.catalog().requireByName(collection);
-      blocks.filters.compile(version, filter, transaction.catalog());
+      transport.filters.compile(version, filter, transaction.catalog());
       return new FilteredSync(receiving.returns, version, filter).start();
     }
   }
@@ -203,8 +201,7 @@ public final class LinkServices {
     context.scheduler().close();
     receiving.close();
     pushing.close();
-    blocks.close();
-    gossip.close();
+    transport.close();
     network.run();
     context.close();
   }

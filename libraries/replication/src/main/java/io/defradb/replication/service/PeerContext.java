@@ -2,7 +2,6 @@ package io.defradb.replication.service;
 
 import io.defradb.crypto.PrivateKey;
 import io.defradb.db.Database;
-import io.defradb.engine.DaemonThreads;
 import io.defradb.event.EventBus;
 import io.defradb.libp2p.host.Host;
 import io.defradb.replication.gate.PeerRules;
@@ -10,8 +9,6 @@ import io.defradb.schedule.Scheduler;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -33,8 +30,7 @@ record PeerContext(
     RandomGenerator random,
     Scheduler scheduler)
     implements AutoCloseable {
-  private static final int WORKERS_MIN = 2;
-  private static final int TASKS_MAX = 200_000;
+
   private static final Duration MAINTENANCE_PERIOD = Duration.ofSeconds(30);
 
   /** Runs a maintenance job now, and then periodically until the scheduler is closed. */
@@ -48,20 +44,6 @@ record PeerContext(
 
   EventBus events() {
     return served.events();
-  }
-
-  static ExecutorService newWorkers() {
-    int count = Math.max(WORKERS_MIN, Runtime.getRuntime().availableProcessors());
-    var executor =
-        new ThreadPoolExecutor(
-            count,
-            count,
-            1,
-            TimeUnit.MINUTES,
-            new LinkedBlockingQueue<>(TASKS_MAX),
-            new DaemonThreads("peers"));
-    executor.allowCoreThreadTimeOut(true);
-    return executor;
   }
 
   @Override

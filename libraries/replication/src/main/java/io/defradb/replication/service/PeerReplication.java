@@ -121,7 +121,7 @@ final class PeerReplication implements Replication {
         .bringBack(version, documents, evicted.sources(version))
         .thenComposeAsync(
             returned ->
-                links.blocks.views.rules().flows().onlySends(version)
+                links.transport.views.rules().flows().onlySends(version)
                         && evicted.absent(version, documents).isEmpty()
                     ? CompletableFuture.completedFuture(null) // no peer would list later commits
                     : links.receiving.documentSync.sync(version.collectionId(), documents, timeout),
@@ -156,7 +156,7 @@ final class PeerReplication implements Replication {
   private CompletionStage<List<FetchedDocument>> fetch(
       PeerId peer, CollectionVersion collection, List<DocumentHeads> documents, Principal caller) {
     Principal owner =
-        links.blocks.views.rules().members().sharesRights(peer) ? Principal.ANONYMOUS : caller;
+        links.transport.views.rules().members().sharesRights(peer) ? Principal.ANONYMOUS : caller;
     List<DocId> docIds = documents.stream().map(document -> new DocId(document.docId())).toList();
     return links
         .returns()

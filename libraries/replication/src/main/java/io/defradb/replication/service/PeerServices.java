@@ -2,6 +2,7 @@ package io.defradb.replication.service;
 
 import io.defradb.crypto.PrivateKey;
 import io.defradb.db.Database;
+import io.defradb.engine.DaemonThreads;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.bitswap.BitswapStats;
@@ -20,12 +21,14 @@ import io.defradb.replication.provider.TopicPeers;
 import io.defradb.replication.pushlog.PushLogReceiver;
 import io.defradb.replication.topic.RequestReplyTopics;
 import io.defradb.schedule.Scheduler;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -37,34 +40,17 @@ import org.slf4j.Logger;
 public final class PeerServices implements AutoCloseable {
   private static final Logger LOG = Loggers.get("net");
   private static final Duration FIRST_DIAL_TIMEOUT = Duration.ofSeconds(2);
+  private static final int WORKERS_MIN = 2;
+  private static final int TASKS_MAX = 200_000;
 
   private final PeerNetwork network;
   private final LinkServices links;
   private final AnnouncingServices announcing;
   private final Replication replication;
 
-  /** Creates the services; no peer is contacted before {@link #listen}. */
-  public PeerServices(
-      NetworkSettings network,
-      ReplicationSettings config,
-      Supplier<PeerRules> rules,
-      PrivateKey key,
-      ServedDatabase database,
-      InstantSource clock,
-      SecureRandom random) {
-    this(
-        PeerNetwork.open(network, key, random, clock),
-        PeerContext.newWorkers(),
-        config,
-        rules,
-        key,
-        database,
-        clock,
-        random);
-  }
-
   /**
-   * Creates the services on an existing network and existing workers; both are closed with them.
+   * Creates the services on a network and workers, which are closed with them. No peer is contacted
+   * before {@link #listen}.
    */
   public PeerServices(
       PeerNetwork network,
@@ -92,6 +78,21 @@ public final class PeerServices implements AutoCloseable {
     replication = new PeerReplication(network, links);
   }
 
+  /** Creates the threads that read and write the store for peers. */
+  public static ExecutorService newWorkers() {
+    int count = Math.max(WORKERS_MIN, Runtime.getRuntime().availableProcessors());
+    var executor =
+        new ThreadPoolExecutor(
+            count,
+            count,
+            1,
+            TimeUnit.MINUTES,
+            new LinkedBlockingQueue<>(TASKS_MAX),
+            new DaemonThreads("peers"));
+    executor.allowCoreThreadTimeOut(true);
+    return executor;
+  }
+
   private void startMaintenance() {
     PeerContext context = links.context;
     ReceivingServices receiving = links.receiving;
@@ -102,7 +103,7 @@ public final class PeerServices implements AutoCloseable {
         new ProvidedHeads(database, context.rules(), providers, host.loop()::nanoTime);
     var polling =
         new SubscribedDocumentSync(
-            links.gossip.heads, receiving.documentSync, this::peersWithoutHeadExchange);
+            links.transport.heads, receiving.documentSync, this::peersWithoutHeadExchange);
     var topicPeers = new TopicPeers(receiving.subscriptions::topicNames, providers, host);
     var pending =
         new PendingCommitSearch(database, receiving.merges, providers, host, context.clock());
@@ -216,16 +217,16 @@ public final class PeerServices implements AutoCloseable {
   }
 
   public GossipStats gossipStats() {
-    return links.gossip.stats;
+    return links.transport.stats;
   }
 
   /** See {@link RequestReplyTopics#unanswered}. */
   public long unansweredMessages() {
-    return links.gossip.topics.unanswered();
+    return links.transport.topics.unanswered();
   }
 
   public BitswapStats bitswapStats() {
-    return links.blocks.bitswap.stats();
+    return links.transport.bitswap.stats();
   }
 
   /** Disconnects from all peers. Acknowledged commits are stored. */

@@ -42,31 +42,27 @@ final class PushingServices implements AutoCloseable {
   final ErasureExchange erasure;
   private final Retention retention;
 
-  PushingServices(
-      PeerContext context,
-      GossipServices gossip,
-      BlockServices blocks,
-      ReceivingServices receiving) {
+  PushingServices(PeerContext context, TransportServices transport, ReceivingServices receiving) {
     Host host = context.host();
     Database database = context.database();
     Executor workers = context.workers();
     String did = context.settings().policy().did();
-    identities = blocks.identities;
+    identities = transport.identities;
     clones = ClonedPeers.watch(host, context.random());
-    var sender = new PushLogSender(blocks.client);
+    var sender = new PushLogSender(transport.client);
     target =
         new HostPushTarget(
             host,
             sender,
-            new ResumingPushes(host, sender, blocks.subDags),
-            blocks.subDags,
-            blocks.requestTracker,
-            gossip.heads,
+            new ResumingPushes(host, sender, transport.subDags),
+            transport.subDags,
+            transport.requestTracker,
+            transport.heads,
             identities,
             receiving.unapplied,
-            blocks.views,
-            new BatchSender(host, blocks.pacer),
-            blocks.pacer);
+            transport.views,
+            new BatchSender(host, transport.pacer),
+            transport.pacer);
 
     replicators =
         new Replicators(
@@ -77,7 +73,7 @@ final class PushingServices implements AutoCloseable {
             context.scheduler(),
             context.clock(),
             context.settings().retryIntervals(),
-            blocks.filters);
+            transport.filters);
     var own = new FetchFilter(receiving.returns, context.clock(), true);
     recovery =
         new CommitRecovery(
@@ -87,19 +83,20 @@ final class PushingServices implements AutoCloseable {
             receiving.sentCommits,
             new SignedHeads(
                 database,
-                blocks.views,
-                gossip.heads,
-                blocks.bitswap,
+                transport.views,
+                transport.heads,
+                transport.bitswap,
                 replicators,
                 did,
                 new SignatureCheck(),
                 workers),
             new CommitReturn(
-                database, blocks.views, own, receiving.rights, replicators, did, workers),
+                database, transport.views, own, receiving.rights, replicators, did, workers),
             context.scheduler());
     host.listen(recovery);
     changes =
-        new ChangeReader(host, blocks.gate, blocks.pacer, context.events(), context.scheduler());
+        new ChangeReader(
+            host, transport.gate, transport.pacer, context.events(), context.scheduler());
     retention = context.served().retention();
     retention.connect(new NetworkRetention(host, database, replicators, workers));
     erasure =
@@ -108,7 +105,7 @@ final class PushingServices implements AutoCloseable {
             context.key(),
             database,
             context.served().erasures(),
-            blocks.views,
+            transport.views,
             replicators,
             context.scheduler());
     erasure.start();
@@ -116,7 +113,7 @@ final class PushingServices implements AutoCloseable {
         new KeeperServer(
             new KeeperReader(retention.keeper(), context.clock()), receiving.returns.fetcher());
     List.of(clones, new PullServer(changes), keeper, erasure.server())
-        .forEach(blocks.protocols::serve);
+        .forEach(transport.protocols::serve);
   }
 
   /** Returns the progress of each replicator, with the problems of its peer's identity. */

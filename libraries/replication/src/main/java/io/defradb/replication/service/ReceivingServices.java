@@ -65,21 +65,21 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
   private final FieldKeyExchange fieldKeys;
 
   /** Creates the services. {@code isSelective} is true if an application names its collections. */
-  ReceivingServices(
-      PeerContext context, GossipServices gossip, BlockServices blocks, boolean isSelective) {
+  ReceivingServices(PeerContext context, TransportServices transport, boolean isSelective) {
     Host host = context.host();
     Database database = context.database();
     Executor workers = context.workers();
     Scheduler scheduler = context.scheduler();
-    views = blocks.views;
-    ProtocolRegistry protocols = blocks.protocols;
+    views = transport.views;
+    ProtocolRegistry protocols = transport.protocols;
     String did = context.settings().policy().did();
     rights =
         new RightsExchange(
             host, database, context.events(), views, scheduler, context.clock(), context.random());
     fieldKeys =
         new FieldKeyExchange(
-            new KeyContext(host, blocks.gate, scheduler, context.events(), blocks.client, did),
+            new KeyContext(
+                host, transport.gate, scheduler, context.events(), transport.client, did),
             rights);
     merges =
         new MergeQueue(
@@ -95,15 +95,15 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
         new PushLogReceiver(
             database,
             merges,
-            blocks.bitswap,
-            blocks.subDags,
-            blocks.keySource(),
-            blocks.identities::prove,
+            transport.bitswap,
+            transport.subDags,
+            transport.keySource(),
+            transport.identities::prove,
             new KeptHistory(returns),
             scheduler,
             PushLogReceiver.CIDS_MAX);
-    unapplied = new UnappliedDocuments(blocks.client);
-    sentCommits = new SentCommits(blocks.client);
+    unapplied = new UnappliedDocuments(transport.client);
+    sentCommits = new SentCommits(transport.client);
     received = new ReceivedCollections(context);
     BatchServer.Intake intake = receiver.bundles()::receive;
     batches = new BatchServer(isSelective ? received.guardBatches(intake) : intake, workers);
@@ -111,14 +111,14 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
     subscriptions =
         new SubscribedTopics(
             database,
-            gossip.commitTopics,
+            transport.commitTopics,
             this::receiveAnnounced,
-            gossip.settings.documentsMax(),
-            gossip.settings.isAutomatic());
+            transport.topicSettings.documentsMax(),
+            transport.topicSettings.isAutomatic());
     documentSync =
         new DocumentSync(
             database,
-            gossip.topics,
+            transport.topics,
             host.id(),
             host::sinceProgress,
             receiver.fetcher(Principal.ANONYMOUS),
@@ -126,7 +126,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             scheduler);
     var headSets = new HeadSets(database, workers);
     headExchange =
-        new HeadExchange(host, blocks.gate, subscriptions, headSets, this::fetch, scheduler);
+        new HeadExchange(host, transport.gate, subscriptions, headSets, this::fetch, scheduler);
     reports = new HeadReports(headSets, headExchange, unapplied);
     used =
         new UsedDocuments(
@@ -134,18 +134,18 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
                 database,
                 host,
                 views,
-                gossip.pubSub,
-                gossip.commitTopics,
-                gossip.heads,
+                transport.pubSub,
+                transport.commitTopics,
+                transport.heads,
                 this::fetch,
                 scheduler),
             context.events(),
-            gossip.settings.documentsMax());
+            transport.topicSettings.documentsMax());
     var pushes =
         new PushLogServer(
             receiver,
             isSelective ? received::check : (peer, id) -> CompletableFuture.completedFuture(id),
-            blocks::isMember);
+            transport::isMember);
     List.of(
             pushes,
             unapplied,

@@ -6,9 +6,16 @@ import io.defradb.graphql.execution.JsonFilters;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.bitswap.Bitswap;
+import io.defradb.libp2p.protocol.gossipsub.GossipSettings;
+import io.defradb.libp2p.protocol.gossipsub.GossipStats;
+import io.defradb.libp2p.protocol.gossipsub.GossipSub;
+import io.defradb.libp2p.protocol.gossipsub.NoopPubSub;
+import io.defradb.libp2p.protocol.gossipsub.PubSub;
 import io.defradb.replication.access.PeerIdentities;
+import io.defradb.replication.docsync.PeerHeads;
 import io.defradb.replication.gate.Gate;
 import io.defradb.replication.gate.Views;
+import io.defradb.replication.headexchange.HeadExchange;
 import io.defradb.replication.keyexchange.KeyExchange;
 import io.defradb.replication.pacing.FlowPacer;
 import io.defradb.replication.pushlog.BlockRequestTracker;
@@ -19,15 +26,25 @@ import io.defradb.replication.rpc.RpcClient;
 import io.defradb.replication.schema.SchemaServer;
 import io.defradb.replication.scope.Scopes;
 import io.defradb.replication.subdag.SubDags;
+import io.defradb.replication.topic.CommitTopics;
+import io.defradb.replication.topic.RequestReplyTopics;
 import io.defradb.v019.json.JsonBody;
+import java.time.Instant;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates and closes the services that transfer blocks, keys and types to the peers that may read
- * them.
+ * Creates and closes the services that carry messages, blocks, keys and types to the peers that may
+ * read them. Without gossip, the topics reach no peer.
  */
-final class BlockServices implements AutoCloseable {
+final class TransportServices implements AutoCloseable {
+  final ReplicationSettings.Topics topicSettings;
+  final PubSub pubSub;
+  final GossipStats stats;
+  final RequestReplyTopics topics;
+  final CommitTopics commitTopics;
+  final PeerHeads heads;
   final FilterCompiler filters;
   final Views views;
   final Gate gate;
@@ -39,13 +56,25 @@ final class BlockServices implements AutoCloseable {
   final BlockRequestTracker requestTracker;
   final Bitswap bitswap;
   final SubDags subDags;
+  private final @Nullable GossipSub gossip;
   private final @Nullable KeyExchange keys;
 
-  BlockServices(PeerContext context, GossipServices gossip) {
+  TransportServices(PeerContext context) {
     Host host = context.host();
     Database database = context.database();
     Executor workers = context.workers();
     PeerPolicy policy = context.settings().policy();
+    ReplicationSettings.Topics configured = context.settings().topics();
+    topicSettings = configured == null ? ReplicationSettings.Topics.DEFAULT : configured;
+    gossip = configured == null ? null : newGossip(context);
+    stats = gossip == null ? new GossipStats() : gossip.stats();
+    pubSub = gossip == null ? new NoopPubSub() : gossip;
+    topics = new RequestReplyTopics(pubSub, host.id(), workers);
+    commitTopics =
+        new CommitTopics(
+            topics, topicSettings.subnet(), peer -> HeadExchange.isSupportedBy(host, peer));
+    heads = new PeerHeads(topics, context.scheduler());
+
     var json = new JsonFilters(new GraphqlParser());
     filters =
         (collection, filter, catalog) ->
@@ -60,17 +89,11 @@ final class BlockServices implements AutoCloseable {
             client, host.id(), policy.provenIdentity(), context.clock(), this::isMember);
     host.listen(identities);
     gate = new Gate(database, views, identities::prove, workers);
-    protocols = new ProtocolRegistry(host, gate, gossip.topics);
+    protocols = new ProtocolRegistry(host, gate, topics);
     keys =
         policy.hasKeyExchange()
             ? new KeyExchange(
-                database,
-                gossip.topics,
-                host.id(),
-                policy.did(),
-                host.loop(),
-                workers,
-                context.random())
+                database, topics, host.id(), policy.did(), host.loop(), workers, context.random())
             : null;
     requestTracker = new BlockRequestTracker(host.loop());
     bitswap = protocols.serveBitswap(requestTracker::watching);
@@ -81,6 +104,16 @@ final class BlockServices implements AutoCloseable {
     if (keys != null) {
       protocols.serve(keys.server());
     }
+  }
+
+  private static GossipSub newGossip(PeerContext context) {
+    Instant now = context.clock().instant();
+    long firstSeqno = TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano();
+    var gossip =
+        new GossipSub(
+            context.host(), context.key(), firstSeqno, context.random(), GossipSettings.DEFAULT);
+    gossip.limitToOneHop(() -> !context.rules().get().allowsBroadcast());
+    return gossip;
   }
 
   /** Returns whether a peer is a member of this node's fleet that enforces the policies itself. */
@@ -98,5 +131,9 @@ final class BlockServices implements AutoCloseable {
       keys.close();
     }
     bitswap.close();
+    topics.close();
+    if (gossip != null) {
+      gossip.close();
+    }
   }
 }
