@@ -6,29 +6,20 @@ import io.defradb.fleet.description.Hub;
 import io.defradb.fleet.description.Role;
 import io.defradb.replication.FlowSettings.Pacing;
 import io.defradb.schema.draft.CollectionDraft;
-import io.defradb.text.Quotation;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads {@code roles} and {@code flows}, and derives each from the other where it is omitted. */
 final class FlowReader {
-  private static final Map<String, Integer> PRIORITIES =
-      Map.of("high", 10, "normal", 0, "low", -10);
-  private static final Pattern RATE =
-      Pattern.compile("(\\d{1,9}(?:\\.\\d{1,9})?) ?(?:([kKMG])(i)?)?(B/s|bit/s|bps)");
-
   private final Map<String, CollectionDraft> types = new TreeMap<>();
   private final Set<String> names = new TreeSet<>(Set.of(Role.DEFAULT));
 
@@ -108,7 +99,7 @@ final class FlowReader {
     if (collections.isEmpty() || roles.isEmpty()) {
       throw flow.error(roles.isEmpty() ? "role needs a value" : "a flow needs a collection");
     }
-    Pacing pacing = pacing(flow);
+    Pacing pacing = PacingReader.read(flow);
     for (String collection : collections) {
       FilterTemplate filter =
           flow.has("filter")
@@ -181,37 +172,5 @@ final class FlowReader {
     if (role.equals(Hub.ROLE)) {
       throw place.error("the role hub is reserved for hubs, which may do everything");
     }
-  }
-
-  private static Pacing pacing(YamlValue flow) {
-    return new Pacing(
-        flow.has("priority") ? priority(flow.get("priority")) : 0,
-        flow.has("rate") ? rate(flow.get("rate")) : 0);
-  }
-
-  private static int priority(YamlValue value) {
-    Integer named = PRIORITIES.get(value.text());
-    if (named == null && !value.text().matches("[+-]?\\d{1,9}")) {
-      throw value.error(
-          "a priority is high, normal, low or an integer, not " + Quotation.of(value.text()));
-    }
-    return named == null ? Integer.parseInt(value.text()) : named;
-  }
-
-  private static long rate(YamlValue value) {
-    Matcher rate = RATE.matcher(value.text());
-    if (rate.matches()) {
-      int power =
-          rate.group(2) == null ? 0 : "KMG".indexOf(rate.group(2).toUpperCase(Locale.ROOT)) + 1;
-      double units =
-          Double.parseDouble(rate.group(1)) * Math.pow(rate.group(3) == null ? 1000 : 1024, power);
-      long bytes = Math.round(rate.group(4).equals("B/s") ? units : units / Byte.SIZE);
-      if (bytes > 0) {
-        return bytes;
-      }
-    }
-    throw value.error(
-        "a rate is above 0 and has a unit, such as 64KB/s or 2Mbit/s, not "
-            + Quotation.of(value.text()));
   }
 }
