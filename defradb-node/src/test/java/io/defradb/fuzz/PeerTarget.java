@@ -46,7 +46,7 @@ final class PeerTarget implements FuzzTarget {
       for (String name : MESSAGES) {
         add(Class.forName("io.defradb." + name), null);
       }
-      Class<?> frames = Class.forName("io.defradb.replication.subdag.BlockFrames");
+      Class<?> frames = Class.forName("io.defradb.replication.protocol.subdag.BlockFrames");
       var constructor = frames.getDeclaredConstructor(String.class);
       constructor.setAccessible(true);
       for (String version : List.of("1.0.0", "2.0.0")) {

@@ -14,7 +14,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
 import io.defradb.multiformats.Cid;
-import io.defradb.replication.pushlog.PushLog;
+import io.defradb.replication.protocol.push.PushLog;
 import io.defradb.replication.testing.CommitLedger;
 import io.defradb.replication.testing.RetentionNodes;
 import io.defradb.replication.testing.SimulatedDisk;

@@ -16,7 +16,7 @@ import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.ReplicatorTarget;
-import io.defradb.replication.pushlog.PushLog;
+import io.defradb.replication.protocol.push.PushLog;
 import io.defradb.replication.testing.ProtectedNotes;
 import io.defradb.replication.testing.SimulatedNode;
 import io.defradb.replication.testing.SimulatedTypes;

@@ -10,7 +10,7 @@ import io.defradb.fleet.service.FleetServices;
 import io.defradb.fleet.service.MemberProgress;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.replication.sync.SyncDriver;
+import io.defradb.replication.service.sync.SyncDriver;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;

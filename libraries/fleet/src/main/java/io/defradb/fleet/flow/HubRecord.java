@@ -4,7 +4,7 @@ import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
-import io.defradb.replication.follow.SyncRecords;
+import io.defradb.replication.job.follow.SyncRecords;
 import java.util.List;
 
 /**

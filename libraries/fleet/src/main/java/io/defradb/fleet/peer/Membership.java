@@ -16,7 +16,7 @@ import io.defradb.fleet.state.FleetState;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
-import io.defradb.replication.clone.ClonedPeers;
+import io.defradb.replication.protocol.identity.ClonedPeers;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;

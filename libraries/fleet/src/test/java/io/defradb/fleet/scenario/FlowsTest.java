@@ -20,7 +20,7 @@ import io.defradb.libp2p.security.plain.PlainSecurity;
 import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
 import io.defradb.replication.gate.PeerRules;
-import io.defradb.replication.headexchange.HeadExchange;
+import io.defradb.replication.protocol.headexchange.ExchangeProtocol;
 import io.defradb.replication.service.PeerNetwork;
 import io.defradb.replication.service.PeerPolicy;
 import io.defradb.replication.service.PeerServices;
@@ -95,7 +95,7 @@ class FlowsTest {
               new SimulatedRetention(process, replica, clock, new Random(1)).served,
               clock,
               random);
-      host.removeHandler(HeadExchange.PROTOCOL); // it would hide a loss
+      host.removeHandler(ExchangeProtocol.ID); // it would hide a loss
       services.listen();
       flows = new Flows(services.links());
     }

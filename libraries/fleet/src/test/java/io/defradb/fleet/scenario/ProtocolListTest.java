@@ -3,7 +3,7 @@ package io.defradb.fleet.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.fleet.testing.SimulatedFleet;
-import io.defradb.replication.rpc.Protocol;
+import io.defradb.replication.protocol.rpc.Protocol;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

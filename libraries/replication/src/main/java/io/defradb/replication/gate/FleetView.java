@@ -4,7 +4,7 @@ import io.defradb.db.log.LogEntry;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.LoggedCollection;
-import io.defradb.replication.scope.Scope;
+import io.defradb.replication.gate.scope.Scope;
 import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
 import java.util.List;

@@ -14,7 +14,7 @@ import io.defradb.db.merge.Rejections;
 import io.defradb.db.merge.SenderRights;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.Sharing;
-import io.defradb.replication.scope.Scopes;
+import io.defradb.replication.gate.scope.Scopes;
 import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
 import java.util.HashSet;

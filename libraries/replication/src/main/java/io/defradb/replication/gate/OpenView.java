@@ -6,7 +6,7 @@ import io.defradb.db.merge.FirstCommit;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.Sharing;
-import io.defradb.replication.scope.Scope;
+import io.defradb.replication.gate.scope.Scope;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import io.defradb.acp.RelationshipState;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.document.DocId;
-import io.defradb.replication.digest.ChainCodec;
+import io.defradb.replication.gate.digest.ChainCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

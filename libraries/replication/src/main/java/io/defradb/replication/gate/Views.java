@@ -4,7 +4,7 @@ import io.defradb.acp.Principal;
 import io.defradb.db.Catalog;
 import io.defradb.db.Transaction;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.replication.scope.Scopes;
+import io.defradb.replication.gate.scope.Scopes;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 /**
- * Decides what each peer may read and write. {@link io.defradb.replication.gate.Admission} decides
- * which commits may enter. This package must not depend on a protocol or a job.
+ * Decides what each peer may read and write. {@link PeerView} decides what a peer may see, and
+ * {@link Admission} which of its commits may enter. Must not depend on a protocol or a job.
  */
 @NullMarked
 package io.defradb.replication.gate;

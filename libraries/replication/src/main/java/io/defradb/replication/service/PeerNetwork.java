@@ -21,7 +21,7 @@ import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.NetworkReach;
 import io.defradb.replication.PeerInfo;
-import io.defradb.replication.provider.BlockProviders;
+import io.defradb.replication.job.provider.BlockProviders;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -6,7 +6,7 @@ import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.Transaction;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
-import io.defradb.replication.subdag.SubDags;
+import io.defradb.replication.protocol.subdag.SubDags;
 import io.defradb.replication.testing.PeerCalls;
 import io.defradb.replication.testing.PeerPair;
 import io.defradb.replication.testing.ProtectedNotes;

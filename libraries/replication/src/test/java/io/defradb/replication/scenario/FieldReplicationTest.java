@@ -24,7 +24,7 @@ import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.document.DocId;
 import io.defradb.document.Value;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
-import io.defradb.replication.rights.RightsExchange;
+import io.defradb.replication.protocol.rights.RightsExchange;
 import io.defradb.replication.testing.PeerPair;
 import io.defradb.replication.testing.SimulatedNode;
 import io.defradb.replication.testing.SimulatedStaff;

@@ -11,7 +11,7 @@ import io.defradb.replication.PeerInfo;
 import io.defradb.replication.PeerStatus;
 import io.defradb.replication.Problem;
 import io.defradb.replication.ReplicatorTarget;
-import io.defradb.replication.subdag.SubDags;
+import io.defradb.replication.protocol.subdag.SubDags;
 import io.defradb.replication.testing.PeerPair;
 import io.defradb.replication.testing.PeerRole;
 import io.defradb.replication.testing.ProtectedNotes;

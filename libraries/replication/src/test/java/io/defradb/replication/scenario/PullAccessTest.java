@@ -9,7 +9,7 @@ import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.gate.changes.PullPage;
 import io.defradb.replication.gate.changes.PullRequest;
-import io.defradb.replication.pull.PullClient;
+import io.defradb.replication.protocol.pull.PullClient;
 import io.defradb.replication.testing.PeerPair;
 import io.defradb.replication.testing.PeerPair.Kind;
 import io.defradb.replication.testing.PeerPair.Setup;

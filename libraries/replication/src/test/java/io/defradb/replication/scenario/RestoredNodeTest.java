@@ -9,7 +9,7 @@ import io.defradb.libp2p.transport.memory.MemoryNetwork;
 import io.defradb.replication.PeerStatus;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Problem.Cause;
-import io.defradb.replication.rights.RightsExchange;
+import io.defradb.replication.protocol.rights.RightsExchange;
 import io.defradb.replication.testing.PeerPair;
 import io.defradb.replication.testing.ProtectedNotes;
 import io.defradb.replication.testing.SimulatedDisk;

@@ -1,6 +1,6 @@
 package io.defradb.replication.testing;
 
-import io.defradb.replication.rpc.Protocol;
+import io.defradb.replication.protocol.rpc.Protocol;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

@@ -34,19 +34,19 @@ import io.defradb.replication.PeerInfo;
 import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.Replication;
 import io.defradb.replication.ReplicatorTarget;
-import io.defradb.replication.clone.ClonedPeers;
 import io.defradb.replication.gate.PeerRules;
-import io.defradb.replication.headexchange.HeadExchange;
-import io.defradb.replication.provider.BlockProviders;
-import io.defradb.replication.pushlog.PushLog;
-import io.defradb.replication.pushlog.PushLogSender;
-import io.defradb.replication.rpc.Protocol;
-import io.defradb.replication.rpc.RpcClient;
+import io.defradb.replication.job.provider.BlockProviders;
+import io.defradb.replication.protocol.headexchange.ExchangeProtocol;
+import io.defradb.replication.protocol.identity.ClonedPeers;
+import io.defradb.replication.protocol.push.PushLog;
+import io.defradb.replication.protocol.push.PushLogSender;
+import io.defradb.replication.protocol.rpc.Protocol;
+import io.defradb.replication.protocol.rpc.RpcClient;
+import io.defradb.replication.protocol.subdag.SubDags;
 import io.defradb.replication.service.PeerNetwork;
 import io.defradb.replication.service.PeerPolicy;
 import io.defradb.replication.service.PeerServices;
 import io.defradb.replication.service.ReplicationSettings;
-import io.defradb.replication.subdag.SubDags;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.time.Instant;
@@ -202,7 +202,7 @@ public class SimulatedNode {
           .forEach(host::removeHandler);
     }
     if (isPlain || !hasHeadExchange) {
-      host.removeHandler(HeadExchange.PROTOCOL);
+      host.removeHandler(ExchangeProtocol.ID);
     }
     if (isForgetting) {
       background.scheduleRound();

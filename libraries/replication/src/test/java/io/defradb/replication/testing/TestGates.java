@@ -7,11 +7,11 @@ import io.defradb.libp2p.protocol.gossipsub.NoopPubSub;
 import io.defradb.replication.gate.Gate;
 import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.gate.Views;
-import io.defradb.replication.replicator.FilterCompiler;
-import io.defradb.replication.replicator.PushProgress;
-import io.defradb.replication.scope.Scopes;
+import io.defradb.replication.gate.scope.Scopes;
+import io.defradb.replication.job.replicator.FilterCompiler;
+import io.defradb.replication.job.replicator.PushProgress;
+import io.defradb.replication.protocol.topic.RequestReplyTopics;
 import io.defradb.replication.service.ProtocolRegistry;
-import io.defradb.replication.topic.RequestReplyTopics;
 import java.util.concurrent.CompletableFuture;
 
 /** Creates gates for tests that assemble single protocols. */

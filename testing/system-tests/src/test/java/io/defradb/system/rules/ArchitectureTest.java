@@ -215,7 +215,7 @@ class ArchitectureTest {
         "io.defradb.libp2p.transport.tcp..",
         "io.defradb.libp2p.transport.udp..",
         "io.defradb.libp2p.transport.websocket..",
-        "io.defradb.replication.rpc..");
+        "io.defradb.replication.protocol.rpc..");
     onlyIn("org.springframework..", "io.defradb.spring..");
     onlyIn("de.siegmar..", "io.defradb.cli.rows");
     onlyIn("com.dylibso..", "io.defradb.lens..");

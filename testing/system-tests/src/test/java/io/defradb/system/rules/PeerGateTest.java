@@ -1,5 +1,7 @@
 package io.defradb.system.rules;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.Dependency;
@@ -10,6 +12,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeAll;
@@ -34,13 +37,14 @@ class PeerGateTest {
           "io.defradb.storage.KeyValueStore",
           REPLICATION + "gate.Gate",
           REPLICATION + "gate.Views",
-          REPLICATION + "digest.HeadSets");
+          REPLICATION + "gate.digest.HeadSets");
 
   /** The classes outside the gate that a server may use although they use the database. */
   private static final Set<String> BEHIND_SERVERS =
       Set.of(
-          REPLICATION + "digest.HeadSet", // the heads that the gate has selected
-          REPLICATION + "pushlog.PushLogReceiver", // passes commits to the merge and its admission
+          REPLICATION + "gate.digest.HeadSet", // the heads that the gate has selected
+          REPLICATION
+              + "protocol.push.PushLogReceiver", // passes commits to the merge and its admission
           "io.defradb.fleet.state.FleetStore"); // has the fleet's records, and no documents
 
   private static JavaClasses classes;
@@ -59,7 +63,9 @@ class PeerGateTest {
     Set<JavaClass> reached = new HashSet<>();
     classes.stream()
         .filter(
-            type -> !type.isInterface() && type.isAssignableTo(REPLICATION + "rpc.ProtocolServer"))
+            type ->
+                !type.isInterface()
+                    && type.isAssignableTo(REPLICATION + "protocol.rpc.ProtocolServer"))
         .forEach(reached::add);
     assertThat(reached).hasSizeGreaterThan(15);
     assertThat(findRawHandles(reached)).isEmpty();
@@ -128,15 +134,28 @@ class PeerGateTest {
   }
 
   @Test
-  void givenTheGate_thenItUsesNoProtocolAndNoJob() {
-    Set<String> used = new TreeSet<>();
-    classes.stream()
-        .filter(type -> type.getName().startsWith(REPLICATION + "gate."))
-        .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
-        .map(dependency -> dependency.getTargetClass().getPackageName())
-        .filter(name -> name.startsWith(REPLICATION) && !name.startsWith(REPLICATION + "gate"))
-        .forEach(name -> used.add(name.substring(REPLICATION.length())));
+  void givenTheFourGroupsOfReplication_thenEachUsesOnlyLowerGroups() {
+    List<String> groups = List.of("gate", "protocol", "job", "service");
 
-    assertThat(used).isSubsetOf("digest", "pacing", "problem", "schedule", "scope");
+    assertThat(classes.stream().map(JavaClass::getPackageName).distinct())
+        .filteredOn(name -> name.startsWith(REPLICATION))
+        .allMatch(name -> groups.contains(name.split("\\.")[3]));
+    for (int i = 1; i < groups.size(); i++) {
+      noClasses()
+          .that()
+          .resideInAnyPackage(
+              groups.subList(0, i).stream()
+                  .map(group -> REPLICATION + group + "..")
+                  .toArray(String[]::new))
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage(REPLICATION + groups.get(i) + "..")
+          .check(classes);
+    }
+  }
+
+  @Test
+  void givenThePackagesOfReplication_thenTheyFormNoCycle() {
+    slices().matching(REPLICATION + "(**)").should().beFreeOfCycles().check(classes);
   }
 }

@@ -6,7 +6,7 @@ import io.defradb.db.log.LogReader;
 import io.defradb.document.DocId;
 import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.gate.changes.PullPosition.Progress;
-import io.defradb.replication.pacing.FlowGroup;
+import io.defradb.replication.gate.pacing.FlowGroup;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;

@@ -8,7 +8,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.LogPosition;
 import io.defradb.replication.Sharing;
-import io.defradb.replication.digest.ChainHeads;
+import io.defradb.replication.gate.digest.ChainHeads;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

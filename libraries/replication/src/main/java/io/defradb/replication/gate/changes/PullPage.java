@@ -3,8 +3,8 @@ package io.defradb.replication.gate.changes;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.multiformats.Bytes;
-import io.defradb.replication.digest.ChainCodec;
-import io.defradb.replication.digest.ChainHeads;
+import io.defradb.replication.gate.digest.ChainCodec;
+import io.defradb.replication.gate.digest.ChainHeads;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -6,7 +6,7 @@ import io.defradb.document.DocId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.Sharing;
-import io.defradb.replication.digest.ChainCodec;
+import io.defradb.replication.gate.digest.ChainCodec;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;

@@ -5,7 +5,7 @@ import io.defradb.db.merge.PendingCommit;
 import io.defradb.db.merge.PendingCommitStore;
 import io.defradb.replication.Problem;
 import io.defradb.replication.gate.PeerView;
-import io.defradb.replication.problem.CommitProblems;
+import io.defradb.replication.gate.problem.CommitProblems;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.List;

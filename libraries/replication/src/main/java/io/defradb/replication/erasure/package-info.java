@@ -1,8 +1,0 @@
-/**
- * Passes orders to erase documents, and their receipts, from node to node. The entry point is
- * {@link io.defradb.replication.erasure.ErasureExchange}.
- */
-@NullMarked
-package io.defradb.replication.erasure;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * Follows the changes of a peer by the pull protocol, without a thread of its own. The sync of an
- * embedded database and the links of a fleet use it. The entry point is {@link
- * io.defradb.replication.follow.LogFollower}.
- */
-@NullMarked
-package io.defradb.replication.follow;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,35 @@
+package io.defradb.replication.gate.digest;
+
+import io.defradb.document.DocId;
+import io.defradb.multiformats.Cid;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The CIDs of the heads (newest commits) of one document's history, or of a collection's own
+ * history, as nodes compare them to find differences.
+ *
+ * @param docId {@link #COLLECTION} for the collection's own chain
+ * @param heads sorted by digest
+ */
+public record ChainHeads(DocId docId, List<Cid> heads) {
+  /** Identifies a collection's own chain. It sorts before all documents, and no document has it. */
+  public static final DocId COLLECTION = new DocId("bae-00000000-0000-0000-0000-000000000000");
+
+  public ChainHeads {
+    heads =
+        heads.size() > 1
+            ? heads.stream().sorted(Comparator.comparing(Cid::digest)).toList()
+            : List.copyOf(heads);
+  }
+
+  public boolean isCollection() {
+    return docId.equals(COLLECTION);
+  }
+
+  /** Rounds a DocID down to its first 32 bits, so that a position does not name a document. */
+  public static DocId roundDown(DocId docId) {
+    int length = "bae-00000000".length();
+    return new DocId(docId.text().substring(0, length) + COLLECTION.text().substring(length));
+  }
+}

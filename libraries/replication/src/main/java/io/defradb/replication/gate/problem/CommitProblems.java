@@ -1,0 +1,235 @@
+package io.defradb.replication.gate.problem;
+
+import io.defradb.crdt.Delta;
+import io.defradb.dag.Block;
+import io.defradb.dag.DagLink;
+import io.defradb.db.BlockMerger;
+import io.defradb.db.CommitReader;
+import io.defradb.db.LocalState.Space;
+import io.defradb.db.Transaction;
+import io.defradb.db.UnappliedField;
+import io.defradb.db.log.Conflict;
+import io.defradb.db.log.LogEntry;
+import io.defradb.document.DocId;
+import io.defradb.error.DefraException;
+import io.defradb.multiformats.Cid;
+import io.defradb.objects.mapping.TypeText;
+import io.defradb.replication.Problem;
+import io.defradb.replication.Problem.Cause;
+import io.defradb.schema.CollectionVersion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out why this node does not show the values of a commit that it has stored. The problems
+ * name the nodes by their roles, because both report them.
+ *
+ * @param merger of the transaction; it caches what the commits of a batch have in common
+ */
+public record CommitProblems(
+    Transaction transaction, BlockMerger merger, CollectionVersion collection) {
+  static final String OTHER_MERGE_TYPE =
+      "the field is a counter on one node and not on the other. Give it the same @crdt type on"
+          + " both";
+
+  /** Number of commits below a pushed one among which the creation of its document is searched. */
+  private static final int CREATION_DEPTH = 16;
+
+  public CommitProblems(Transaction transaction, CollectionVersion collection) {
+    this(transaction, transaction.merger(), collection);
+  }
+
+  /**
+   * Returns the problems of a commit that is applied, or completely stored and waiting for a key.
+   * They include the unapplied fields of its document, whichever commit has written them.
+   *
+   * @param docId {@code null} for a commit of the collection's own chain
+   */
+  public List<Problem> of(@Nullable DocId docId, Cid cid) {
+    if (!merger.isApplied(cid)) {
+      // A commit that does not wait was applied and removed, or its document is erased.
+      return merger.isStored(cid) ? List.of(missingKey(docId, cid)) : List.of();
+    }
+    if (transaction.catalog().activeById(collection.collectionId()).isEmpty()) {
+      return List.of(
+          problem(
+              Cause.INACTIVE_COLLECTION,
+              docId,
+              "",
+              cid,
+              "the receiving node has no active version of the collection. Activate one there"));
+    }
+    if (docId == null) {
+      return List.of();
+    }
+    List<Problem> problems = new ArrayList<>();
+    merger.unappliedFields(collection, docId).stream()
+        .filter(this::isProblem)
+        .forEach(field -> problems.add(of(field)));
+    List<Cid> heads =
+        transaction.commits().tip(collection, docId).map(CommitReader.Tip::heads).orElse(List.of());
+    if (!heads.equals(List.of(cid))) {
+      addWarnings(docId, cid, heads, problems);
+    }
+    return problems;
+  }
+
+  /** Describes a commit that waits for a key, with its field if only fields are encrypted. */
+  public Problem missingKey(@Nullable DocId docId, Cid cid) {
+    String field =
+        pending(cid).filter(commit -> docId != null && commit.encryption() == null).stream()
+            .flatMap(commit -> commit.links().stream())
+            .filter(
+                link ->
+                    pending(link.cid())
+                        .map(Block::encryption)
+                        .filter(key -> merger.key(key) == null)
+                        .isPresent())
+            .map(DagLink::name)
+            .findFirst()
+            .orElse("");
+    return problem(
+        Cause.MISSING_KEY,
+        docId,
+        field,
+        cid,
+        "the receiving node lacks the encryption key, and does not show the change. Start both"
+            + " nodes with --kms pubsub");
+  }
+
+  private Optional<Block> pending(Cid cid) {
+    return Optional.ofNullable(transaction.commits().raw(cid)).map(raw -> merger.decode(cid, raw));
+  }
+
+  /**
+   * Returns whether an unapplied field is reported. A fleet's types need not have the field that a
+   * typed collection adds by itself: it has no value of the application.
+   */
+  public boolean isProblem(UnappliedField unapplied) {
+    return unapplied.reason() != UnappliedField.Reason.MISSING
+        || !unapplied.field().equals(TypeText.GENERATED_ID)
+        || transaction.local().list(Space.FLEET, new byte[0], 1).isEmpty();
+  }
+
+  /** Describes a field that this node does not show. */
+  public Problem of(UnappliedField unapplied) {
+    DocId docId = unapplied.docId();
+    String field = unapplied.field();
+    return switch (unapplied.reason()) {
+      case MISSING ->
+          problem(
+              Cause.MISSING_FIELD,
+              docId,
+              field,
+              unapplied.block(),
+              "the receiving node lacks the field. Add it there");
+      case MERGE_TYPE ->
+          problem(Cause.MERGE_TYPE, docId, field, unapplied.block(), OTHER_MERGE_TYPE);
+      case KIND ->
+          problem(
+              Cause.FIELD_KIND,
+              docId,
+              field,
+              unapplied.block(),
+              "the receiving node has the field with the kind "
+                  + collection.field(field).orElseThrow().kind().text()
+                  + ", which cannot hold the value. Give it the same kind on both nodes");
+    };
+  }
+
+  /** Describes the violation of a unique index, without the values. */
+  public Problem of(@Nullable DocId docId, DefraException violation) {
+    Map<String, Object> context = violation.context();
+    String fields =
+        context.containsKey("DocID")
+            ? context.keySet().stream().skip(1).collect(Collectors.joining(","))
+            : String.valueOf(context.get("Fields"));
+    return new Problem(
+        Cause.UNIQUE_INDEX,
+        collection.name(),
+        docId == null ? "" : docId.text(),
+        fields,
+        "",
+        "the document violates a unique index of the receiving node, which shows it all the same."
+            + " Change or delete one of the documents with this value");
+  }
+
+  /** Adds the results of merging the commit with others that its author may not have seen. */
+  private void addWarnings(DocId docId, Cid cid, List<Cid> heads, List<Problem> problems) {
+    Optional<Cid> deletion = heads.stream().filter(this::isDeletion).findFirst();
+    if (deletion.isPresent()) {
+      if (!isDeletion(cid)) {
+        problems.add(
+            problem(
+                Cause.DELETED_DOCUMENT,
+                docId,
+                "",
+                deletion.get(),
+                "the receiving node has deleted this document, or one that was created with equal"
+                    + " values, and does not show the change. Create a document with other"
+                    + " values"));
+      }
+      return;
+    }
+    if (!heads.contains(cid)) {
+      return; // a later commit was made with knowledge of this one
+    }
+    for (Conflict conflict :
+        transaction.commits().entry(cid).map(LogEntry::conflicts).orElse(List.of())) {
+      // The winner of a conflict depends on the values, which the peer may not be allowed to read.
+      if (!conflict.isWon() && !collection.isSecret(conflict.field())) {
+        problems.add(
+            problem(
+                Cause.LOST_WRITE,
+                docId,
+                conflict.field(),
+                conflict.other(),
+                "the write did not win: the receiving node shows the value of a concurrent commit."
+                    + " Fetch the document with `p2p document sync` and write again"));
+      }
+    }
+    if (isCreatedAgain(cid)) {
+      Cid other = heads.get(heads.get(0).equals(cid) ? 1 : 0);
+      problems.add(
+          problem(
+              Cause.EQUAL_DOCUMENT,
+              docId,
+              "",
+              other,
+              "a document with equal values was created on another node: they are one document, and"
+                  + " their counters are added. Give documents a field that tells them apart"));
+    }
+  }
+
+  private boolean isDeletion(Cid cid) {
+    return transaction
+        .commits()
+        .block(cid)
+        .filter(block -> block.delta() instanceof Delta.Composite commit && commit.isDelete())
+        .isPresent();
+  }
+
+  /** Returns whether a short history begins with a commit that found its document in place. */
+  private boolean isCreatedAgain(Cid cid) {
+    LogEntry entry = transaction.commits().entry(cid).orElse(null);
+    while (entry != null && entry.height() <= CREATION_DEPTH && entry.heads().size() == 1) {
+      entry = transaction.commits().entry(entry.heads().get(0)).orElse(null);
+    }
+    return entry != null && entry.heads().isEmpty() && entry.op() == LogEntry.Op.UPDATE;
+  }
+
+  private Problem problem(
+      Cause cause, @Nullable DocId docId, String field, Cid commit, String detail) {
+    return new Problem(
+        cause,
+        collection.name(),
+        docId == null ? "" : docId.text(),
+        field,
+        commit.toString(),
+        detail);
+  }
+}

@@ -1,0 +1,89 @@
+package io.defradb.replication.gate.scope;
+
+import io.defradb.acp.Principal;
+import io.defradb.db.StoredDocument;
+import io.defradb.db.Transaction;
+import io.defradb.db.feed.DocumentFilter;
+import io.defradb.db.log.LogEntry;
+import io.defradb.document.DocId;
+import io.defradb.multiformats.Cid;
+import io.defradb.schema.CollectionVersion;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** The scope of a filter that fits its collection. */
+record FilteredScope(
+    Transaction transaction,
+    CollectionVersion collection,
+    String filter,
+    DocumentFilter.Test test,
+    Departures departures)
+    implements Scope {
+  /** Maximum number of commits above the shared ones that are traversed. */
+  private static final int COMMITS_MAX = 1_000;
+
+  @Override
+  public boolean contains(DocId docId) {
+    return find(docId).filter(this::matches).isPresent();
+  }
+
+  @Override
+  public long lastSharedSeq(DocId docId) {
+    return find(docId)
+        .map(
+            document ->
+                matches(document)
+                    ? Long.MAX_VALUE
+                    : departures.find(new PastDocument(transaction, collection, document), test))
+        .orElse(0L);
+  }
+
+  @Override
+  public List<Cid> sharedHeads(DocId docId, List<Cid> heads) {
+    long last = lastSharedSeq(docId);
+    if (last == 0) {
+      return List.of();
+    }
+    return last == Long.MAX_VALUE ? heads : headsAt(last, heads);
+  }
+
+  /** Returns the heads after a log entry, or only its commit if many commits have followed. */
+  private List<Cid> headsAt(long seq, List<Cid> heads) {
+    Set<Cid> found = new TreeSet<>();
+    Set<Cid> covered = new HashSet<>();
+    Set<Cid> seen = new HashSet<>(heads);
+    Deque<Cid> open = new ArrayDeque<>(heads);
+    while (!open.isEmpty()) {
+      if (seen.size() > COMMITS_MAX) {
+        return transaction.log().entry(seq).map(LogEntry::cid).stream().toList();
+      }
+      Cid cid = open.remove();
+      LogEntry entry = transaction.commits().entry(cid).orElse(null);
+      if (entry == null) { // it was cut
+        return List.of();
+      }
+      if (entry.seq() <= seq) {
+        found.add(cid);
+        covered.addAll(entry.heads());
+      } else {
+        entry.heads().stream().filter(seen::add).forEach(open::add);
+      }
+    }
+    found.removeAll(covered);
+    return List.copyOf(found);
+  }
+
+  /** Returns a document. A deleted one has its last values. */
+  private Optional<StoredDocument> find(DocId docId) {
+    return transaction.documents(Principal.NODE).get(collection, docId, true);
+  }
+
+  private boolean matches(StoredDocument document) {
+    return test.predicate().test(name -> document.value(collection.indexOf(name)));
+  }
+}

@@ -1,0 +1,29 @@
+package io.defradb.replication.gate.scope;
+
+import io.defradb.document.DocId;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.Sharing;
+import java.util.List;
+
+/** A scope that contains all documents or none. */
+record UniformScope(boolean isShared) implements Scope {
+  @Override
+  public String filter() {
+    return isShared ? Sharing.UNFILTERED : "";
+  }
+
+  @Override
+  public boolean contains(DocId docId) {
+    return isShared;
+  }
+
+  @Override
+  public long lastSharedSeq(DocId docId) {
+    return isShared ? Long.MAX_VALUE : 0;
+  }
+
+  @Override
+  public List<Cid> sharedHeads(DocId docId, List<Cid> heads) {
+    return isShared ? heads : List.of();
+  }
+}

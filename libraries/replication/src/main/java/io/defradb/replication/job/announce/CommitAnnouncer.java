@@ -1,0 +1,251 @@
+package io.defradb.replication.job.announce;
+
+import io.defradb.db.CommitReader;
+import io.defradb.db.Database;
+import io.defradb.db.Transaction;
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.LogReader;
+import io.defradb.db.log.Origin;
+import io.defradb.event.EventBus;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.libp2p.transport.EventLoop;
+import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.LoggedCollection;
+import io.defradb.replication.gate.PeerRules;
+import io.defradb.replication.protocol.push.BundledBlocks;
+import io.defradb.replication.protocol.push.PushLog;
+import io.defradb.replication.protocol.topic.CommitTopics;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.Scheduler;
+import io.defradb.schedule.Task;
+import io.defradb.schema.CollectionVersion;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+
+/**
+ * Publishes this node's new commits to subscribing peers on the pub/sub topics of their document
+ * and collection. It reads the log, so only stored commits are announced; those of other nodes are
+ * not repeated. Best effort: commits made while no peer is connected are skipped. {@link
+ * DirectAnnouncements} takes the commits that gossip must not carry.
+ */
+public final class CommitAnnouncer implements AutoCloseable {
+  private static final int BATCH = 128;
+
+  private final Database database;
+  private final CommitTopics topics;
+  private final PeerId self;
+
+  /** The commits that the next announcement brings along. */
+  private final Set<Cid> unannounced = new HashSet<>();
+
+  private final ConnectedSubscribers connectedSubscribers;
+  private final SubscriberNotifier subscriberNotifier;
+  private final DirectAnnouncements direct;
+  private final EventLoop loop;
+  private final AnnouncementThrottle throttle = new AnnouncementThrottle();
+  private final EventBus.Subscription subscription;
+  private final Task task;
+
+  /** The messages of the current run. */
+  private final List<Announcement> batch = new ArrayList<>();
+
+  private final AtomicLong seen = new AtomicLong();
+  private volatile long newest;
+
+  /** A message about a document or collection, with its receivers. */
+  private record Announcement(String id, Bytes message, Predicate<PeerId> isRecipient) {}
+
+  /** Creates an announcer that starts with the next commit. */
+  public CommitAnnouncer(
+      Database database,
+      CommitTopics topics,
+      PeerId self,
+      EventBus events,
+      Scheduler scheduler,
+      ConnectedSubscribers connectedSubscribers) {
+    this.database = database;
+    this.topics = topics;
+    this.self = self;
+    this.loop = scheduler.loop();
+    this.task = scheduler.task("Announcing commits", Backoff.LOCAL, this::run);
+    this.connectedSubscribers = connectedSubscribers;
+    this.direct =
+        new DirectAnnouncements(database, topics, self, connectedSubscribers, scheduler.workers());
+    this.subscriberNotifier = new SubscriberNotifier(topics, connectedSubscribers, loop);
+    this.newest = database.read(transaction -> transaction.log().newestSeq());
+    this.seen.set(newest);
+    this.subscription = events.subscribe(event -> advanced(event.lastSeq()));
+  }
+
+  /** Handles a new commit. Called on the committing thread. */
+  private void advanced(long lastSeq) {
+    newest = lastSeq;
+    if (!skipUnheard() && lastSeq > seen.get()) { // a node without peers needs no run
+      task.request();
+    }
+  }
+
+  /** Skips the commits so far if no peer is connected, and returns whether it did. */
+  private boolean skipUnheard() {
+    long last = newest;
+    boolean isUnheard = connectedSubscribers.isEmpty();
+    if (isUnheard) {
+      seen.accumulateAndGet(last, Math::max);
+    }
+    return isUnheard;
+  }
+
+  private CompletionStage<Outcome> run() {
+    List<DirectAnnouncements.Change> changes = new ArrayList<>();
+    Outcome outcome = read(changes);
+    List<Announcement> messages = List.copyOf(batch);
+    batch.clear();
+    CompletableFuture<Void> all =
+        publish(connectedSubscribers.rules().allowsBroadcast() ? messages : List.of());
+    return (changes.isEmpty() ? all : all.thenCompose(done -> direct.announce(changes)))
+        .handle((done, failure) -> outcome);
+  }
+
+  private CompletableFuture<Void> publish(List<Announcement> messages) {
+    return CompletableFuture.allOf(
+        messages.stream()
+            .map(one -> topics.publish(one.id, one.message, one.isRecipient).toCompletableFuture())
+            .toArray(CompletableFuture[]::new));
+  }
+
+  /** Collects the commits to announce. Those before a failure are still announced. */
+  private Outcome read(List<DirectAnnouncements.Change> changes) {
+    try {
+      throttle.takeDue(loop.nanoTime()).forEach(this::announceHeldBack);
+      readLog(changes);
+    } catch (RuntimeException failure) {
+      return Outcome.failed(failure);
+    }
+    Duration delay = newest > seen.get() ? Duration.ZERO : throttle.delay(loop.nanoTime());
+    return delay == null ? Outcome.DONE : new Outcome.Repeat(delay);
+  }
+
+  private void readLog(List<DirectAnnouncements.Change> changes) {
+    if (skipUnheard()) {
+      return;
+    }
+    try (Transaction transaction = database.begin(true);
+        LogReader.Entries entries = transaction.log().after(seen.get())) {
+      LogEntry next = entries.next();
+      for (int i = 0; i < BATCH && next != null; i++) {
+        LogEntry entry = next;
+        seen.accumulateAndGet(entry.seq(), Math::max); // even if it cannot be announced
+        next = entries.next();
+        if (next != null && isPartOfCreation(entry, next)) {
+          unannounced.add(Objects.requireNonNull(entry.cid()));
+          continue;
+        }
+        CollectionVersion collection =
+            transaction.catalog().byVersionId(entry.schemaVersionId()).orElse(null);
+        PeerRules.Audience audience =
+            connectedSubscribers.rules().audience(transaction, collection, entry.docId());
+        if (audience == PeerRules.Audience.READERS) {
+          changes.add(
+              new DirectAnnouncements.Change(LoggedCollection.id(transaction, entry), entry));
+        } else if (collection != null && !(entry.origin() instanceof Origin.Remote)) {
+          announce(transaction, entry, collection, audience == PeerRules.Audience.EVERYBODY);
+        }
+        unannounced.clear();
+      }
+    }
+  }
+
+  /**
+   * Returns whether a commit only begins a keyed create. It is not announced, so that peers apply
+   * it together with the commit whose signature covers it.
+   */
+  private static boolean isPartOfCreation(LogEntry entry, LogEntry next) {
+    return entry.kind() == LogEntry.Kind.DOCUMENT
+        && entry.signer() == null
+        && entry.height() <= 2
+        && next.txnId() == entry.txnId()
+        && next.heads().contains(entry.cid());
+  }
+
+  private void announce(
+      Transaction transaction, LogEntry entry, CollectionVersion collection, boolean isOpenToAll) {
+    boolean hasSlowPeers = connectedSubscribers.hasSlowPeers();
+    boolean isWithParts = isOpenToAll && !hasSlowPeers; // slow peers request every block anyway
+    CommitReader commits = transaction.commits();
+    for (Cid cid : commitsOf(entry)) {
+      Bytes block = commits.raw(cid);
+      if (block != null) {
+        List<Bytes> below =
+            isWithParts ? BundledBlocks.ofTopic(commits, cid, unannounced::contains) : List.of();
+        var log = new PushLog(entry.docId(), cid, collection.collectionId(), self, block, below);
+        announceThrottled(log, isOpenToAll, hasSlowPeers);
+      }
+    }
+  }
+
+  private void announceThrottled(PushLog log, boolean isOpenToAll, boolean hasSlowPeers) {
+    if (!hasSlowPeers) {
+      announce(log, peer -> true);
+    } else if (throttle.mayAnnounce(log, loop.nanoTime())) {
+      announceToMixedPeers(log, isOpenToAll);
+    } else {
+      subscriberNotifier.notifySubscribers(log, false, isOpenToAll);
+    }
+  }
+
+  /** Announces a commit that was held back for a while. */
+  private void announceHeldBack(PushLog log) {
+    try (Transaction transaction = database.begin(true)) {
+      CollectionVersion collection =
+          transaction.catalog().activeById(log.collectionId()).orElse(null);
+      boolean isOpenToAll =
+          connectedSubscribers.rules().audience(transaction, collection, log.docId())
+              == PeerRules.Audience.EVERYBODY;
+      announceToMixedPeers(log, isOpenToAll);
+    }
+  }
+
+  /**
+   * Announces a commit while slow peers are connected. They are called about long histories,
+   * because after a gossip message they would traverse all of them.
+   */
+  private void announceToMixedPeers(PushLog log, boolean isOpenToAll) {
+    subscriberNotifier.notifySubscribers(log, true, isOpenToAll);
+    announce(
+        log, isOpenToAll && log.isLong() ? connectedSubscribers::fetchesOnlyMissing : peer -> true);
+  }
+
+  private void announce(PushLog log, Predicate<PeerId> isRecipient) {
+    Bytes message = log.encode();
+    if (log.docId() != null) {
+      batch.add(new Announcement(log.docId().text(), message, isRecipient));
+    }
+    batch.add(new Announcement(log.collectionId(), message, isRecipient));
+  }
+
+  /** Returns the commit to announce, or the heads of a document to which an actor gained access. */
+  static List<Cid> commitsOf(LogEntry entry) {
+    Cid cid = entry.cid();
+    return switch (entry.kind()) {
+      case DOCUMENT, COLLECTION -> cid == null ? List.of() : List.of(cid);
+      case ACCESS -> entry.heads();
+      case SCHEMA, RETURN, ERASURE, GAP -> List.of();
+    };
+  }
+
+  @Override
+  public void close() {
+    task.close();
+    subscription.close();
+  }
+}

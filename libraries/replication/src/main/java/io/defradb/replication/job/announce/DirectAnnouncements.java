@@ -1,0 +1,83 @@
+package io.defradb.replication.job.announce;
+
+import io.defradb.db.CommitReader;
+import io.defradb.db.Database;
+import io.defradb.db.Transaction;
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.Origin;
+import io.defradb.document.DocId;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.protocol.push.PushLog;
+import io.defradb.replication.protocol.topic.CommitTopics;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/**
+ * Informs subscribers of new commits by pushes instead of gossip, if only readers may learn of
+ * them. The pusher checks the rights of each recipient. Commits of other nodes are passed on, too,
+ * because gossip forwards nothing then. Thread-safe and non-blocking.
+ *
+ * @param workers read the store
+ */
+record DirectAnnouncements(
+    Database database,
+    CommitTopics topics,
+    PeerId self,
+    ConnectedSubscribers subscribers,
+    Executor workers) {
+  /** A log entry with the ID of its collection. */
+  record Change(String collectionId, LogEntry entry) {
+    /** Returns the DocID, or the collection ID for a commit of the collection itself. */
+    String chain() {
+      DocId docId = entry.docId();
+      return docId == null ? collectionId : docId.text();
+    }
+  }
+
+  /** Completes when the pushes are scheduled. */
+  CompletionStage<Void> announce(List<Change> changes) {
+    Set<String> ids = new HashSet<>();
+    changes.forEach(change -> Collections.addAll(ids, change.collectionId, change.chain()));
+    return topics
+        .subscribers(ids)
+        .thenCompose(
+            found ->
+                ids.stream().allMatch(id -> found.apply(id).isEmpty())
+                    ? CompletableFuture.completedFuture(null)
+                    : CompletableFuture.runAsync(() -> push(changes, found), workers));
+  }
+
+  private void push(List<Change> changes, Function<String, Set<PeerId>> found) {
+    try (Transaction transaction = database.begin(true)) {
+      for (Change change : changes) {
+        Set<PeerId> peers = new HashSet<>(found.apply(change.collectionId));
+        peers.addAll(found.apply(change.chain()));
+        if (change.entry.origin() instanceof Origin.Remote remote) {
+          peers.removeIf(peer -> peer.toString().equals(remote.peerId()));
+        }
+        if (!peers.isEmpty()) {
+          log(transaction.commits(), change)
+              .ifPresent(log -> peers.forEach(peer -> call(peer, log)));
+        }
+      }
+    }
+  }
+
+  private void call(PeerId peer, PushLog log) {
+    var unused = subscribers.call(peer, log); // it pushes the state that the peer may obtain
+  }
+
+  private Optional<PushLog> log(CommitReader commits, Change change) {
+    DocId docId = change.entry.docId();
+    return CommitAnnouncer.commitsOf(change.entry).stream()
+        .findFirst()
+        .flatMap(cid -> PushLog.read(commits, docId, cid, change.collectionId, self));
+  }
+}

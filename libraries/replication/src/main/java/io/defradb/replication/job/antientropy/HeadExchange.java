@@ -1,0 +1,343 @@
+package io.defradb.replication.job.antientropy;
+
+import io.defradb.db.Transaction;
+import io.defradb.db.policy.RetentionRecords;
+import io.defradb.libp2p.host.Connection;
+import io.defradb.libp2p.host.ConnectionListener;
+import io.defradb.libp2p.host.Host;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.FlowSettings;
+import io.defradb.replication.gate.Gate;
+import io.defradb.replication.gate.digest.HeadSelection;
+import io.defradb.replication.gate.digest.HeadSets;
+import io.defradb.replication.gate.reader.VisibleHeads;
+import io.defradb.replication.job.antientropy.MissingDocuments.FetchCount;
+import io.defradb.replication.job.antientropy.MissingDocuments.Fetched;
+import io.defradb.replication.job.antientropy.Transfer.ExchangedCollection;
+import io.defradb.replication.job.replicator.PushProgress;
+import io.defradb.replication.protocol.headexchange.ChangeWatches;
+import io.defradb.replication.protocol.headexchange.CollectionComparison;
+import io.defradb.replication.protocol.headexchange.DocumentFetcher;
+import io.defradb.replication.protocol.headexchange.DocumentSubset;
+import io.defradb.replication.protocol.headexchange.ExchangeProtocol;
+import io.defradb.replication.protocol.headexchange.ExchangeRequest;
+import io.defradb.replication.protocol.headexchange.RangeComparison.HeadDifference;
+import io.defradb.replication.protocol.rpc.ProtocolServer;
+import io.defradb.replication.protocol.topic.SubscribedTopics;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.RetryTimer;
+import io.defradb.schedule.Scheduler;
+import io.defradb.schedule.Task;
+import io.defradb.schema.CollectionVersion;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/**
+ * Runs anti-entropy with connected peers: on connection and then periodically, compares the newest
+ * commits of collections' documents and transfers those that are missing. Only peers that support
+ * the protocol take part. This node fetches what it lacks of the collections and documents to which
+ * it subscribes, and peers fetch what they lack of the collections that a replicator pushes to
+ * them. Thread-safe and non-blocking.
+ */
+public final class HeadExchange implements ConnectionListener, AutoCloseable {
+
+  /** Pause before changed documents are read again, so that their fingerprints are up to date. */
+  private static final Duration READ_PAUSE = Duration.ofMinutes(1);
+
+  /** Pause between the exchanges with a peer. */
+  private static final Duration PAUSE = Duration.ofMinutes(1);
+
+  private static final Duration PAUSE_MAX = Duration.ofMinutes(15);
+  private static final Backoff FAILED = Backoff.doubling(Duration.ofSeconds(10), PAUSE_MAX);
+
+  /**
+   * The longer pauses while collections differ in documents that neither side can use, such as
+   * those of a collection that only one node follows.
+   */
+  private static final Backoff FRUITLESS =
+      Backoff.intervals(Backoff.doubling(Duration.ofMinutes(2), PAUSE_MAX).steps());
+
+  /** Maximum number of collections that are read before a peer connects. */
+  private static final int COLLECTIONS_READ = 128;
+
+  private final Host host;
+  private final Scheduler scheduler;
+  private final SubscribedTopics subscriptions;
+  private final HeadSets sets;
+  private final Gate gate;
+  private final MissingDocuments missing;
+  private final ChangeWatches watches;
+  private final ExchangeProtocol protocol;
+  private final DocumentCollections documentCollections = new DocumentCollections();
+
+  /** The tasks of the connected peers. Used on the host's event loop only. */
+  private final Map<PeerId, Task> tasks = new HashMap<>();
+
+  /** Creates the service before the host listens. Both its servers must be served. */
+  public HeadExchange(
+      Host host,
+      Gate gate,
+      SubscribedTopics subscriptions,
+      HeadSets sets,
+      DocumentFetcher fetcher,
+      Scheduler scheduler) {
+    this.scheduler = scheduler;
+    this.host = host;
+    this.subscriptions = subscriptions;
+    this.sets = sets;
+    this.gate = gate;
+    this.missing = new MissingDocuments(gate.database(), fetcher, gate.workers(), host.loop());
+    this.protocol = new ExchangeProtocol(host, new VisibleHeads(sets), this::fetch);
+    this.watches = new ChangeWatches(host, scheduler);
+    host.listen(this);
+  }
+
+  public ProtocolServer.OfRequests<?, ?> server() {
+    return protocol;
+  }
+
+  public ProtocolServer.OfStreams<?, ?> watchServer() {
+    return watches;
+  }
+
+  /** Returns whether a peer supports the head exchange. Go nodes and version 0.1.0 do not. */
+  public static boolean isSupportedBy(Host host, PeerId peer) {
+    return host.peers().protocols(peer).contains(ExchangeProtocol.ID);
+  }
+
+  @Override
+  public void identified(Connection connection, Set<String> protocols) {
+    PeerId peer = connection.remotePeer();
+    if (!protocols.contains(ExchangeProtocol.ID)) {
+      stop(peer);
+    } else if (!tasks.containsKey(peer)) {
+      Set<String> offered = ConcurrentHashMap.newKeySet();
+      var rounds =
+          new CollectionRounds(host.loop(), collection -> exchange(peer, collection, offered));
+      var quiet = new QuietRounds(watches, host.loop(), peer);
+      var fruitless = new RetryTimer(scheduler, FRUITLESS);
+      Task task =
+          scheduler.task(
+              "Exchanging heads",
+              peer,
+              FAILED,
+              () ->
+                  exchange(peer, rounds, quiet)
+                      .thenApply(isFruitless -> next(isFruitless, fruitless)));
+      tasks.put(peer, task);
+      missing.retryFailed();
+      task.request();
+    }
+  }
+
+  private Outcome next(boolean isFruitless, RetryTimer fruitless) {
+    if (isFruitless) {
+      return new Outcome.Repeat(fruitless.backOff());
+    }
+    fruitless.reset();
+    return new Outcome.Repeat(scheduler.vary(PAUSE));
+  }
+
+  @Override
+  public void disconnected(Connection connection) {
+    PeerId peer = connection.remotePeer();
+    if (!host.isConnected(peer)) {
+      stop(peer);
+    }
+  }
+
+  private void stop(PeerId peer) {
+    Optional.ofNullable(tasks.remove(peer)).ifPresent(Task::close);
+  }
+
+  /**
+   * Reads the collections that will be compared, and then regularly what has changed in them, so
+   * that a peer that connects does not have to wait for it.
+   */
+  public void start() {
+    scheduler.task("Reading heads", Backoff.of(READ_PAUSE), this::readAhead).request();
+  }
+
+  private CompletionStage<Outcome> readAhead() {
+    return sets.query(HeadExchange::comparedCollections)
+        .thenCompose(
+            found ->
+                CompletableFuture.allOf(
+                    found.stream()
+                        .map(id -> sets.read(transaction -> all(transaction, id), any -> true))
+                        .map(CompletionStage::toCompletableFuture)
+                        .toArray(CompletableFuture[]::new)))
+        .thenApply(done -> new Outcome.Repeat(READ_PAUSE));
+  }
+
+  private static List<String> comparedCollections(Transaction transaction) {
+    Set<String> compared = new HashSet<>(SubscribedTopics.collectionIds(transaction));
+    PushProgress.unfiltered(transaction).stream()
+        .filter(id -> !isPartial(transaction, id))
+        .forEach(compared::add);
+    return transaction.catalog().active().stream()
+        .map(CollectionVersion::collectionId)
+        .filter(compared::contains)
+        .limit(COLLECTIONS_READ)
+        .toList();
+  }
+
+  /**
+   * Returns whether markers have expired. A comparison would list all their documents, and
+   * confirmations show what a keeper lacks.
+   */
+  private static boolean isPartial(Transaction transaction, String collectionId) {
+    return transaction
+        .catalog()
+        .activeById(collectionId)
+        .filter(
+            active ->
+                new RetentionRecords(transaction, active)
+                        .get(RetentionRecords.Figure.UNMARKED_UNTIL)
+                    > 0)
+        .isPresent();
+  }
+
+  private static HeadSelection all(Transaction transaction, String collectionId) {
+    return HeadSelection.all(transaction.catalog().activeById(collectionId).orElseThrow());
+  }
+
+  /**
+   * Reconciles all collections with a peer. Returns whether some differ although neither side could
+   * fetch anything. False while this node subscribes to single documents, so that their changes
+   * never wait for a longer pause.
+   */
+  private CompletionStage<Boolean> exchange(
+      PeerId peer, CollectionRounds rounds, QuietRounds quiet) {
+    return sets.query(
+            transaction ->
+                Map.entry(collections(transaction, peer), transaction.catalog().generation()))
+        .thenCompose(
+            found -> {
+              List<ExchangedCollection> collections = found.getKey();
+              boolean isOfDocuments =
+                  collections.stream().anyMatch(next -> next.compared() != DocumentSubset.ALL);
+              return quiet
+                  .run(collections, found.getValue(), () -> rounds.run(collections))
+                  .thenApply(isNow -> isNow && !isOfDocuments);
+            });
+  }
+
+  private List<ExchangedCollection> collections(Transaction transaction, PeerId peer) {
+    Set<String> followed = SubscribedTopics.collectionIds(transaction);
+    Function<String, DocumentSubset> documents =
+        documentCollections.followed(transaction, followed, subscriptions.documentIds(transaction));
+    var progress = new PushProgress(transaction, peer);
+    Set<String> withheld = progress.withheld();
+    return transaction.catalog().active().stream()
+        .map(CollectionVersion::collectionId)
+        .map(
+            id ->
+                new ExchangedCollection(
+                    id,
+                    documents.apply(id),
+                    progress.exchangesHeads(id, offersOnce()) && !isPartial(transaction, id),
+                    withheld))
+        .filter(collection -> !collection.compared().isEmpty())
+        .filter(collection -> !isPostponed(collection, progress))
+        .toList();
+  }
+
+  /**
+   * Returns whether the comparison of a pushed collection waits for its replicator. It would
+   * otherwise list every document of the backlog, which costs more than to push it.
+   */
+  private static boolean isPostponed(ExchangedCollection collection, PushProgress progress) {
+    return collection.followed().isEmpty() && progress.hasBacklog(collection.collectionId());
+  }
+
+  /**
+   * Reconciles a collection. See {@link FlowSettings#offersOnce}.
+   *
+   * @param offered the IDs of the collections that were offered on this connection
+   */
+  private CompletionStage<Boolean> exchange(
+      PeerId peer, ExchangedCollection collection, Set<String> offered) {
+    if (!offersOnce() || !collection.followed().isEmpty()) {
+      return exchange(peer, collection, collection.compared());
+    }
+    if (offered.contains(collection.collectionId())) {
+      return CompletableFuture.completedFuture(false);
+    }
+    return exchange(peer, collection, DocumentSubset.OWN)
+        .thenApply(
+            isFruitless -> {
+              offered.add(collection.collectionId());
+              return false;
+            });
+  }
+
+  private CompletionStage<Boolean> exchange(
+      PeerId peer, ExchangedCollection collection, DocumentSubset compared) {
+    var transfer = new Transfer(missing, protocol, peer, collection);
+    VisibleHeads.Use use =
+        collection.isReplicated() ? VisibleHeads.Use.PUSH : VisibleHeads.Use.PULL;
+    var comparison =
+        new CollectionComparison(
+            protocol, gate.access(peer), collection.collectionId(), compared, use, transfer::take);
+    return ExchangeProtocol.unlessUnknown(comparison.run().thenApply(done -> true), false)
+        .thenCompose(isKnown -> transfer.finish());
+  }
+
+  private boolean offersOnce() {
+    return gate.views().rules().flows().offersOnce();
+  }
+
+  private CompletionStage<Integer> fetch(PeerId peer, ExchangeRequest.Offer offer) {
+    return missing
+        .fetch(peer, offer.collectionId(), offer.chains())
+        .thenCompose(Fetched::total)
+        .thenApply(FetchCount::requireProgress);
+  }
+
+  /**
+   * Returns the documents of a collection that differ from a peer's, sorted by DocID and without
+   * those that the peer may not read. Changes nothing. Fails with COLLECTION_NOT_FOUND if a node
+   * lacks the collection, and with PROTOCOL_NOT_SPOKEN if the peer does not support it.
+   *
+   * @param max maximum number of documents
+   */
+  CompletionStage<List<HeadDifference>> compare(PeerId peer, String collectionId, int max) {
+    List<HeadDifference> differences = new ArrayList<>();
+    return new CollectionComparison(
+            protocol,
+            gate.access(peer),
+            collectionId,
+            DocumentSubset.ALL,
+            VisibleHeads.Use.PUSH,
+            found -> {
+              differences.addAll(found);
+              return CompletableFuture.completedFuture(differences.size() < max);
+            })
+        .run()
+        .thenApply(
+            done ->
+                differences.stream()
+                    .sorted(Comparator.comparing(HeadDifference::docId))
+                    .limit(max)
+                    .toList());
+  }
+
+  /** Ends running scans. */
+  @Override
+  public void close() {
+    sets.close();
+  }
+}

@@ -1,0 +1,73 @@
+package io.defradb.replication.job.follow;
+
+import io.defradb.db.ConflictRetry;
+import io.defradb.db.Database;
+import io.defradb.db.LocalState.Space;
+import io.defradb.db.Transaction;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Bytes;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/**
+ * Stores what links to peers need after a restart, in the database's local state. {@code
+ * docs/formats/pull.md} lists the keys. Thread-safe.
+ */
+public record SyncRecords(Database database) {
+  /** Beyond this number, another peer loses its position, and lists all its documents again. */
+  private static final int POSITIONS_MAX = 1024;
+
+  private static final String POSITION = "p";
+
+  /** Returns the position in a peer's changes; empty = the beginning. */
+  Bytes position(PeerId peer) {
+    return get(POSITION + peer);
+  }
+
+  void setPosition(PeerId peer, Bytes position) {
+    Bytes stored = position(peer);
+    if (stored.isEmpty()) {
+      keys(POSITION).stream().skip(POSITIONS_MAX - 1).forEach(this::delete);
+    }
+    if (!stored.equals(position)) {
+      put(POSITION + peer, position);
+    }
+  }
+
+  /** Removes the position in a peer's changes. */
+  public void forgetPosition(PeerId peer) {
+    delete(POSITION + peer);
+  }
+
+  /** Returns the value of a key; empty if it has none. */
+  public Bytes get(String key) {
+    try (Transaction transaction = database.begin(true)) {
+      byte[] value = transaction.local().get(Space.SYNC, encode(key));
+      return value == null ? Bytes.EMPTY : Bytes.wrap(value);
+    }
+  }
+
+  /** Returns the keys that begin with a prefix, sorted. */
+  public List<String> keys(String prefix) {
+    try (Transaction transaction = database.begin(true)) {
+      return transaction.local().list(Space.SYNC, encode(prefix)).stream()
+          .map(entry -> new String(entry.key(), StandardCharsets.UTF_8))
+          .toList();
+    }
+  }
+
+  /** Stores a value. */
+  public void put(String key, Bytes value) {
+    ConflictRetry.OWN.commit(
+        database, it -> it.local().put(Space.SYNC, encode(key), value.toArray()));
+  }
+
+  /** Removes a value, if it exists. */
+  public void delete(String key) {
+    ConflictRetry.OWN.commit(database, it -> it.local().delete(Space.SYNC, encode(key)));
+  }
+
+  private static byte[] encode(String key) {
+    return key.getBytes(StandardCharsets.UTF_8);
+  }
+}

@@ -1,0 +1,275 @@
+package io.defradb.replication.job.restore;
+
+import io.defradb.db.Database;
+import io.defradb.db.LocalState;
+import io.defradb.db.Transaction;
+import io.defradb.libp2p.host.Connection;
+import io.defradb.libp2p.host.ConnectionListener;
+import io.defradb.libp2p.host.Host;
+import io.defradb.libp2p.peer.PeerAddresses;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Bytes;
+import io.defradb.replication.gate.reader.SentPage;
+import io.defradb.replication.job.replicator.PushProgress;
+import io.defradb.replication.job.replicator.Replicators;
+import io.defradb.replication.protocol.docsync.SentCommits;
+import io.defradb.replication.protocol.headexchange.ExchangeProtocol;
+import io.defradb.replication.protocol.rpc.RpcException;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.Scheduler;
+import io.defradb.schedule.Task;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks the target of each replicator, after every start of the node, for the commits that it has
+ * received from this node, and fetches the missing ones. A node cannot tell whether its store was
+ * replaced by an older copy while it was stopped. Thread-safe and non-blocking.
+ *
+ * <p>To keep this cheap, the node stores a position in the log of each target, up to which it has
+ * all these commits. An older copy of the store has an older position.
+ *
+ * <pre>
+ * 'h' | peer ID text -> position, in the space of replicators
+ * </pre>
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // failures are handled at the end of the chain
+public final class CommitRecovery implements ConnectionListener {
+
+  /** The backoff after a pass that could not fetch everything. */
+  private static final Backoff BACKOFF =
+      Backoff.doubling(Duration.ofSeconds(40), Duration.ofHours(1));
+
+  /** Longest time for which the position stays after a change of this node. */
+  private static final Duration POSITION_PAUSE = Duration.ofMinutes(10);
+
+  /** Time after which the position advances although this node has not changed. */
+  private static final Duration IDLE_PAUSE = Duration.ofHours(2);
+
+  /** Number of pushed log entries after which the position advances at the next poll. */
+  private static final int POSITION_ENTRIES = 64;
+
+  private final Database database;
+  private final Host host;
+  private final Replicators replicators;
+  private final SentCommits sentCommits;
+  private final SignedHeads signedHeads;
+  private final CommitReturn commitReturn;
+  private final Executor workers;
+  private final Scheduler scheduler;
+  private final long startSeq;
+  private final Map<PeerId, Target> targets = new ConcurrentHashMap<>();
+
+  public CommitRecovery(
+      Database database,
+      Host host,
+      Replicators replicators,
+      SentCommits sentCommits,
+      SignedHeads signedHeads,
+      CommitReturn commitReturn,
+      Scheduler scheduler) {
+    this.database = database;
+    this.host = host;
+    this.replicators = replicators;
+    this.sentCommits = sentCommits;
+    this.signedHeads = signedHeads;
+    this.commitReturn = commitReturn;
+    this.workers = scheduler.workers();
+    this.scheduler = scheduler;
+    this.startSeq = database.read(transaction -> transaction.log().newestSeq());
+  }
+
+  /** Continues with all targets. Call it at the start of the node and then periodically. */
+  public void poll() {
+    Set<PeerId> peers = replicators.peers();
+    // A suspended replicator keeps its target, which would otherwise list this run's commits.
+    targets.keySet().removeIf(peer -> !replicators.exists(peer));
+    peers.forEach(peer -> target(peer).task.request());
+  }
+
+  /** Continues with a target without waiting for the end of a backoff. */
+  public void resume(PeerId peer) {
+    if (replicators.peers().contains(peer)) {
+      target(peer).resume();
+    }
+  }
+
+  @Override
+  public void identified(Connection connection, Set<String> protocols) {
+    resume(connection.remotePeer());
+  }
+
+  private Target target(PeerId peer) {
+    return targets.computeIfAbsent(peer, Target::new);
+  }
+
+  /** The recovery from one peer. */
+  private final class Target {
+    private final PeerId peer;
+    private final SignedHeads.Search search;
+    private final Task task;
+
+    /**
+     * Whether this node has everything that the peer has from it. This lasts until the node stops.
+     */
+    private volatile boolean isRecovered;
+
+    /**
+     * Whether the peer cannot list commits, so that its heads are searched while it is connected.
+     */
+    private volatile boolean isSearched;
+
+    private volatile long advancedSeq;
+
+    /** The end of the peer's log when this run first reached it; {@code null} = not requested. */
+    private volatile @Nullable Bytes firstEnd;
+
+    private volatile long advancedNanos = host.loop().nanoTime();
+
+    Target(PeerId peer) {
+      this.peer = peer;
+      this.search = signedHeads.new Search(peer, startSeq);
+      this.task = scheduler.task("Looking for lost commits", peer, BACKOFF, this::run);
+    }
+
+    void resume() {
+      isSearched = false; // the peer may have been upgraded
+      task.requestUrgently(Duration.ZERO);
+    }
+
+    private CompletionStage<Outcome> run() {
+      if (!replicators.peers().contains(peer)
+          || ((isRecovered || isSearched) && !host.isConnected(peer))) {
+        return Outcome.Step.WAIT.now();
+      }
+      CompletionStage<Outcome> attempt =
+          isRecovered ? advanceIfDue().thenApply(stored -> Outcome.DONE) : recover();
+      return attempt.exceptionally(this::awaitPoll);
+    }
+
+    /** Lets the next poll repeat an attempt that has failed, as with an unreachable peer. */
+    private Outcome awaitPoll(Throwable failure) {
+      scheduler.report("Looking for lost commits", peer, Outcome.failed(failure));
+      return Outcome.Step.WAIT;
+    }
+
+    private CompletionStage<Void> advanceIfDue() {
+      long seq = database.read(transaction -> new PushProgress(transaction, peer).cursor());
+      long now = host.loop().nanoTime();
+      Duration interval = seq == advancedSeq ? IDLE_PAUSE : POSITION_PAUSE;
+      if (seq - advancedSeq < POSITION_ENTRIES && now - advancedNanos < interval.toNanos()) {
+        return CompletableFuture.completedFuture(null);
+      }
+      return sentCommits
+          .end(peer)
+          .thenAcceptAsync(this::store, workers)
+          .thenRun(
+              () -> {
+                advancedSeq = seq;
+                advancedNanos = now;
+              });
+    }
+
+    private CompletionStage<Outcome> recover() {
+      return host.connect(new PeerAddresses(peer, List.of()))
+          .thenComposeAsync(connection -> recoverConnected(), workers);
+    }
+
+    private CompletionStage<Outcome> recoverConnected() {
+      Set<String> protocols = host.peers().protocols(peer);
+      if (protocols.isEmpty()) {
+        return Outcome.Step.WAIT.now(); // resumed when they are known
+      }
+      if (isSearched || !protocols.contains(ExchangeProtocol.ID)) {
+        return searchHeads();
+      }
+      // The peer's later entries from this node are of this run, and may be a large backlog.
+      Bytes end = firstEnd;
+      return (end == null ? sentCommits.end(peer) : CompletableFuture.completedFuture(end))
+          .thenComposeAsync(this::readPages, workers)
+          .thenApply(this::passed)
+          .exceptionallyComposeAsync(
+              failure ->
+                  RpcException.isUnknownMethod(failure)
+                      ? searchHeads()
+                      : CompletableFuture.failedFuture(failure),
+              workers);
+    }
+
+    private CompletionStage<Boolean> readPages(Bytes end) {
+      firstEnd = end;
+      return readPages(stored(), end, true);
+    }
+
+    /**
+     * Fetches what is lost of all pages after a position. The stored position stays before the
+     * first commit that did not return. Returns whether all have returned.
+     */
+    private CompletionStage<Boolean> readPages(Bytes position, Bytes end, boolean wasComplete) {
+      return sentCommits
+          .between(peer, position, end)
+          .thenComposeAsync(
+              page ->
+                  commitReturn
+                      .fetch(peer, page.commits())
+                      .thenComposeAsync(
+                          hasAll -> continueAfter(page, position, end, wasComplete && hasAll),
+                          workers),
+              workers);
+    }
+
+    private CompletionStage<Boolean> continueAfter(
+        SentPage page, Bytes position, Bytes end, boolean isComplete) {
+      if (isComplete) {
+        store(page.position());
+      }
+      return page.isMore()
+              && !page.position().equals(position)
+              && replicators.peers().contains(peer)
+          ? readPages(page.position(), end, isComplete)
+          : CompletableFuture.completedFuture(isComplete && !page.isMore());
+    }
+
+    private Outcome passed(boolean isComplete) {
+      isRecovered = isComplete;
+      return isComplete ? Outcome.DONE : Outcome.RETRY;
+    }
+
+    private CompletionStage<Outcome> searchHeads() {
+      isSearched = true;
+      return search
+          .next()
+          .thenComposeAsync(own -> commitReturn.fetch(peer, own), workers)
+          .thenApply(hasAll -> Outcome.DONE);
+    }
+
+    private Bytes stored() {
+      try (Transaction transaction = database.begin(true)) {
+        byte[] position = transaction.local().get(LocalState.Space.REPLICATOR, key());
+        return position == null ? Bytes.EMPTY : Bytes.wrap(position);
+      }
+    }
+
+    private void store(Bytes position) {
+      if (!position.equals(stored())) {
+        try (Transaction transaction = database.begin(false)) {
+          transaction.local().put(LocalState.Space.REPLICATOR, key(), position.unsafeArray());
+          transaction.commit();
+        }
+      }
+    }
+
+    private byte[] key() {
+      return ("h" + peer).getBytes(StandardCharsets.US_ASCII);
+    }
+  }
+}

@@ -1,0 +1,137 @@
+package io.defradb.replication.job.restore;
+
+import io.defradb.acp.Principal;
+import io.defradb.dag.Block;
+import io.defradb.dag.SealedBlocks;
+import io.defradb.db.CommitReader;
+import io.defradb.db.ConflictRetry;
+import io.defradb.db.Database;
+import io.defradb.db.StoredDocument;
+import io.defradb.db.Transaction;
+import io.defradb.db.keys.StoredFields;
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.Origin;
+import io.defradb.db.merge.MergeQueue;
+import io.defradb.db.secret.FieldKeys;
+import io.defradb.document.DocId;
+import io.defradb.document.Value;
+import io.defradb.document.ValueCbor;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.Problem;
+import io.defradb.replication.Problem.Cause;
+import io.defradb.schema.CollectionVersion;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Repeats the writes that a restored node has made before its lost commits returned, and that have
+ * lost against them. Such a write is the later one, although its commit is lower.
+ *
+ * @param self this node's DID; empty if it has none
+ */
+record LostWrites(Database database, String self) {
+  /**
+   * Writes the lost values of a document again, in one new commit.
+   *
+   * @param returned an applied commit that this node had lost
+   * @return why a write cannot win; empty if there is no such write
+   */
+  Optional<Problem> repeat(CollectionVersion collection, DocId docId, Cid returned) {
+    try {
+      ConflictRetry.OWN.execute(() -> repeatOnce(collection.collectionId(), docId, returned));
+      return Optional.empty();
+    } catch (DefraException failure) {
+      if (failure.code().category().isRetryable()) {
+        throw failure;
+      }
+      return Optional.of(
+          new Problem(
+              Cause.LOST_WRITE,
+              collection.name(),
+              docId.text(),
+              "",
+              "",
+              "a write did not win against a commit that this node had lost by a restore, and cannot be repeated: "
+                  + failure.text()));
+    }
+  }
+
+  private void repeatOnce(String collectionId, DocId docId, Cid returned) {
+    try (Transaction transaction = database.begin(Origin.LOCAL)) {
+      CollectionVersion collection = MergeQueue.collection(transaction.catalog(), collectionId);
+      CommitReader commits = transaction.commits();
+      LogEntry tip = commits.entry(returned).orElse(null);
+      CommitReader.DocumentHeads heads = commits.heads(docId).orElse(null);
+      if (tip == null || heads == null) {
+        return;
+      }
+      StoredDocument document =
+          transaction.documents(Principal.NODE).get(collection, docId, true).orElseThrow();
+      if (document.isDeleted()) {
+        if (localHead(heads.composite(), tip, commits)
+            .flatMap(commits::entry)
+            .filter(entry -> entry.op() != LogEntry.Op.DELETE)
+            .isPresent()) {
+          throw new DefraException(ErrorCode.DOCUMENT_DELETED, "the document was deleted");
+        }
+        return;
+      }
+      Map<String, Value> lost = new TreeMap<>();
+      for (CommitReader.FieldHeads field : heads.fields()) {
+        int place = collection.indexOf(field.fieldName());
+        Cid written = localHead(field.heads(), tip, commits).orElse(null);
+        if (written != null && place >= 0 && !collection.fields().get(place).crdt().isCounter()) {
+          Block block = commits.block(written).orElseThrow();
+          Value value =
+              ValueCbor.decode(
+                  StoredFields.kind(collection.fields().get(place)),
+                  SealedBlocks.isSealed(block)
+                      ? FieldKeys.of(transaction, collection).open(block)
+                      : transaction.merger().value(written));
+          if (!value.equals(document.value(place))) {
+            lost.put(field.fieldName(), value);
+          }
+        }
+      }
+      if (!lost.isEmpty()) {
+        transaction.writer(Principal.NODE).update(collection, docId, lost);
+        transaction.commit();
+      }
+    }
+  }
+
+  /**
+   * Returns the head that this node has written, if all others are its own returned commits. A
+   * write that has lost against another node's stays lost.
+   */
+  private Optional<Cid> localHead(List<Cid> heads, LogEntry returned, CommitReader commits) {
+    List<Cid> others =
+        heads.stream()
+            .filter(
+                head -> commits.entry(head).filter(entry -> hasReturned(entry, returned)).isEmpty())
+            .toList();
+    return heads.size() > 1 && others.size() == 1
+        ? Optional.of(others.get(0))
+            .filter(
+                head ->
+                    commits
+                        .entry(head)
+                        .filter(entry -> !(entry.origin() instanceof Origin.Remote))
+                        .isPresent())
+        : Optional.empty();
+  }
+
+  /**
+   * Returns whether a commit is this node's own. An unsigned one must have come with {@code tip}.
+   */
+  private boolean hasReturned(LogEntry entry, LogEntry tip) {
+    return entry.origin() instanceof Origin.Remote
+        && (entry.signer() == null
+            ? entry.origin().equals(tip.origin()) && entry.seq() <= tip.seq()
+            : entry.signer().equals(self));
+  }
+}

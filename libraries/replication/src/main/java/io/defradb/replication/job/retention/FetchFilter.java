@@ -1,0 +1,150 @@
+package io.defradb.replication.job.retention;
+
+import io.defradb.db.Transaction;
+import io.defradb.db.marker.ForgottenCommits;
+import io.defradb.db.policy.RetentionRecords;
+import io.defradb.db.policy.RetentionRecords.Figure;
+import io.defradb.document.DocId;
+import io.defradb.libp2p.peer.PeerAddresses;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.DocumentHeads;
+import io.defradb.replication.FetchedDocument;
+import io.defradb.replication.protocol.headexchange.DocumentFetcher;
+import io.defradb.replication.protocol.keeper.KeeperClient;
+import io.defradb.replication.protocol.keeper.KeeperRequest;
+import io.defradb.schema.CollectionVersion;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Keeps this node from fetching back by itself what it has removed. Its methods read the store.
+ * Thread-safe.
+ *
+ * @param isOwn whether this node has sent the documents, so that it also skips what it has
+ *     truncated or dropped since
+ */
+public record FetchFilter(DocumentReturns returns, InstantSource clock, boolean isOwn)
+    implements DocumentFetcher {
+  /** Fetches the documents that this node has not forgotten. The others are SKIPPED. */
+  @Override
+  public CompletionStage<List<FetchedDocument>> fetch(
+      PeerId peer, CollectionVersion collection, List<DocumentHeads> documents) {
+    DocumentFetcher fetcher = returns.fetcher();
+    Set<DocumentHeads> skipped = new HashSet<>();
+    List<DocumentHeads> unknown = new ArrayList<>();
+    long until;
+    try (Transaction transaction = returns.database().begin(true)) {
+      if (transaction.catalog().isRemoved(collection.collectionId())) {
+        return fetcher.fetch(peer, collection, documents);
+      }
+      until = unmarkedUntil(transaction, collection);
+      for (DocumentHeads document : documents) {
+        var docId = new DocId(document.docId());
+        var forgotten =
+            ForgottenCommits.of(transaction.markers().of(collection.collectionId(), docId));
+        if (!forgotten.isEmpty()
+            && document.heads().stream().map(Cid::fromText).allMatch(forgotten::contains)) {
+          skipped.add(document);
+        } else if (until > 0
+            && forgotten.isEmpty()
+            && transaction.commits().tip(collection, docId).isEmpty()) {
+          unknown.add(document);
+        }
+      }
+    }
+    if (unknown.isEmpty()) {
+      return skipped.isEmpty()
+          ? fetcher.fetch(peer, collection, documents)
+          : fetchRest(peer, collection, documents, skipped);
+    }
+    return olderThan(until, peer, collection, unknown)
+        .thenComposeAsync(
+            old -> {
+              skipped.addAll(old);
+              return fetchRest(peer, collection, documents, skipped);
+            },
+            returns.workers());
+  }
+
+  /**
+   * Returns the time up to which documents were removed without a marker, in epoch seconds; 0 if
+   * none were, or if the clock was set back since.
+   */
+  private long unmarkedUntil(Transaction transaction, CollectionVersion collection) {
+    var records = new RetentionRecords(transaction, collection);
+    long until = records.get(Figure.UNMARKED_UNTIL);
+    if (isOwn) {
+      long droppedAt =
+          Optional.ofNullable(transaction.catalog().removedUpTo().get(collection.collectionId()))
+              .flatMap(transaction.log()::next)
+              .map(drop -> drop.time().getEpochSecond())
+              .orElse(0L);
+      until = Math.max(until, Math.max(droppedAt, records.get(Figure.TRUNCATED_AT)));
+    }
+    return until > clock.instant().getEpochSecond() ? 0 : until;
+  }
+
+  /** Returns the documents that the peer had at a time. It compares ages, because clocks differ. */
+  private CompletionStage<List<DocumentHeads>> olderThan(
+      long epochSecond, PeerId peer, CollectionVersion collection, List<DocumentHeads> documents) {
+    if (!returns.host().peers().protocols(peer).contains(KeeperRequest.PROTOCOL)) {
+      return CompletableFuture.completedFuture(List.of());
+    }
+    long ageMin = Math.max(1, clock.instant().getEpochSecond() - epochSecond);
+    List<Cid> heads =
+        documents.stream()
+            .flatMap(document -> document.heads().stream())
+            .limit(KeeperRequest.BLOCKS_MAX)
+            .map(Cid::fromText)
+            .toList();
+    return new KeeperClient(returns.host())
+        .numbers(
+            new PeerAddresses(peer, List.of()),
+            new KeeperRequest.Ages(collection.collectionId(), heads),
+            heads.size())
+        .thenApply(
+            ages -> {
+              Set<String> old =
+                  IntStream.range(0, heads.size())
+                      .filter(i -> ages.get(i) >= ageMin)
+                      .mapToObj(i -> heads.get(i).toString())
+                      .collect(Collectors.toSet());
+              return documents.stream()
+                  .filter(document -> old.containsAll(document.heads()))
+                  .toList();
+            });
+  }
+
+  private CompletionStage<List<FetchedDocument>> fetchRest(
+      PeerId peer,
+      CollectionVersion collection,
+      List<DocumentHeads> documents,
+      Set<DocumentHeads> skipped) {
+    List<DocumentHeads> wanted = documents.stream().filter(it -> !skipped.contains(it)).toList();
+    return returns
+        .fetcher()
+        .fetch(peer, collection, wanted)
+        .thenApply(
+            fetched -> {
+              Iterator<FetchedDocument> rest = fetched.iterator();
+              List<FetchedDocument> results = new ArrayList<>();
+              for (DocumentHeads document : documents) {
+                results.add(
+                    skipped.contains(document)
+                        ? new FetchedDocument(document.docId(), FetchedDocument.State.SKIPPED, "")
+                        : rest.next());
+              }
+              return results;
+            });
+  }
+}

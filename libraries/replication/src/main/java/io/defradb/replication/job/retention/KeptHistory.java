@@ -1,0 +1,178 @@
+package io.defradb.replication.job.retention;
+
+import io.defradb.db.BlockMerger;
+import io.defradb.db.ConflictRetry;
+import io.defradb.db.Database;
+import io.defradb.db.Transaction;
+import io.defradb.db.marker.DocumentMarkers;
+import io.defradb.db.marker.Eviction;
+import io.defradb.db.marker.ForgottenCommits;
+import io.defradb.db.marker.HistoryCut;
+import io.defradb.document.DocId;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.libp2p.peer.PeerAddresses;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.protocol.keeper.KeeperClient;
+import io.defradb.replication.protocol.keeper.KeeperRequest;
+import io.defradb.replication.protocol.push.RemovedHistory;
+import io.defradb.schema.CollectionVersion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * Asks keepers about the history that this node has removed, and stores their verdicts.
+ * Thread-safe.
+ */
+public final class KeptHistory implements RemovedHistory {
+  private final DocumentReturns returns;
+  private final Database database;
+  private final KeeperClient client;
+
+  /**
+   * The last question about each document. Questions take turns, so that no block is applied and
+   * cut while it is judged.
+   */
+  private final Map<DocId, CompletableFuture<Boolean>> questions = new ConcurrentHashMap<>();
+
+  public KeptHistory(DocumentReturns returns) {
+    this.returns = returns;
+    this.database = returns.database();
+    this.client = new KeeperClient(returns.host());
+  }
+
+  @Override
+  public CompletionStage<Void> prepare(
+      CollectionVersion collection, DocId docId, Cid commit, PeerId from) {
+    Eviction marker =
+        database.read(
+            transaction -> transaction.markers().of(collection.collectionId(), docId).eviction());
+    if (marker == null) {
+      return CompletableFuture.completedFuture(null);
+    }
+    List<PeerAddresses> keepers = returns.keepers(collection);
+    List<PeerAddresses> sources = new ArrayList<>(keepers);
+    if (keepers.stream().noneMatch(keeper -> keeper.id().equals(from))) {
+      sources.add(new PeerAddresses(from, List.of()));
+    }
+    return ask(
+            keepers,
+            new KeeperRequest.Below(
+                collection.collectionId(), docId, marker.heads(), List.of(commit)),
+            "")
+        .handle((heights, failure) -> failure == null && heights.get(0) > 0)
+        .thenComposeAsync(
+            isOld -> {
+              if (!isOld) {
+                return returns.bringBack(collection, List.of(docId), sources);
+              }
+              noteAncestor(collection, docId, commit);
+              return CompletableFuture.completedFuture(null);
+            },
+            returns.workers());
+  }
+
+  @Override
+  public void noteAncestor(CollectionVersion collection, DocId docId, Cid commit) {
+    ConflictRetry.OWN.commit(
+        database,
+        transaction -> {
+          DocumentMarkers markers = transaction.markers().of(collection.collectionId(), docId);
+          Optional.ofNullable(markers.eviction())
+              .ifPresent(marker -> markers.put(marker.withAncestors(List.of(commit))));
+        });
+  }
+
+  @Override
+  public CompletionStage<Boolean> classifyBlocks(
+      CollectionVersion collection, DocId docId, Set<Cid> possiblyPruned, Set<Cid> unavailable) {
+    var turn = new CompletableFuture<Boolean>();
+    return Objects.requireNonNullElse(
+            questions.put(docId, turn), CompletableFuture.completedFuture(true))
+        .thenComposeAsync(
+            previous -> classifyNow(collection, docId, possiblyPruned, unavailable),
+            returns.workers())
+        .whenComplete(
+            (result, failure) -> {
+              questions.remove(docId, turn);
+              turn.complete(true);
+            });
+  }
+
+  private CompletionStage<Boolean> classifyNow(
+      CollectionVersion collection, DocId docId, Set<Cid> possiblyPruned, Set<Cid> unavailable) {
+    try (Transaction transaction = database.begin(true)) {
+      BlockMerger merger = transaction.merger();
+      ForgottenCommits forgotten = merger.select(collection.collectionId(), docId);
+      HistoryCut cut = forgotten.cut();
+      List<Cid> open =
+          Stream.concat(possiblyPruned.stream(), unavailable.stream())
+              .filter(
+                  cid -> !merger.isApplied(cid) && forgotten.cutHeight(cid) == DocumentMarkers.NONE)
+              .limit(KeeperRequest.BLOCKS_MAX)
+              .toList();
+      if (cut == null || cut.frontier().isEmpty() || open.isEmpty()) {
+        return CompletableFuture.completedFuture(
+            !possiblyPruned.isEmpty() || unavailable.stream().anyMatch(merger::isApplied));
+      }
+      var question =
+          new KeeperRequest.Below(collection.collectionId(), docId, cut.frontier(), open);
+      return ask(returns.keepers(collection), question, "")
+          .thenApplyAsync(
+              heights -> ConflictRetry.OWN.run(() -> store(question, cut, heights, possiblyPruned)),
+              returns.workers());
+    }
+  }
+
+  private boolean store(
+      KeeperRequest.Below question, HistoryCut cut, List<Long> heights, Set<Cid> possiblyPruned) {
+    try (Transaction transaction = database.begin(false)) {
+      DocumentMarkers markers = transaction.markers().of(question.collectionId(), question.docId());
+      HistoryCut current = markers.cut();
+      if (current == null || current.firstSeq() != cut.firstSeq()) {
+        return false;
+      }
+      boolean isResultStored = false;
+      for (int i = 0; i < heights.size(); i++) {
+        Cid block = question.blocks().get(i);
+        if (heights.get(i) > 0) {
+          transaction.merger().drop(block);
+        }
+        if (heights.get(i) > 0 || possiblyPruned.contains(block)) {
+          markers.putFingerprint(block, heights.get(i));
+          isResultStored = true;
+        }
+      }
+      transaction.commit();
+      return isResultStored;
+    }
+  }
+
+  /** Returns the response of the first keeper that has the history. */
+  private CompletionStage<List<Long>> ask(
+      List<PeerAddresses> keepers, KeeperRequest.Below question, String lastError) {
+    if (keepers.isEmpty()) {
+      return CompletableFuture.failedFuture(
+          new DefraException(
+              ErrorCode.UNAVAILABLE,
+              "the commit is older than the history that the receiving node has kept, and waits for a keeper: "
+                  + lastError,
+              "DocID",
+              question.docId()));
+    }
+    return client
+        .numbers(keepers.get(0), question, question.blocks().size())
+        .exceptionallyCompose(
+            failure ->
+                ask(keepers.subList(1, keepers.size()), question, KeeperClient.describe(failure)));
+  }
+}

@@ -1,8 +1,0 @@
-/**
- * Applies the priorities and rate limits of {@link io.defradb.replication.FlowSettings#pacing}. The
- * entry point is {@link FlowPacer}.
- */
-@NullMarked
-package io.defradb.replication.pacing;
-
-import org.jspecify.annotations.NullMarked;

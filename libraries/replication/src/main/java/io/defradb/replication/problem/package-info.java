@@ -1,9 +1,0 @@
-/**
- * Finds, encodes and logs the reasons why a node does not show what a peer has sent to it. The
- * entry point is {@link io.defradb.replication.problem.CommitProblems}. Must not fetch, merge or
- * push commits.
- */
-@NullMarked
-package io.defradb.replication.problem;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,95 @@
+package io.defradb.replication.protocol.push;
+
+import io.defradb.dag.Block;
+import io.defradb.dag.BlockCodec;
+import io.defradb.dag.DagLink;
+import io.defradb.db.CommitReader;
+import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Selects the blocks to send to a peer along with a commit, so that the peer need not request them
+ * separately. These are its signature and fields, and older commits with theirs, newest first, up
+ * to a size limit. Not thread-safe.
+ */
+public final class BundledBlocks {
+  private static final int COMMITS_MAX = 64;
+  private static final int CALL_BYTES_MAX = 64 << 10;
+
+  /** This limit is smaller, because a message on a topic arrives from several peers. */
+  private static final int TOPIC_BYTES_MAX = 8 << 10;
+
+  private final CommitReader commits;
+  private final List<Bytes> blocks = new ArrayList<>();
+  private final int bytesMax;
+  private int bytes;
+
+  private BundledBlocks(CommitReader commits, int bytesMax) {
+    this.commits = commits;
+    this.bytesMax = bytesMax;
+  }
+
+  /**
+   * Returns the blocks for a call to one peer.
+   *
+   * @param isLacking returns whether the peer probably lacks an older commit
+   */
+  public static List<Bytes> ofCall(CommitReader commits, Cid tip, Predicate<Cid> isLacking) {
+    return new BundledBlocks(commits, CALL_BYTES_MAX).walk(tip, isLacking);
+  }
+
+  /** Returns the blocks for a message on a topic, like {@link #ofCall}. */
+  public static List<Bytes> ofTopic(CommitReader commits, Cid tip, Predicate<Cid> isLacking) {
+    return new BundledBlocks(commits, TOPIC_BYTES_MAX).walk(tip, isLacking);
+  }
+
+  private List<Bytes> walk(Cid tip, Predicate<Cid> isLacking) {
+    Set<Cid> seen = new HashSet<>();
+    Deque<Cid> open = new ArrayDeque<>(List.of(tip));
+    while (!open.isEmpty() && seen.size() < COMMITS_MAX && bytes < bytesMax) {
+      Cid cid = open.remove();
+      Bytes raw = seen.add(cid) ? commits.raw(cid) : null;
+      if (raw != null) {
+        if (!cid.equals(tip)) {
+          add(raw);
+        }
+        Block commit = BlockCodec.read(raw.unsafeArray());
+        addParts(commit);
+        commit.heads().stream().filter(isLacking).forEach(open::add);
+      }
+    }
+    return blocks;
+  }
+
+  private void addParts(Block commit) {
+    add(commit.signature());
+    for (DagLink link : commit.links()) {
+      Bytes part = add(link.cid());
+      if (part != null) {
+        add(BlockCodec.read(part.unsafeArray()).signature());
+      }
+    }
+  }
+
+  private @Nullable Bytes add(@Nullable Cid cid) {
+    Bytes raw = cid == null ? null : commits.raw(cid);
+    return raw == null ? null : add(raw);
+  }
+
+  private @Nullable Bytes add(Bytes raw) {
+    if (bytes + raw.length() > bytesMax) {
+      return null; // the receiver requests it
+    }
+    bytes += raw.length();
+    blocks.add(raw);
+    return raw;
+  }
+}

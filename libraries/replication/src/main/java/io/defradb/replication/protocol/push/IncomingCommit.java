@@ -1,0 +1,392 @@
+package io.defradb.replication.protocol.push;
+
+import io.defradb.db.BlockMerger;
+import io.defradb.db.CommitReader;
+import io.defradb.db.MergeOutcome;
+import io.defradb.db.Transaction;
+import io.defradb.db.marker.ForgottenCommits;
+import io.defradb.db.merge.MergeQueue;
+import io.defradb.document.DocId;
+import io.defradb.error.Causes;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.libp2p.protocol.bitswap.BlockExchange;
+import io.defradb.libp2p.protocol.bitswap.BlockSession;
+import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.Problem;
+import io.defradb.replication.gate.problem.CommitProblems;
+import io.defradb.schema.CollectionVersion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machine that takes one commit from a peer's report to its merge.
+ *
+ * <pre>
+ * QUEUED → CHECKING → FETCHING → MERGING → DONE
+ *              ↑          ↓
+ *           AWAITING_ANCESTORS
+ * </pre>
+ *
+ * <p>A commit that is already applied goes from CHECKING to DONE, and every state can end in
+ * FAILED. Each step starts after the previous one has completed, though possibly on another thread.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // each step passes its failure to onFailure
+final class IncomingCommit {
+  /**
+   * Maximum number of commits waiting for keys that are reported to a peer, so that it does not
+   * send them again.
+   */
+  private static final int KNOWN_MAX = 256;
+
+  /**
+   * The possibly pruned blocks after which a fetch asks a keeper. The number grows with each
+   * question.
+   */
+  private static final int PRUNED_BLOCKS_MIN = 32;
+
+  private static final int PRUNED_BLOCKS_MAX = 16_384;
+  private static final int RETURNS_MAX = 2;
+
+  private enum State {
+    /** The commit waits for a worker. */
+    QUEUED,
+    /** The store is asked whether the commit is applied, and for the heads of its document. */
+    CHECKING,
+    /** Missing ancestors and other linked blocks are fetched from the peer. */
+    FETCHING,
+    /** The history is too long to examine at once, so an older part is received first. */
+    AWAITING_ANCESTORS,
+    /** A keeper is asked about history that this node has removed. CHECKING or MERGING follows. */
+    ASKING_KEEPER,
+    /** The commit is in the database's merge queue. */
+    MERGING,
+    /** The commit is applied, or completely stored and waiting for its key. */
+    DONE,
+    FAILED
+  }
+
+  /** The services that all incoming commits share. */
+  record Services(
+      DagFetch.Services fetching,
+      BlockExchange exchange,
+      MergeQueue merges,
+      PeerMerges peerMerges,
+      EncryptedCommits encrypted,
+      ReceivedProblems problems,
+      RemovedHistory history) {}
+
+  /** The resources that are held in the states FETCHING and MERGING. */
+  private record Transfer(BlockSession session, DagFetch fetch) {}
+
+  private final IncomingCommits registry;
+  private final Services services;
+  private ReportedCommit commit;
+  private final PeerId from;
+  private final List<Bytes> bundled;
+  private final CompletableFuture<List<Problem>> result = new CompletableFuture<>();
+  private State state = State.QUEUED;
+  private boolean isReturning;
+  private boolean isNewUnderPolicy;
+  private int returns;
+  private int prunedBlocksMax = PRUNED_BLOCKS_MIN;
+  private @Nullable CollectionVersion collection;
+  private @Nullable Transfer transfer;
+
+  IncomingCommit(
+      IncomingCommits registry,
+      Services services,
+      ReportedCommit commit,
+      PeerId from,
+      List<Bytes> bundled) {
+    this.registry = registry;
+    this.services = services;
+    this.commit = commit;
+    this.from = from;
+    this.bundled = bundled;
+  }
+
+  /** Returns why this node does not show the commit as it was sent; empty if it does. */
+  CompletionStage<List<Problem>> result() {
+    return result;
+  }
+
+  /** Hands the commit to a worker, or fails with BUSY. Call it once. */
+  void start() {
+    try {
+      services.fetching.workers().execute(() -> step(this::check));
+    } catch (RejectedExecutionException full) {
+      onFailure(registry.rejectAsOverload());
+    }
+  }
+
+  private void check() {
+    state = State.CHECKING;
+    List<Cid> heads;
+    ForgottenCommits forgotten;
+    DocId docId = commit.docId();
+    try (Transaction transaction = services.fetching.database().begin(true)) {
+      CollectionVersion version =
+          MergeQueue.collection(transaction.catalog(), commit.collectionId());
+      collection = version;
+      if (!services.merges.admitsSender(commit.owner().toString(), version)) {
+        throw services.merges.rejections().ofSender(version);
+      }
+      BlockMerger merger = transaction.merger();
+      forgotten = docId == null ? null : merger.select(version.collectionId(), docId);
+      boolean mayBePending = bundled.isEmpty(); // only a merge removes a pending commit
+      if (!mayBePending && merger.isApplied(commit.cid())) {
+        succeed(new CommitProblems(transaction, version).of(commit.docId(), commit.cid()));
+        return;
+      }
+      heads = heads(transaction.commits(), version, commit.docId());
+      isNewUnderPolicy = version.policy() != null && heads.isEmpty();
+    }
+    CollectionVersion version = Objects.requireNonNull(collection);
+    if (forgotten == null || docId == null || !forgotten.needsReturn(commit.cid())) {
+      isReturning = forgotten != null && forgotten.isReturning();
+      fetch(
+          heads,
+          new PossiblyPrunedBlocks(
+              version.collectionId(),
+              forgotten == null || forgotten.isEmpty() ? null : docId,
+              prunedBlocksMax));
+    } else if (++returns > RETURNS_MAX) {
+      throw forgotten.waitsForKeeper();
+    } else {
+      await(
+          State.ASKING_KEEPER,
+          services.history.prepare(version, docId, commit.cid(), from),
+          done -> check());
+    }
+  }
+
+  private void fetch(List<Cid> heads, PossiblyPrunedBlocks pruned) {
+    BlockSession session = services.exchange.session(List.of(from));
+    var fetch =
+        new DagFetch(
+            services.fetching,
+            session,
+            from,
+            pruned,
+            () -> known(heads),
+            blocks -> services.merges.pending().keep(commit.merge(blocks)));
+    transfer = new Transfer(session, fetch);
+    await(State.FETCHING, fetch.start(commit.cid(), bundled), fetched -> resolve(pruned, fetched));
+  }
+
+  private void resolve(PossiblyPrunedBlocks pruned, Map<Cid, Bytes> fetched) {
+    await(
+        State.ASKING_KEEPER,
+        pruned.resolve(services.history, Objects.requireNonNull(collection)),
+        isResultStored -> {
+          if (isResultStored) {
+            closeTransfer();
+            prunedBlocksMax = Math.min(4 * prunedBlocksMax, PRUNED_BLOCKS_MAX);
+            check();
+          } else {
+            merge(fetched);
+          }
+        });
+  }
+
+  /** Merges the commit. The peer that has supplied a new document is asked for its rights. */
+  private void merge(Map<Cid, Bytes> fetched) {
+    if (isNewUnderPolicy) {
+      commit =
+          Objects.requireNonNull(transfer)
+              .fetch
+              .supplier()
+              .filter(
+                  peer ->
+                      services.merges.admitsSender(
+                          peer.toString(), Objects.requireNonNull(collection)))
+              .map(commit::from)
+              .orElse(commit);
+    }
+    await(
+        State.MERGING,
+        services.peerMerges.submit(commit.merge(fetched)),
+        outcome -> {
+          if (outcome instanceof MergeOutcome.KeyWaitFull full) {
+            mergeWithoutWaiting(fetched, full.keys());
+          } else {
+            onMerged(outcome, fetched.keySet());
+          }
+        });
+  }
+
+  /**
+   * Requests the keys of a commit that finds no room to wait, and rejects it unless they arrive.
+   */
+  private void mergeWithoutWaiting(Map<Cid, Bytes> fetched, Set<Cid> keys) {
+    await(
+        State.MERGING,
+        services.encrypted.mergeWithKeys(commit.merge(fetched), keys),
+        isApplied -> {
+          if (!isApplied) {
+            throw new DefraException(ErrorCode.UNAVAILABLE, MergeOutcome.KeyWaitFull.MESSAGE);
+          }
+          onMerged(new MergeOutcome.Applied(0, List.of(), List.of()), fetched.keySet());
+        });
+  }
+
+  private void onMerged(MergeOutcome outcome, Set<Cid> stored) {
+    services.exchange.stored(stored);
+    if (outcome instanceof MergeOutcome.MissingBlocks missing) {
+      // Senders recognize the cause by this message, which is the Go node's.
+      throw new DefraException(
+          ErrorCode.BLOCK_NOT_FOUND, "ipld: could not find " + missing.blocks().iterator().next());
+    }
+    List<Problem> found = services.problems.find(commit, outcome);
+    if (outcome instanceof MergeOutcome.MissingKeys missing) {
+      services
+          .encrypted
+          .mergeWithKeys(commit.merge(Map.of()), missing.keys())
+          .thenAccept(isApplied -> services.problems.log(commit, isApplied ? List.of() : found));
+    } else {
+      services.problems.log(commit, found);
+    }
+    succeed(found);
+  }
+
+  /** Receives one of the commits at which the fetch stopped, and then checks this commit again. */
+  private void receiveAncestors(List<Cid> rest) {
+    state = State.AWAITING_ANCESTORS;
+    closeTransfer();
+    Cid part =
+        rest.stream()
+            .filter(cid -> !isApplied(cid))
+            .findFirst()
+            .orElseThrow(FetchMemoryBudget::tooManyBlocks);
+    if (isReturning) {
+      services.history.noteAncestor(
+          Objects.requireNonNull(collection), Objects.requireNonNull(commit.docId()), part);
+    }
+    CompletionStage<Boolean> applied =
+        registry
+            .receive(commit.below(part), from, List.of())
+            .thenApplyAsync(problems -> isApplied(part), services.fetching.workers());
+    await(State.AWAITING_ANCESTORS, applied, this::onAncestorsReceived);
+  }
+
+  private void onAncestorsReceived(boolean areApplied) {
+    if (!areApplied) { // they wait for a key
+      throw FetchMemoryBudget.tooManyBlocks();
+    }
+    check();
+  }
+
+  private void onFailure(Throwable failure) {
+    switch (state) {
+      case QUEUED, AWAITING_ANCESTORS -> fail(failure); // an ancestor logs its own failure
+      case CHECKING, ASKING_KEEPER -> failAndLog(failure);
+      case FETCHING, MERGING -> onTransferFailure(failure);
+      case DONE, FAILED -> {} // the peer has its result
+    }
+  }
+
+  private void onTransferFailure(Throwable failure) {
+    List<Cid> rest = Objects.requireNonNull(transfer).fetch.rest();
+    if (!rest.isEmpty()) {
+      step(() -> receiveAncestors(rest));
+      return;
+    }
+    try {
+      if (isPermanent(failure)) {
+        services.merges.pending().refuse(commit.cid(), commit.collectionId());
+      }
+    } finally {
+      failAndLog(failure);
+    }
+  }
+
+  private void succeed(List<Problem> found) {
+    finish(State.DONE);
+    result.complete(found);
+  }
+
+  private void fail(Throwable failure) {
+    finish(State.FAILED);
+    result.completeExceptionally(failure);
+  }
+
+  private void failAndLog(Throwable failure) {
+    fail(failure);
+    services.problems.failed(commit, collection, failure);
+  }
+
+  /** Frees all resources before the result is known, because callers then send the next commit. */
+  private void finish(State last) {
+    state = last;
+    closeTransfer();
+    registry.remove(commit.cid(), from);
+  }
+
+  private void closeTransfer() {
+    if (transfer != null) {
+      transfer.session.close();
+      transfer.fetch.release();
+      transfer = null;
+    }
+  }
+
+  /** Enters a state until {@code stage} completes, and continues with {@code next} on success. */
+  private <T> void await(State waiting, CompletionStage<T> stage, Consumer<T> next) {
+    state = waiting;
+    stage.whenComplete(
+        (value, failure) -> {
+          if (failure == null) {
+            step(() -> next.accept(value));
+          } else {
+            onFailure(Causes.of(failure));
+          }
+        });
+  }
+
+  private void step(Runnable action) {
+    try {
+      action.run();
+    } catch (RuntimeException | Error failure) {
+      onFailure(failure);
+    }
+  }
+
+  private boolean isApplied(Cid cid) {
+    return services.fetching.database().read(transaction -> transaction.merger().isApplied(cid));
+  }
+
+  /** Returns this node's heads of the document or collection that the commit belongs to. */
+  static List<Cid> heads(
+      CommitReader commits, CollectionVersion collection, @Nullable DocId docId) {
+    return docId == null
+        ? commits.collectionHeads(collection)
+        : commits.tip(collection, docId).map(CommitReader.Tip::heads).orElse(List.of());
+  }
+
+  /** Returns the heads, and the complete commits that wait for keys. */
+  private List<Cid> known(List<Cid> heads) {
+    List<Cid> known = new ArrayList<>(heads);
+    known.addAll(services.merges.pending().waitingForKeys(commit.docId(), KNOWN_MAX));
+    return known;
+  }
+
+  /** Returns whether the commit is permanently invalid, regardless of its sender. */
+  private static boolean isPermanent(Throwable failure) {
+    return failure instanceof DefraException known
+        && switch (known.code().category()) {
+          case INVALID, REFUSED, TOO_LARGE -> true;
+          case NOT_FOUND, GONE, FORBIDDEN, RETRY, INTERNAL -> false;
+        };
+  }
+}

@@ -1,0 +1,82 @@
+package io.defradb.replication.protocol.push;
+
+import io.defradb.db.BlockMerger;
+import io.defradb.db.Database;
+import io.defradb.db.MergeOutcome;
+import io.defradb.db.Transaction;
+import io.defradb.db.merge.MergeQueue;
+import io.defradb.document.DocId;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.replication.Problem;
+import io.defradb.replication.Problem.Cause;
+import io.defradb.replication.gate.problem.CommitProblems;
+import io.defradb.replication.gate.problem.ProblemLog;
+import io.defradb.replication.gate.problem.PushFailures;
+import io.defradb.schema.CollectionVersion;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds, logs and counts the problems of commits that this node has received, by whichever way they
+ * came. Thread-safe.
+ */
+final class ReceivedProblems {
+  private final Database database;
+  private final ProblemLog log =
+      new ProblemLog("A commit from a peer has a problem", System::nanoTime);
+
+  ReceivedProblems(Database database) {
+    this.database = database;
+  }
+
+  /** Returns the problems of a commit that is applied or waits for a key. Reads the store. */
+  List<Problem> find(ReportedCommit commit, MergeOutcome outcome) {
+    return database.read(transaction -> find(transaction, transaction.merger(), commit, outcome));
+  }
+
+  List<Problem> find(
+      Transaction transaction, BlockMerger merger, ReportedCommit commit, MergeOutcome outcome) {
+    var problems =
+        new CommitProblems(
+            transaction,
+            merger,
+            MergeQueue.collection(transaction.catalog(), commit.collectionId()));
+    List<Problem> found = new ArrayList<>(problems.of(commit.docId(), commit.cid()));
+    if (outcome instanceof MergeOutcome.Applied applied) {
+      applied.violations().forEach(violation -> found.add(problems.of(commit.docId(), violation)));
+    }
+    return found;
+  }
+
+  /** Logs problems, except lost writes: they are ordinary, and the change feed reports them. */
+  void log(ReportedCommit commit, List<Problem> problems) {
+    problems.stream()
+        .filter(problem -> problem.cause() != Cause.LOST_WRITE)
+        .forEach(problem -> log.add(commit.owner(), problem));
+  }
+
+  /**
+   * Logs a commit that was not merged. A busy node and {@link UnauthorizedCommits} have their own
+   * counts, and blocks of protected documents are withheld on purpose.
+   *
+   * @param collection {@code null} if it is unknown
+   */
+  void failed(ReportedCommit commit, @Nullable CollectionVersion collection, Throwable failure) {
+    ErrorCode code = failure instanceof DefraException known ? known.code() : null;
+    boolean isWithheld =
+        code == ErrorCode.BLOCK_NOT_FOUND && collection != null && collection.policy() != null;
+    if (code != ErrorCode.BUSY && code != ErrorCode.FORBIDDEN && !isWithheld) {
+      DocId docId = commit.docId();
+      log.add(
+          commit.owner(),
+          PushFailures.ofCommit(failure)
+              .at(collection == null ? "" : collection.name(), docId == null ? "" : docId.text()));
+    }
+  }
+
+  long count(Cause cause) {
+    return log.count(cause);
+  }
+}

@@ -1,0 +1,34 @@
+package io.defradb.replication.protocol.push;
+
+import io.defradb.document.DocId;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Cid;
+import io.defradb.schema.CollectionVersion;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Obtains from keepers what a commit needs of an evicted or cut document. Its methods read the
+ * store. Thread-safe.
+ */
+public interface RemovedHistory {
+
+  /**
+   * Completes when a commit of an evicted document is known to be old, or when the document has
+   * returned.
+   */
+  CompletionStage<Void> prepare(CollectionVersion collection, DocId docId, Cid commit, PeerId from);
+
+  /** Records that an ancestor of a returning document's heads is merged first. */
+  void noteAncestor(CollectionVersion collection, DocId docId, Cid commit);
+
+  /**
+   * Asks a keeper which blocks this node has applied and pruned. Returns true if the keeper's
+   * result was stored.
+   *
+   * @param possiblyPruned received blocks within the horizon of the cut
+   * @param unavailable linked blocks that no peer has sent
+   */
+  CompletionStage<Boolean> classifyBlocks(
+      CollectionVersion collection, DocId docId, Set<Cid> possiblyPruned, Set<Cid> unavailable);
+}

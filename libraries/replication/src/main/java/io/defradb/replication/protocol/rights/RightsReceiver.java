@@ -1,0 +1,179 @@
+package io.defradb.replication.protocol.rights;
+
+import io.defradb.acp.DocumentRights;
+import io.defradb.acp.RightsStore;
+import io.defradb.db.Transaction;
+import io.defradb.db.log.Origin;
+import io.defradb.db.merge.FirstCommit;
+import io.defradb.document.DocId;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.logging.Loggers;
+import io.defradb.replication.gate.PeerRights;
+import io.defradb.replication.gate.ProposedRights;
+import io.defradb.replication.gate.RightsEntry;
+import io.defradb.replication.gate.reader.RightsPage;
+import io.defradb.schema.CollectionVersion;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Stores the rights that peers send, as far as each peer may change them. Thread-safe; it writes
+ * the store.
+ */
+record RightsReceiver(RightsContext context) {
+  private static final Logger LOG = Loggers.get("net");
+  private static final int ENTRIES_PER_TRANSACTION = 128;
+
+  /** Size beyond which only authorities and local users can enlarge the rights of a document. */
+  private static final int GROWN_BYTES_MAX = RightsPage.RIGHTS_BYTES_MAX / 4;
+
+  /** The result of one entry. */
+  private enum Outcome {
+    DONE,
+    /** The peer may not change the document in the state that this node has. */
+    DEFERRED,
+    /** Outside a fleet, the peer is neither a source of the document nor trusted with it. */
+    UNTRUSTED,
+    OTHER_OWNER,
+    /** The rights would open a protected field that the peer may not update. */
+    OPENS_FIELD,
+    TOO_LARGE
+  }
+
+  /** Returns false if entries were ignored because their collection is not accepted. */
+  boolean receive(PeerId peer, List<RightsEntry> entries) {
+    if (entries.isEmpty() || !context.views().rules().exchangesRights(peer)) {
+      return entries.isEmpty();
+    }
+    var isComplete = new AtomicBoolean(true);
+    Map<Outcome, DocId> examples = new EnumMap<>(Outcome.class);
+    for (int i = 0; i < entries.size(); i += ENTRIES_PER_TRANSACTION) {
+      List<RightsEntry> some =
+          entries.subList(i, Math.min(entries.size(), i + ENTRIES_PER_TRANSACTION));
+      context.known().recordRevocations();
+      context.write(
+          new Origin.Remote(peer.toString()),
+          transaction -> {
+            for (RightsEntry entry : some) {
+              transaction
+                  .catalog()
+                  .activeById(entry.collectionId())
+                  .filter(found -> found.policy() != null && !transaction.access().isExternal())
+                  .filter(found -> context.rights(transaction, peer, found).areAccepted())
+                  .ifPresentOrElse(
+                      found -> examples.put(store(transaction, peer, found, entry), entry.docId()),
+                      () -> isComplete.set(false));
+            }
+          });
+    }
+    examples.forEach((outcome, docId) -> log(peer, outcome, docId));
+    return isComplete.get();
+  }
+
+  private Outcome store(
+      Transaction transaction, PeerId peer, CollectionVersion collection, RightsEntry entry) {
+    Outcome outcome = apply(transaction, peer, collection, entry);
+    if (outcome == Outcome.DEFERRED) {
+      Deferred.ofRights(peer, entry).put(transaction.local(), context.clock().instant());
+    }
+    return outcome;
+  }
+
+  private static void log(PeerId peer, Outcome outcome, DocId docId) {
+    if (outcome != Outcome.DONE) {
+      LOG.atWarn()
+          .addKeyValue("Peer", peer)
+          .addKeyValue("DocID", docId)
+          .log(
+              switch (outcome) {
+                case OTHER_OWNER -> "A document has different owners on two nodes; one is kept";
+                case UNTRUSTED ->
+                    "Ignored the rights of a document: the peer did not deliver it first, and is"
+                        + " not the target of a trusted replicator";
+                case OPENS_FIELD ->
+                    "Ignored rights that open a protected field: the peer lacks its permission";
+                case TOO_LARGE -> "Ignored the rights of a document: too many relationships";
+                default -> "Postponed the rights of a document: it is outside the peer's flows";
+              });
+    }
+  }
+
+  /** Returns whether a deferred entry would be deferred again. Writes nothing. */
+  boolean isDeferred(
+      Transaction transaction, PeerId peer, CollectionVersion collection, DocId docId) {
+    return !context.isAuthority(peer)
+        && (known(transaction, collection, docId) == null
+            ? FirstCommit.origin(transaction, collection, docId)
+                .map(origin -> !origin.equals(new Origin.Remote(peer.toString())))
+                .orElseGet(() -> transaction.commits().isCut(docId))
+            : !context.rights(transaction, peer, collection).mayChangeRights(docId));
+  }
+
+  private @Nullable DocumentRights known(
+      Transaction transaction, CollectionVersion collection, DocId docId) {
+    return context
+        .known()
+        .find(transaction, collection, docId)
+        .filter(rights -> !rights.isClosed())
+        .orElse(null);
+  }
+
+  private Outcome apply(
+      Transaction transaction, PeerId peer, CollectionVersion collection, RightsEntry entry) {
+    DocumentRights sent = entry.rights();
+    DocId docId = entry.docId();
+    PeerRights rights = context.rights(transaction, peer, collection);
+    RightsStore store = transaction.rights();
+    RightsStore.Ownership ownership = store.ownership(collection, docId);
+    if (rights.areVoid(sent)) {
+      if (sent.isPublic() && ownership != null && ownership.isClosed() && rights.mayChange(docId)) {
+        store.put(collection, docId, sent, false);
+      }
+      return Outcome.DONE;
+    }
+    DocumentRights known = known(transaction, collection, docId);
+    boolean isConfirmed = ownership != null && ownership.isConfirmed();
+    boolean isOtherOwner = known != null && !known.owner().equals(sent.owner());
+
+    boolean hasFields = !collection.fieldPolicies().isEmpty();
+    if (context.isAuthority(peer)) {
+      boolean isDecided = isConfirmed || context.isAuthority(context.host().id());
+      // A device that only claims to be the creator must not keep its access to fields.
+      boolean isOtherCreator =
+          hasFields && known != null && !known.creator().equals(sent.creator());
+      DocumentRights merged =
+          known == null || ((isOtherOwner || isOtherCreator) && !isDecided)
+              ? sent
+              : known.merge(sent);
+      if (!merged.equals(known)) {
+        store.put(collection, docId, merged, true);
+      } else if (!isConfirmed) {
+        store.confirm(collection, docId, merged);
+      }
+      return isOtherOwner ? Outcome.OTHER_OWNER : Outcome.DONE;
+    }
+
+    if (isOtherOwner) {
+      return Outcome.OTHER_OWNER;
+    }
+    var proposed = new ProposedRights(transaction, peer, collection, docId);
+    DocumentRights merged =
+        known == null
+            ? proposed.find().map(sent::merge).orElse(sent)
+            : known.merge(sent.withCreator(known.creator()));
+    if (merged.equals(known)) {
+      return Outcome.DONE;
+    }
+    if (merged.size() > Math.max(GROWN_BYTES_MAX, known == null ? 0 : known.size())) {
+      return Outcome.TOO_LARGE;
+    }
+    if (isDeferred(transaction, peer, collection, docId)) {
+      return rights.areDeferred() ? Outcome.DEFERRED : Outcome.UNTRUSTED;
+    }
+    return rights.store(docId, known, merged, isConfirmed) ? Outcome.DONE : Outcome.OPENS_FIELD;
+  }
+}

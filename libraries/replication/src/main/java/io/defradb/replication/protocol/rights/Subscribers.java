@@ -1,0 +1,158 @@
+package io.defradb.replication.protocol.rights;
+
+import io.defradb.db.Transaction;
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.LogReader;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Bytes;
+import io.defradb.replication.LoggedCollection;
+import io.defradb.replication.gate.Offer;
+import io.defradb.replication.gate.PeerRights;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.Task;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Sends a notice to the peers that have read all rights, when there are new ones for them. One pass
+ * over new log entries serves all peers. Thread-safe and non-blocking.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // a failed notice is repeated periodically
+final class Subscribers {
+  private static final Duration DELAY = Duration.ofMillis(10);
+  private static final int ENTRIES_MAX = 2_000;
+
+  private final RightsContext context;
+  private final Map<PeerId, Subscriber> waiting = new ConcurrentSkipListMap<>();
+  private final Task passes;
+  private final AtomicBoolean isPeriodic = new AtomicBoolean();
+
+  /** A peer that waits for a notice. Only the running pass uses its plain fields. */
+  private static final class Subscriber {
+    private final Bytes offers;
+    private long seq;
+    private boolean isDue;
+    private volatile boolean isSending;
+
+    Subscriber(Bytes offers, long seq) {
+      this.offers = offers;
+      this.seq = seq;
+    }
+  }
+
+  /** A log entry of a collection that has a policy. */
+  private record Change(String collectionId, LogEntry entry) {}
+
+  Subscribers(RightsContext context) {
+    this.context = context;
+    this.passes =
+        context.scheduler().task("Notifying peers of changed rights", Backoff.LOCAL, this::pass);
+  }
+
+  /** Adds a peer that has read the offers with this hash, up to the log entry {@code seq}. */
+  void add(PeerId peer, Bytes offers, long seq) {
+    waiting.put(peer, new Subscriber(offers, seq));
+    if (!context.host().isConnected(peer)) {
+      remove(peer);
+    }
+    schedule();
+  }
+
+  void remove(PeerId peer) {
+    waiting.remove(peer);
+  }
+
+  /** Notifies the peers whose offers have changed, and repeats failed notices. */
+  void poll() {
+    isPeriodic.set(true);
+    schedule();
+  }
+
+  /** Examines the new log entries after a short delay. */
+  void schedule() {
+    if (!waiting.isEmpty()) {
+      passes.request(DELAY);
+    }
+  }
+
+  private CompletionStage<Outcome> pass() {
+    boolean isComplete = isPeriodic.getAndSet(false);
+    var subscribers = new TreeMap<>(waiting);
+    try (Transaction transaction = context.database().begin(true)) {
+      long newest = transaction.log().newestSeq();
+      long from =
+          subscribers.values().stream()
+              .filter(subscriber -> !subscriber.isDue)
+              .mapToLong(subscriber -> subscriber.seq)
+              .min()
+              .orElse(newest);
+      long to = Math.min(newest, from + ENTRIES_MAX);
+      List<Change> changes = changes(transaction, from, to);
+      subscribers.forEach(
+          (peer, subscriber) -> {
+            boolean wasDue = subscriber.isDue;
+            if (!wasDue && (isComplete || !changes.isEmpty())) {
+              subscriber.isDue = isDue(transaction, peer, subscriber, changes);
+            }
+            subscriber.seq = Math.max(subscriber.seq, to);
+            if (subscriber.isDue && (!wasDue || isComplete) && !subscriber.isSending) {
+              sendNotice(peer, subscriber);
+            }
+          });
+      return (to < newest ? new Outcome.Repeat(DELAY) : Outcome.DONE).now();
+    }
+  }
+
+  private static List<Change> changes(Transaction transaction, long from, long to) {
+    Set<String> ids = new HashSet<>();
+    PeerRights.protectedCollections(transaction).forEach(next -> ids.add(next.collectionId()));
+    List<Change> changes = new ArrayList<>();
+    if (!ids.isEmpty()) {
+      try (LogReader.Entries log = transaction.log().after(from)) {
+        for (LogEntry entry = log.next(); entry != null && entry.seq() <= to; entry = log.next()) {
+          String collectionId = LoggedCollection.id(transaction, entry);
+          if (ids.contains(collectionId)) {
+            changes.add(new Change(collectionId, entry));
+          }
+        }
+      }
+    }
+    return changes;
+  }
+
+  private boolean isDue(
+      Transaction transaction, PeerId peer, Subscriber subscriber, List<Change> changes) {
+    Map<String, Offer> offers = context.views().of(transaction, peer).rightsOffers();
+    return !Offer.hash(offers.values()).equals(subscriber.offers)
+        || changes.stream()
+            .filter(change -> change.entry.seq() > subscriber.seq)
+            .anyMatch(
+                change -> {
+                  Offer offer = offers.get(change.collectionId);
+                  return offer != null && offer.isAffectedBy(change.entry);
+                });
+  }
+
+  private void sendNotice(PeerId peer, Subscriber subscriber) {
+    subscriber.isSending = true;
+    new RightsRequest.Notice()
+        .send(context.host(), peer)
+        .whenComplete(
+            (page, failure) -> {
+              if (failure == null) {
+                waiting.remove(peer, subscriber);
+              } else {
+                subscriber.isSending = false;
+              }
+            });
+  }
+}

@@ -1,0 +1,47 @@
+package io.defradb.replication.protocol.schema;
+
+import io.defradb.db.Database;
+import io.defradb.ddl.SchemaImport;
+import io.defradb.error.Causes;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.libp2p.host.Host;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Bytes;
+import io.defradb.replication.protocol.rpc.SingleMessages;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** Imports the types of a peer with their version history. Thread-safe and non-blocking. */
+public record SchemaPuller(Host host, Database database, Executor workers) {
+
+  /**
+   * Pulls types over an existing connection. Fails with UNSUPPORTED for a Go node, with FORBIDDEN,
+   * and with the errors of streams and of {@link SchemaImport#apply}.
+   */
+  public CompletableFuture<SchemaImport.Result> pull(PeerId peer, SchemaImport.Request request) {
+    Bytes message = SchemaMessages.request(request.collections());
+    return host.open(peer, List.of(SchemaMessages.PROTOCOL))
+        .thenCompose(
+            stream ->
+                SingleMessages.request(
+                    stream, message, SchemaMessages.RESPONSE_BYTES_MAX, SchemaMessages.TIMEOUT))
+        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(explained(failure, peer)))
+        .thenApplyAsync(
+            response ->
+                new SchemaImport(database).apply(SchemaMessages.readResponse(response), request),
+            workers)
+        .toCompletableFuture();
+  }
+
+  private static Throwable explained(Throwable failure, PeerId peer) {
+    return Causes.hasCode(failure, ErrorCode.PROTOCOL_NOT_SPOKEN)
+        ? new DefraException(
+            ErrorCode.UNSUPPORTED,
+            "the peer does not serve its types to peers: pull from the URL of its HTTP API",
+            "PeerID",
+            peer)
+        : failure;
+  }
+}

@@ -1,0 +1,39 @@
+package io.defradb.replication.protocol.schema;
+
+import io.defradb.error.DefraException;
+import io.defradb.multiformats.Bytes;
+import io.defradb.replication.gate.Check;
+import io.defradb.replication.gate.PeerAccess;
+import io.defradb.replication.gate.PeerView;
+import io.defradb.replication.protocol.rpc.Protocol;
+import io.defradb.replication.protocol.rpc.ProtocolServer;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** Serves the schema protocol. No request changes this node. Thread-safe and non-blocking. */
+public final class SchemaServer implements ProtocolServer.OfRequests<PeerAccess, List<String>> {
+  @Override
+  public Protocol<PeerAccess, List<String>> protocol() {
+    var limits = new Protocol.Limits(SchemaMessages.REQUEST_BYTES_MAX, 32, 2);
+    return Protocol.message(
+        SchemaMessages.PROTOCOL, limits, SchemaMessages::readRequest, Check.VIEW);
+  }
+
+  @Override
+  public CompletionStage<Bytes> respond(PeerAccess caller, List<String> names) {
+    return caller
+        .identity()
+        .thenCompose(identity -> caller.readAs(identity, view -> respond(view, names)));
+  }
+
+  private static Bytes respond(PeerView view, List<String> names) {
+    try {
+      return SchemaMessages.response(view.types(names));
+    } catch (DefraException error) {
+      if (!SchemaMessages.ERRORS.contains(error.code())) {
+        throw error;
+      }
+      return SchemaMessages.error(error);
+    }
+  }
+}

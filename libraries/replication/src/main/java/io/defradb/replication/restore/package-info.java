@@ -1,9 +1,0 @@
-/**
- * Fetches back the commits that a node has lost by a restore from an older copy, from the targets
- * of its replicators. The entry point is {@link io.defradb.replication.restore.CommitRecovery}.
- * Must not fetch what other nodes have written to those targets.
- */
-@NullMarked
-package io.defradb.replication.restore;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Gives a node's types to peers that request them, with their version history. {@link
- * io.defradb.replication.schema.SchemaPuller} is the entry point.
- */
-@NullMarked
-package io.defradb.replication.schema;
-
-import org.jspecify.annotations.NullMarked;

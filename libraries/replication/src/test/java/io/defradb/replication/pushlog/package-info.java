@@ -1,5 +1,0 @@
-/** Transfer of commits between databases over an in-memory network. */
-@NullMarked
-package io.defradb.replication.pushlog;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Replicators between in-memory databases: partitions, restarts, failures, removal. */
-@NullMarked
-package io.defradb.replication.replicator;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Calls between peers, over an in-memory network and with recorded frames. */
-@NullMarked
-package io.defradb.replication.rpc;
-
-import org.jspecify.annotations.NullMarked;
