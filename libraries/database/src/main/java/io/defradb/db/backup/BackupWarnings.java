@@ -54,7 +54,7 @@ public final class BackupWarnings {
     NO_POLICY(
         "the documents in %s were protected by a policy, but this node has none for them: everyone"
             + " can read and change them"),
-    UNSHOWN(
+    UNAPPLIED(
         "the values of %s are stored but not shown, because this node lacks these fields or defines"
             + " them differently"),
     ERASED("documents of %s are left out, because they were erased"),

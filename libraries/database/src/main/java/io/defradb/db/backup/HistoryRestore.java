@@ -288,7 +288,7 @@ public final class HistoryRestore {
     }
     if (docId != null) {
       for (UnappliedField unapplied : merger.unappliedFields(collection, docId)) {
-        warnings.add(Kind.UNSHOWN, collection.name() + "." + unapplied.field());
+        warnings.add(Kind.UNAPPLIED, collection.name() + "." + unapplied.field());
       }
     }
     if (docId != null && !fieldKeysExpected.isEmpty()) {

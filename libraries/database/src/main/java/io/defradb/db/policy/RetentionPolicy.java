@@ -116,6 +116,11 @@ public record RetentionPolicy(
     return confirmations == 0 ? keepers.size() : confirmations;
   }
 
+  /** Calls {@link #findMismatch}. Programs of release 1eb69326 use this name. */
+  public Optional<String> misfit(CollectionVersion collection) {
+    return findMismatch(collection);
+  }
+
   /** Returns why a collection cannot have this policy; empty if it can. */
   public Optional<String> findMismatch(CollectionVersion collection) {
     if (evicts() && collection.indexes().stream().anyMatch(IndexDescription::isUnique)) {

@@ -96,7 +96,7 @@ final class DeliveryCheck {
 
   private void checkNext() {
     HubRecord record = load();
-    if (record.checked() >= record.doubted()) {
+    if (record.checked() >= record.checkEnd()) {
       isComplete = true;
       changed();
       onComplete.run();
@@ -105,7 +105,7 @@ final class DeliveryCheck {
     List<Cid> commits = new ArrayList<>();
     List<String> names = new ArrayList<>();
     Set<String> lacking = new TreeSet<>();
-    long end = Math.min(record.doubted(), record.checked() + ENTRIES_MAX);
+    long end = Math.min(record.checkEnd(), record.checked() + ENTRIES_MAX);
     try (Transaction transaction = services.database().begin(true);
         LogReader.Entries entries = transaction.log().after(record.checked())) {
       var progress = new PushProgress(transaction, hub);

@@ -15,9 +15,9 @@ import java.util.List;
  * @param position a position in the hub's log
  * @param confirmed the hub has everything up to here, as long as its log contains {@code position}
  * @param checked the progress of the check
- * @param doubted the end of the check: the last commit that another hub or run has acknowledged
+ * @param checkEnd the end of the check: the last commit that another hub or run has acknowledged
  */
-record HubRecord(Bytes instance, Bytes position, long confirmed, long checked, long doubted) {
+record HubRecord(Bytes instance, Bytes position, long confirmed, long checked, long checkEnd) {
   private static final HubRecord UNKNOWN = new HubRecord(Bytes.EMPTY, Bytes.EMPTY, 0, 0, 0);
   private static final String PREFIX = "h";
 
@@ -42,21 +42,21 @@ record HubRecord(Bytes instance, Bytes position, long confirmed, long checked, l
 
   void store(SyncRecords records, PeerId hub) {
     var out = new ByteSink().prefixed(instance).prefixed(position).varint(confirmed);
-    Bytes value = Bytes.wrap(out.varint(checked).varint(doubted).toBytes());
+    Bytes value = Bytes.wrap(out.varint(checked).varint(checkEnd).toBytes());
     if (!value.equals(records.get(PREFIX + hub))) {
       records.put(PREFIX + hub, value);
     }
   }
 
   HubRecord withoutInstance() {
-    return new HubRecord(Bytes.EMPTY, position, confirmed, checked, doubted);
+    return new HubRecord(Bytes.EMPTY, position, confirmed, checked, checkEnd);
   }
 
   HubRecord withChecked(long seq) {
-    return new HubRecord(instance, position, confirmed, seq, doubted);
+    return new HubRecord(instance, position, confirmed, seq, checkEnd);
   }
 
   HubRecord withConfirmed(Bytes hubPosition, long seq) {
-    return new HubRecord(instance, hubPosition, seq, checked, doubted);
+    return new HubRecord(instance, hubPosition, seq, checked, checkEnd);
   }
 }

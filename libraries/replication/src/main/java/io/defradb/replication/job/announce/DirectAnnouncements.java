@@ -78,6 +78,6 @@ record DirectAnnouncements(
     DocId docId = change.entry.docId();
     return CommitAnnouncer.commitsOf(change.entry).stream()
         .findFirst()
-        .flatMap(cid -> PushLog.read(commits, docId, cid, change.collectionId, self));
+        .flatMap(cid -> PushLog.read(commits::raw, docId, cid, change.collectionId, self));
   }
 }

@@ -81,7 +81,8 @@ public record NewPeerNotifier(
         || entry.origin() instanceof Origin.Remote) {
       return null;
     }
-    return PushLog.read(transaction.commits(), entry.docId(), cid, collection.collectionId(), self)
+    return PushLog.read(
+            transaction.commits()::raw, entry.docId(), cid, collection.collectionId(), self)
         .orElse(null);
   }
 }

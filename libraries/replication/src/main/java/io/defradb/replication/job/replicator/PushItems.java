@@ -42,7 +42,7 @@ record PushItems(PeerId self, PeerId peer, PushTarget target, boolean isReplicat
     for (Cid head : heads) {
       var history = HistoryStages.below(commits, head, isLacking);
       for (HistoryStages.Segment segment : history.segments()) {
-        PushLog.read(commits, docId, segment.newest(), collectionId, self)
+        PushLog.read(commits::raw, docId, segment.newest(), collectionId, self)
             .ifPresent(log -> stages.add(new PushItem.Stage(log, lastOf(commits, segment))));
       }
       height = Math.max(height, history.height());

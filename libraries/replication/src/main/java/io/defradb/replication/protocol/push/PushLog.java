@@ -2,7 +2,6 @@ package io.defradb.replication.protocol.push;
 
 import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
-import io.defradb.db.CommitReader;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
 import io.defradb.error.DefraException;
@@ -17,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,8 +57,12 @@ public record PushLog(
 
   /** Reads the message for a commit, without further blocks; empty if it is not stored. */
   public static Optional<PushLog> read(
-      CommitReader commits, @Nullable DocId docId, Cid cid, String collectionId, PeerId self) {
-    return Optional.ofNullable(commits.raw(cid))
+      Function<Cid, @Nullable Bytes> blocks,
+      @Nullable DocId docId,
+      Cid cid,
+      String collectionId,
+      PeerId self) {
+    return Optional.ofNullable(blocks.apply(cid))
         .map(block -> new PushLog(docId, cid, collectionId, self, block));
   }
 

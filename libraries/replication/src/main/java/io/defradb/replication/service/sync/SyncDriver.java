@@ -7,6 +7,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,7 @@ public abstract class SyncDriver implements AutoCloseable {
   /** Runs a task that may read the store. Throws if the sync is closed. */
   protected final synchronized <T> T whileOpen(Supplier<T> task) {
     if (closed != null) {
-      throw new IllegalStateException("the sync is closed");
+      throw new CancellationException("the sync is closed");
     }
     return task.get();
   }
