@@ -737,7 +737,7 @@
                     <fileset dir="${docs}" includes="**/*.md"/>
                     <filterchain>
                       <tokenfilter>
-                        <replaceregex pattern="\[([^\]]+)\]\((\.\./)+(ARCHITECTURE|config|libraries)[^)]*\)" replace="\1" flags="g"/>
+                        <replaceregex pattern="\[([^\]]+)\]\((\.\./)+(\.ci|ARCHITECTURE|config|libraries)[^)]*\)" replace="\1" flags="g"/>
                       </tokenfilter>
                     </filterchain>
                   </copy>
