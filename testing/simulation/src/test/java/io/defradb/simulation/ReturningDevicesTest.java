@@ -16,9 +16,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Devices lose their hub at the same moment, write while it is unavailable, and return to it. */
+@Tag("slow")
 class ReturningDevicesTest {
   private static final int DEVICES = Integer.getInteger("return.devices", 24);
   private static final Duration OUTAGE = Duration.ofSeconds(Long.getLong("return.outage", 120));

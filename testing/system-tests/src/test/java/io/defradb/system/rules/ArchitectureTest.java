@@ -1,10 +1,10 @@
 package io.defradb.system.rules;
 
-import static com.tngtech.archunit.lang.conditions.ArchConditions.dependOnClassesThat;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -84,15 +84,13 @@ class ArchitectureTest {
   @Test
   void aPackageDependsOnLowerLayersOnly() {
     List<String> faults = new ArrayList<>();
-    for (int i = 0; i < LAYERS.size(); i++) {
-      for (String above : LAYERS.subList(0, i)) {
-        var rule =
-            noClasses()
-                .that()
-                .resideInAPackage(layer(LAYERS.get(i)))
-                .should(dependOnClassesThat(JavaClass.Predicates.resideInAPackage(layer(above))))
-                .allowEmptyShould(true);
-        faults.addAll(rule.evaluate(classes).getFailureReport().getDetails());
+    for (JavaClass type : classes) {
+      int own = layerIndex(type);
+      for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
+        int used = layerIndex(dependency.getTargetClass());
+        if (used >= 0 && used < own) {
+          faults.add(dependency.getDescription());
+        }
       }
     }
     assertThat(faults).isEmpty();
@@ -396,7 +394,9 @@ class ArchitectureTest {
         .check(classes);
   }
 
-  private static String layer(String name) {
-    return "io.defradb." + name + "..";
+  /** Returns the position of a class's layer in {@link #LAYERS}; -1 if it is in none. */
+  private static int layerIndex(JavaClass type) {
+    String[] names = type.getPackageName().split("\\.");
+    return type.getPackageName().startsWith("io.defradb.") ? LAYERS.indexOf(names[2]) : -1;
   }
 }

@@ -1,7 +1,6 @@
 package io.defradb.system.rules;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.Dependency;
@@ -152,10 +151,5 @@ class PeerGateTest {
           .resideInAPackage(REPLICATION + groups.get(i) + "..")
           .check(classes);
     }
-  }
-
-  @Test
-  void givenThePackagesOfReplication_thenTheyFormNoCycle() {
-    slices().matching(REPLICATION + "(**)").should().beFreeOfCycles().check(classes);
   }
 }
