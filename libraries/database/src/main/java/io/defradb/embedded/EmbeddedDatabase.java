@@ -123,7 +123,7 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
   public <T extends @Nullable Object> T transact(Function<EmbeddedTransaction, T> work) {
     EmbeddedTransaction outer = joined.current();
     if (outer != null) {
-      return outer.join(() -> outer.throwingErrors(work));
+      return outer.nest(work);
     }
     return transactions
         .queue()

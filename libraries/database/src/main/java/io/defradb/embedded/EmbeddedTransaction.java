@@ -8,6 +8,7 @@ import io.defradb.objects.spi.TransactionScope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -31,6 +32,9 @@ public final class EmbeddedTransaction extends DatabaseSession implements OpenRe
   private volatile boolean areErrorsThrown;
   private boolean isEnded;
 
+  /** The number of running calls of {@link #nest}. */
+  private final AtomicInteger nestedCalls = new AtomicInteger();
+
   EmbeddedTransaction(
       RequestServices services,
       Transaction transaction,
@@ -51,6 +55,16 @@ public final class EmbeddedTransaction extends DatabaseSession implements OpenRe
     return threads.run(this, () -> scope.nest(work));
   }
 
+  /** Runs the work of a nested {@code transact}, which must not commit the outer work. */
+  <T extends @Nullable Object> T nest(Function<EmbeddedTransaction, T> work) {
+    nestedCalls.incrementAndGet();
+    try {
+      return join(() -> throwingErrors(work));
+    } finally {
+      nestedCalls.decrementAndGet();
+    }
+  }
+
   /** Runs work in which {@link #execute} throws errors instead of returning them. */
   <T extends @Nullable Object> T throwingErrors(Function<EmbeddedTransaction, T> work) {
     boolean wereThrown = areErrorsThrown;
@@ -69,8 +83,13 @@ public final class EmbeddedTransaction extends DatabaseSession implements OpenRe
    *     has read; nothing was stored
    * @throws DefraException if the changes cannot be stored, or if {@link #execute} has returned
    *     errors that were not read; nothing was stored
+   * @throws IllegalStateException in a {@code transact} that has joined an outer transaction
    */
   public void commit() {
+    if (nestedCalls.get() > 0) {
+      throw new IllegalStateException(
+          "nested work cannot commit; the outer transaction commits when its work returns");
+    }
     try {
       use(
           () -> {

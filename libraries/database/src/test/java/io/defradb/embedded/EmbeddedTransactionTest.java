@@ -85,6 +85,24 @@ class EmbeddedTransactionTest {
   }
 
   @Test
+  void givenANestedTransact_whenItsWorkCallsCommit_thenTheOuterWorkIsNotCommitted() {
+    assertThatThrownBy(
+            () ->
+                database.inTransaction(
+                    outer -> {
+                      accounts.update(account, Map.of("cents", 200));
+                      return database.transact(
+                          nested -> {
+                            nested.commit();
+                            return null;
+                          });
+                    }))
+        .hasMessageContaining("nested work cannot commit");
+
+    assertThat(cents(database)).isEqualTo(500);
+  }
+
+  @Test
   void givenChanges_whenTheTransactionIsClosed_thenTheyAreDiscarded() {
     EmbeddedTransaction transaction = database.begin();
     transaction.collection("Account").delete(account);
