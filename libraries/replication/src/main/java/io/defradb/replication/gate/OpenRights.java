@@ -142,11 +142,15 @@ final class OpenRights extends PeerRights {
     return provenance(docId).isEmpty() && isFirstSigner(docId, view.identity().did());
   }
 
-  /** A reader that returns a lost document of this node stays a reader. */
+  /**
+   * A reader that returns a lost document of this node stays a reader. A replicator's target that
+   * returns a document continues to receive the changes of its rights.
+   */
   private void accept(DocId docId, DocumentRights rights) {
     boolean isReturnedByReader = rights.creator().equals(view.views.self) && !isCustodian(docId);
     proposed(docId).accept(rights, !isReturnedByReader);
-    if (isReturnedByReader) {
+    if (isReturnedByReader
+        || (!rights.creator().equals(view.peer.toString()) && view.pushed().contains(id, docId))) {
       copies().add(docId);
     }
   }

@@ -5,6 +5,10 @@ import static io.defradb.replication.testing.ProtectedNotes.COLLECTION;
 import static io.defradb.replication.testing.ProtectedNotes.OWNER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.defradb.acp.DocumentAccess.Relationship;
 import io.defradb.acp.DocumentRights;
 import io.defradb.acp.Principal;
@@ -39,6 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** Outside a fleet, a protected document stays protected on every Java node that receives it. */
 class ProtectedCopiesTest {
@@ -320,6 +325,125 @@ class ProtectedCopiesTest {
     home.start();
     home.host().connect(reader.addresses());
     assertArrivesProtected(reader, note);
+  }
+
+  /** Revokes Bob's relationship at home, and then changes the note if {@code isUpdated}. */
+  private void revokeBob(DocId note, boolean isUpdated) {
+    revoke(note, BOB.did());
+    if (isUpdated) {
+      home.replica().update(OWNER, COLLECTION, note, "{\"text\":\"changed\"}");
+    }
+  }
+
+  private void restore(SimulatedNode node, SimulatedDisk.Copy copy) {
+    node.kill();
+    node.disk().restore(copy);
+    node.start();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void givenARelayThatWasRestored_whenARelationshipIsRevoked_thenTheLastNodeFollows(
+      boolean isUpdated) {
+    SimulatedNode far = node("far");
+    part(home, far);
+    push(home, reader);
+    push(reader, far);
+    SimulatedDisk.Copy copy = reader.disk().copy();
+    DocId note = share(reader, far);
+    assertArrivesProtected(far, note);
+    part(home, reader);
+    restore(reader, copy);
+    assertArrivesProtected(reader, note);
+    network.join(home.name(), reader.name());
+    home.host().connect(reader.addresses());
+
+    revokeBob(note, isUpdated);
+    run(90);
+
+    assertThat(head(far, note)).isEqualTo(head(home, note));
+    assertThat(shows(far, BOB, note)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void givenADeadRelayThatIsBypassed_whenARelationshipIsRevoked_thenTheLastNodeFollows(
+      boolean isUpdated) {
+    SimulatedNode far = node("far");
+    push(home, reader);
+    push(reader, far);
+    DocId note = share(reader, far);
+    assertArrivesProtected(far, note);
+    reader.kill();
+    push(home, far);
+
+    revokeBob(note, isUpdated);
+    run(20);
+
+    assertThat(head(far, note)).isEqualTo(head(home, note));
+    assertThat(shows(far, BOB, note)).isFalse();
+  }
+
+  @Test
+  void givenARestoredOwnerWithATrustedTarget_whenLaterValuesReturn_thenTheRevocationPrecedesThem() {
+    DocId note = share();
+    home.replication().setReplicator(reader.asTarget(true));
+    assertArrivesProtected(reader, note);
+    SimulatedDisk.Copy copy = home.disk().copy();
+    revokeBob(note, true);
+    run(10);
+
+    restore(home, copy);
+
+    assertThat(
+            network
+                .schedule()
+                .runUntil(() -> head(home, note).equals(head(reader, note)), Duration.ofMinutes(3)))
+        .isTrue();
+    assertThat(shows(home, BOB, note)).isFalse();
+  }
+
+  /** Returns the warnings that the nodes log during an action. */
+  private static List<String> warnings(Runnable action) {
+    var log = (Logger) LoggerFactory.getLogger("io.defradb.net");
+    var lines = new ListAppender<ILoggingEvent>();
+    Level former = log.getLevel();
+    lines.start();
+    log.addAppender(lines);
+    log.setLevel(Level.WARN);
+    try {
+      action.run();
+    } finally {
+      log.detachAppender(lines);
+      log.setLevel(former);
+    }
+    return lines.list.stream().map(ILoggingEvent::getMessage).toList();
+  }
+
+  @Test
+  void givenARestoredOwner_whenOnlyAReaderKnowsOfARevocation_thenTheOwnerWarns() {
+    DocId note = share(reader);
+    push(home, reader);
+    SimulatedDisk.Copy copy = home.disk().copy();
+    revokeBob(note, true);
+    run(10);
+
+    assertThat(
+            warnings(
+                () -> {
+                  restore(home, copy);
+                  run(90);
+                }))
+        .anyMatch(line -> line.contains("Its revocations do not apply on this node"));
+  }
+
+  @Test
+  void givenAPublicDocumentOfThisNode_whenAPeerMergesItsProtectedTwinIntoIt_thenTheNodeWarns() {
+    reader.replica().create(ANONYMOUS, COLLECTION, "{\"text\":\"0\"}", EncryptionChoice.NONE);
+    home.replica().update(OWNER, COLLECTION, share(reader), "{\"text\":\"secret\"}");
+
+    assertThat(warnings(() -> push(home, reader)))
+        .anyMatch(line -> line.contains("that the peer protects is public on this node"));
   }
 
   @Test

@@ -33,13 +33,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Obtains the rights for one delivery of a peer. Before a new document of a protected collection is
  * stored, it requests the document's rights from that peer and repeats the merge. It closes a
- * protected document whose rights do not arrive. Its steps run one after another.
+ * protected document whose rights do not arrive. Outside a fleet it also requests the rights of a
+ * stored document, once per connection, so that new values do not arrive without the revocations
+ * that precede them. Its steps run one after another.
  */
 final class DeliveredRights implements SenderRights {
 
   /** The services that all merges share. */
   record Services(
-      RightsContext context, Lookups lookups, PeerSupport support, RightsWarnings warnings) {}
+      RightsContext context,
+      Lookups lookups,
+      RecentLookups recent,
+      PeerSupport support,
+      RightsWarnings warnings) {}
 
   private record Document(String collectionId, DocId docId) {}
 
@@ -92,9 +98,7 @@ final class DeliveredRights implements SenderRights {
         && collection.policy() != null
         && hasStoredRights(transaction, docId)
         && needsLookup(
-            rights(transaction, collection),
-            transaction.rights().ownership(collection, docId),
-            transaction.commits().tip(collection, docId).isEmpty())) {
+            transaction, collection, docId, transaction.rights().ownership(collection, docId))) {
       missing.add(new Document(collection.collectionId(), docId));
     }
     return lookUp();
@@ -102,8 +106,15 @@ final class DeliveredRights implements SenderRights {
 
   private CompletableFuture<Void> lookUp() {
     for (Document document : missing) {
+      Runnable recordSuccess = services.recent.begin(peer(), document.docId);
+      var lookup = services.lookups.request(peer(), document.collectionId, document.docId);
       requested.put(
-          document, services.lookups.request(peer(), document.collectionId, document.docId));
+          document,
+          lookup.thenApply(
+              stated -> {
+                recordSuccess.run();
+                return stated;
+              }));
     }
     missing.clear();
     return CompletableFuture.allOf(requested.values().toArray(CompletableFuture<?>[]::new));
@@ -155,7 +166,7 @@ final class DeliveredRights implements SenderRights {
     var document = new Document(collection.collectionId(), docId);
     CompletableFuture<Optional<DocumentRights>> stated = requested.get(document);
     if (stated == null
-        ? needsLookup(rights, ownership, isNew)
+        ? needsLookup(transaction, collection, docId, ownership)
         : stated.isCompletedExceptionally()) {
       missing.add(document);
       if (request.docId() != null) { // a collection's commit can have further documents below it
@@ -259,8 +270,13 @@ final class DeliveredRights implements SenderRights {
   }
 
   private boolean needsLookup(
-      PeerRights rights, RightsStore.@Nullable Ownership ownership, boolean isNew) {
+      Transaction transaction,
+      CollectionVersion collection,
+      DocId docId,
+      RightsStore.@Nullable Ownership ownership) {
     PeerId peer = peer();
+    PeerRights rights = rights(transaction, collection);
+    boolean isNew = transaction.commits().tip(collection, docId).isEmpty();
 
     // Anyone can register an owner here by creating the same document, so an authority decides.
     boolean isUnconfirmed =
@@ -272,7 +288,13 @@ final class DeliveredRights implements SenderRights {
             && ownership.isClosed()
             && !rights.mustClose(false)
             && ownership.creator().equals(request.peerId());
-    return (isUnconfirmed || isClosed || (ownership == null && isNew))
+    // A stored copy that has come without rights is excluded, because it stays public.
+    boolean isUnchecked =
+        !isNew
+            && !rights.mustClose(false)
+            && services.recent.isDue(peer, docId)
+            && UnknownRights.of(transaction, collection, docId).isEmpty();
+    return (isUnconfirmed || isClosed || isUnchecked || (ownership == null && isNew))
         && rights.areRequested(services.support.mayHaveRights(peer));
   }
 

@@ -53,6 +53,7 @@ public final class RightsExchange implements RightsSource, AutoCloseable {
   private final Subscribers subscribers;
   private final DeferredRetries retries;
   private final PeerSupport support;
+  private final RecentLookups recent = new RecentLookups();
   private final DeliveredRights.Services merging;
   private final EventBus.Subscription subscription;
   private final Map<PeerId, Follower> followers = new ConcurrentSkipListMap<>();
@@ -74,7 +75,7 @@ public final class RightsExchange implements RightsSource, AutoCloseable {
     var lookups = new Lookups(context, receiver);
     retries = new DeferredRetries(context, receiver, lookups);
     support = new PeerSupport(host.loop());
-    merging = new DeliveredRights.Services(context, lookups, support, new RightsWarnings());
+    merging = new DeliveredRights.Services(context, lookups, recent, support, new RightsWarnings());
     subscription = events.subscribe(advanced -> subscribers.schedule());
 
     host.listen(new Listener());
@@ -172,6 +173,7 @@ public final class RightsExchange implements RightsSource, AutoCloseable {
     @Override
     public void connected(Connection connection) {
       support.connected(connection);
+      recent.connected(connection.remotePeer());
     }
 
     @Override
@@ -191,6 +193,7 @@ public final class RightsExchange implements RightsSource, AutoCloseable {
       } else {
         Optional.ofNullable(followers.remove(peer)).ifPresent(Follower::close);
         subscribers.remove(peer);
+        recent.disconnected(peer);
       }
     }
   }

@@ -39,6 +39,8 @@ record RightsReceiver(RightsContext context) {
     /** Outside a fleet, the peer is neither a source of the document nor trusted with it. */
     UNTRUSTED,
     OTHER_OWNER,
+    /** The peer protects a document that is public on this node. */
+    PUBLIC_HERE,
     /** The rights would open a protected field that the peer may not update. */
     OPENS_FIELD,
     TOO_LARGE
@@ -91,9 +93,12 @@ record RightsReceiver(RightsContext context) {
           .log(
               switch (outcome) {
                 case OTHER_OWNER -> "A document has different owners on two nodes; one is kept";
+                case PUBLIC_HERE ->
+                    "A document that the peer protects is public on this node, which had it first."
+                        + " Everybody can read and change the peer's values on this node";
                 case UNTRUSTED ->
                     "Ignored the rights of a document: the peer did not deliver it first, and is"
-                        + " not the target of a trusted replicator";
+                        + " not the target of a trusted replicator. Its revocations do not apply on this node";
                 case OPENS_FIELD ->
                     "Ignored rights that open a protected field: the peer lacks its permission";
                 case TOO_LARGE -> "Ignored the rights of a document: too many relationships";
@@ -157,8 +162,8 @@ record RightsReceiver(RightsContext context) {
       return isOtherOwner ? Outcome.OTHER_OWNER : Outcome.DONE;
     }
 
-    if (isOtherOwner) {
-      return Outcome.OTHER_OWNER;
+    if (known != null && isOtherOwner) {
+      return known.isPublic() ? Outcome.PUBLIC_HERE : Outcome.OTHER_OWNER;
     }
     var proposed = new ProposedRights(transaction, peer, collection, docId);
     DocumentRights merged =
