@@ -26,15 +26,15 @@ final class PeerTarget implements FuzzTarget {
           "libp2p.peer.Envelope",
           "libp2p.peer.PeerKeys",
           "libp2p.security.noise.NoisePayload",
-          "replication.docsync.SyncRequest",
-          "replication.docsync.SyncReply",
-          "replication.headexchange.CompareResponse",
-          "replication.headexchange.ExchangeRequest",
-          "replication.keyexchange.KeyRequest",
-          "replication.keyexchange.KeyReply",
-          "replication.topic.TopicResponse",
-          "replication.subdag.SubDagRequest",
-          "replication.pushlog.PushLog");
+          "replication.protocol.docsync.SyncRequest",
+          "replication.protocol.docsync.SyncReply",
+          "replication.protocol.headexchange.CompareResponse",
+          "replication.protocol.headexchange.ExchangeRequest",
+          "replication.protocol.keyexchange.KeyRequest",
+          "replication.protocol.keyexchange.KeyReply",
+          "replication.protocol.topic.TopicResponse",
+          "replication.protocol.subdag.SubDagRequest",
+          "replication.protocol.push.PushLog");
 
   private final List<Decoder> decoders = new ArrayList<>();
 
