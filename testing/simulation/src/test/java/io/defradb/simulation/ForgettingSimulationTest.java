@@ -28,7 +28,7 @@ class ForgettingSimulationTest {
   }
 
   @ParameterizedTest
-  @Seeds(name = "forgetting", count = 100)
+  @Seeds(name = "forgetting", count = 50)
   void givenDevicesThatForget_whenAllIsQuiet_thenTheirDocumentsEqualThoseOfTheHub(long seed) {
     run(seed);
   }

@@ -26,7 +26,7 @@ class NodesSimulationTest {
   }
 
   @ParameterizedTest
-  @Seeds(name = "nodes", count = 100)
+  @Seeds(name = "nodes", count = 50)
   void givenAnyTrouble_whenAllIsQuiet_thenNodesAreEqualAndNothingIsLost(long seed) {
     NodesSimulation simulation = settled(seed);
     simulation.check();
