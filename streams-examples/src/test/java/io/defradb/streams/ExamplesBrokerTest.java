@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /** Runs the examples like a user: from the command line, as processes, with a real broker. */
-@Tag("slow")
+@Tag("long")
 class ExamplesBrokerTest {
   private static final Author ANN = new Author(1);
   private static final Author BOB = new Author(2);

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Connections with js-libp2p over WebSocket. */
-@Tag("slow")
+@Tag("long")
 class JsWebSocketTest {
   private static final String ECHO = "/echo/1.0.0";
   private static final int MUCH = 1 << 20;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Effects of the sink's settings, each in the distributed worker. */
-@Tag("slow")
+@Tag("long")
 class SinkSettingsSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 

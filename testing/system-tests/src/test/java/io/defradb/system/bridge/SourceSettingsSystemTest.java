@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Effects of the source's settings, each in a real worker. */
-@Tag("slow")
+@Tag("long")
 class SourceSettingsSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Signals of operators to a running source, and its notifications, in a real worker. */
-@Tag("slow")
+@Tag("long")
 class SourceSignalsSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final int DOCUMENTS = 300;

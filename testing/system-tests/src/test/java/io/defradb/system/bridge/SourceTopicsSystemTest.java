@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The topics that the source writes, and their content, in a real worker. */
-@Tag("slow")
+@Tag("long")
 class SourceTopicsSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The transforms of the source, in a real worker. */
-@Tag("slow")
+@Tag("long")
 class TransformsSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
