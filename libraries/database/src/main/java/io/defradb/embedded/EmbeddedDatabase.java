@@ -19,7 +19,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * A DefraDB document database that runs inside a Java program, without a server, and stores its
@@ -45,8 +44,6 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
    * time.
    */
   private static final int RETRIES_MAX = 10;
-
-  private static final Logger LOG = Loggers.get("db");
 
   private final DatabaseEngine engine;
   private final RetryingTransactions transactions;
@@ -245,9 +242,11 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
   /** Logs once that a write inside {@link #transact} does not use its transaction. */
   void noteSeparateWrite() {
     if (explicit.current() != null && hasWarnedOfSeparateWrite.compareAndSet(false, true)) {
-      LOG.warn(
-          "A write inside transact does not use its transaction, so a rollback keeps it and a retry"
-              + " repeats it. Write through the work's argument, or use inTransaction");
+      // A static logger would fail before the builder has checked the module path.
+      Loggers.get("db")
+          .warn(
+              "A write inside transact does not use its transaction, so a rollback keeps it and a retry"
+                  + " repeats it. Write through the work's argument, or use inTransaction");
     }
   }
 
