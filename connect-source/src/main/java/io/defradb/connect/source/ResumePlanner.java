@@ -31,7 +31,7 @@ final class ResumePlanner {
   private DefraClient client;
   private ResumePlan.Feed feed = new ResumePlan.Feed("", 0, 0);
 
-  /** What the task does next. */
+  /** The next step of the task. */
   sealed interface Decision {}
 
   /** The task stores offsets that were translated for another hub, and then plans again. */

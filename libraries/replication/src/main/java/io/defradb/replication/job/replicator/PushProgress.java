@@ -185,7 +185,7 @@ public final class PushProgress implements PushedDocuments {
     return state != null && state.isTrusted();
   }
 
-  /** Of a filtered collection, it contains the documents that the peer has already. */
+  /** Includes a document of a filtered collection only if the peer already has it. */
   @Override
   public boolean contains(String collectionId, @Nullable DocId docId) {
     if (state == null || !state.covers(collectionId, docId)) {
