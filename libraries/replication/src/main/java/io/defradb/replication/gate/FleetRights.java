@@ -84,7 +84,7 @@ final class FleetRights extends PeerRights {
   }
 
   @Override
-  public boolean mustClose(boolean isProtected) {
+  public boolean alwaysFollow() {
     return true;
   }
 

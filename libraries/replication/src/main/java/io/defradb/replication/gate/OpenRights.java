@@ -82,8 +82,8 @@ final class OpenRights extends PeerRights {
   }
 
   @Override
-  public boolean mustClose(boolean isProtected) {
-    return isProtected;
+  public boolean alwaysFollow() {
+    return false;
   }
 
   @Override

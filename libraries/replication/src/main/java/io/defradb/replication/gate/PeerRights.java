@@ -134,9 +134,11 @@ public abstract sealed class PeerRights permits OpenRights, FleetRights {
   public abstract boolean acceptProposed(DocId docId);
 
   /**
-   * Returns whether a new document without rights is closed, given whether the peer protects it.
+   * Returns whether the rights of every document, also of a public document, follow by themselves.
+   * A new document then stays closed until they arrive. Otherwise this node must request them, and
+   * closes only a document that the peer protects.
    */
-  public abstract boolean mustClose(boolean isProtected);
+  public abstract boolean alwaysFollow();
 
   /** Closes a new document until its rights arrive. */
   public abstract void close(DocId docId);

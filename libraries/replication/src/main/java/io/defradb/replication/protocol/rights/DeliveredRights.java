@@ -135,7 +135,7 @@ final class DeliveredRights implements SenderRights {
   /** Does nothing in a fleet, which closes every unknown document when it is applied. */
   @Override
   public void storeForWaiting(Transaction transaction, OfferedCommit first, DocId docId) {
-    if (!rights(transaction, first.collection()).mustClose(false)
+    if (!rights(transaction, first.collection()).alwaysFollow()
         && UnknownRights.isAbsent(transaction, first.collection(), docId)) {
       store(transaction, first, docId, true);
     }
@@ -155,7 +155,7 @@ final class DeliveredRights implements SenderRights {
     PeerRights rights = rights(transaction, collection);
     RightsStore.Ownership ownership = transaction.rights().ownership(collection, docId);
     boolean isNew = transaction.commits().tip(collection, docId).isEmpty();
-    if (isNew && ownership != null && ownership.isPublic() && !rights.mustClose(false)) {
+    if (isNew && ownership != null && ownership.isPublic() && !rights.alwaysFollow()) {
       ownership = null; // it belongs to a document that was dropped
     }
     boolean isUnknown = ownership == null && isNew;
@@ -194,9 +194,9 @@ final class DeliveredRights implements SenderRights {
       boolean isWaiting) {
     CollectionVersion collection = first.collection();
     PeerRights rights = rights(transaction, collection);
-    if (rights.mustClose(stated.filter(it -> !it.isPublic()).isPresent())) {
+    if (rights.alwaysFollow() || stated.filter(it -> !it.isPublic()).isPresent()) {
       rights.close(docId);
-      if (!rights.mustClose(false)) { // otherwise the changes of the peer bring the rights
+      if (!rights.alwaysFollow()) {
         var closed = new DocumentRights(DocumentRights.CLOSED, request.peerId());
         Deferred.ofRights(peer(), new RightsEntry(collection.collectionId(), docId, closed))
             .put(transaction.local(), context.clock().instant());
@@ -286,12 +286,12 @@ final class DeliveredRights implements SenderRights {
     boolean isClosed =
         ownership != null
             && ownership.isClosed()
-            && !rights.mustClose(false)
+            && !rights.alwaysFollow()
             && ownership.creator().equals(request.peerId());
     // A stored copy that has come without rights is excluded, because it stays public.
     boolean isUnchecked =
         !isNew
-            && !rights.mustClose(false)
+            && !rights.alwaysFollow()
             && services.recent.isDue(peer, docId)
             && UnknownRights.of(transaction, collection, docId).isEmpty();
     return (isUnconfirmed || isClosed || isUnchecked || (ownership == null && isNew))
