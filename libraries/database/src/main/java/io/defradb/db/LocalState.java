@@ -63,7 +63,9 @@ public interface LocalState {
     /** The documents that a repair has not recovered yet. */
     LOST(33),
     /** The last batch of each client that writes offline. */
-    CLIENT_RECEIPT(44);
+    CLIENT_RECEIPT(44),
+    /** The accepted writes that are withheld or lost. */
+    ACCOUNT(45);
 
     private final int number;
 

@@ -1,6 +1,8 @@
 package io.defradb.replication;
 
 import io.defradb.acp.Principal;
+import io.defradb.db.account.Account;
+import io.defradb.db.account.AccountEntry;
 import io.defradb.ddl.SchemaImport;
 import java.time.Duration;
 import java.util.List;
@@ -85,6 +87,17 @@ public interface Replication {
 
   /** Returns the progress of each replicator. */
   List<PeerStatus> status();
+
+  /** Returns the accepted writes of this node that are pending, withheld or lost. */
+  Account account();
+
+  /**
+   * Hides entries of the account until further documents are added to them, and returns them.
+   *
+   * @param reason a label; {@code null} = all reasons
+   * @param collection a name; {@code null} = all collections
+   */
+  List<AccountEntry> acknowledge(@Nullable String reason, @Nullable String collection);
 
   /**
    * Returns digests of collections, sorted by name. They are equal on nodes with the same

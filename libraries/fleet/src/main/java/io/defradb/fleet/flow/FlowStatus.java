@@ -1,5 +1,6 @@
 package io.defradb.fleet.flow;
 
+import io.defradb.db.account.Account;
 import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.libp2p.peer.PeerId;
 import java.time.Duration;
@@ -10,8 +11,7 @@ import java.util.List;
  *
  * @param connected the hubs to which a link is up
  * @param isCaughtUp whether a link is up, and all known changes of the linked hubs were received
- * @param backlog the documents with changes that no hub has acknowledged; an estimate above 10,000
- * @param backlogAge how long the oldest of these changes has waited
+ * @param account the accepted writes that are not delivered; pending are those that no hub has
  * @param rejectedCommits the member's own commits that a hub rejects
  * @param problems the current problems, which name hubs by their peer IDs
  * @param warnings the results of pushes that their author may not expect
@@ -19,8 +19,7 @@ import java.util.List;
 public record FlowStatus(
     List<PeerId> connected,
     boolean isCaughtUp,
-    long backlog,
-    Duration backlogAge,
+    Account account,
     long rejectedCommits,
     List<SyncProblem> problems,
     List<SyncProblem> warnings) {
@@ -29,5 +28,15 @@ public record FlowStatus(
     connected = List.copyOf(connected);
     problems = List.copyOf(problems);
     warnings = List.copyOf(warnings);
+  }
+
+  /** Returns the documents with changes that no hub has acknowledged; an estimate above 10,000. */
+  public long backlog() {
+    return account.pending();
+  }
+
+  /** Returns how long the oldest change of the backlog has waited. */
+  public Duration backlogAge() {
+    return account.pendingAge();
   }
 }

@@ -1,6 +1,7 @@
 package io.defradb.fleet.flow;
 
 import io.defradb.db.Transaction;
+import io.defradb.db.account.Account;
 import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.event.EventBus;
 import io.defradb.libp2p.host.Connection;
@@ -233,8 +234,10 @@ public final class Flows implements AutoCloseable {
     return new FlowStatus(
         now.connected(),
         now.isCaughtUp && now.plan.equals(current),
-        backlog.documents(),
-        age.isNegative() ? Duration.ZERO : age,
+        new Account(
+            backlog.documents(),
+            age.isNegative() ? Duration.ZERO : age,
+            services.accounting().read().entries()),
         rejected,
         problems,
         warnings);

@@ -10,6 +10,7 @@ import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.Problem;
+import io.defradb.replication.job.account.Accounting;
 import io.defradb.replication.job.antientropy.HeadReports;
 import io.defradb.replication.job.erasure.ErasureExchange;
 import io.defradb.replication.job.replicator.FilterCompiler;
@@ -41,6 +42,7 @@ public final class LinkServices {
   final TransportServices transport;
   final ReceivingServices receiving;
   final PushingServices pushing;
+  private final Accounting accounting;
 
   /** Creates the services. {@code isSelective} is true if an application names its collections. */
   LinkServices(PeerContext context, boolean isSelective) {
@@ -48,6 +50,7 @@ public final class LinkServices {
     transport = new TransportServices(context);
     receiving = new ReceivingServices(context, transport, isSelective);
     pushing = new PushingServices(context, transport, receiving);
+    accounting = new Accounting(context.database(), pushing.replicators);
   }
 
   /** Starts the periodic search for commits that have not arrived, or were lost. */
@@ -91,6 +94,11 @@ public final class LinkServices {
 
   public Replicators replicators() {
     return pushing.replicators;
+  }
+
+  /** Returns the account of the accepted writes. */
+  public Accounting accounting() {
+    return accounting;
   }
 
   public DocumentFetcher fetcher() {

@@ -1,6 +1,8 @@
 package io.defradb.replication.service;
 
 import io.defradb.acp.Principal;
+import io.defradb.db.account.Account;
+import io.defradb.db.account.AccountEntry;
 import io.defradb.ddl.SchemaImport;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
@@ -253,6 +255,16 @@ final class PeerReplication implements Replication {
   @Override
   public List<PeerStatus> status() {
     return links.pushing.status();
+  }
+
+  @Override
+  public Account account() {
+    return links.accounting().read();
+  }
+
+  @Override
+  public List<AccountEntry> acknowledge(@Nullable String reason, @Nullable String collection) {
+    return links.accounting().acknowledge(reason, collection);
   }
 
   @Override

@@ -1,0 +1,40 @@
+package io.defradb.db.account;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The accepted writes of a node that are not delivered, counted in documents. Every other write has
+ * reached its destination, or has none.
+ *
+ * @param pending the documents with changes that will be delivered without an operator's help
+ * @param pendingAge how long the oldest of these changes has waited; zero if none is pending
+ * @param entries the withheld and lost changes that no operator has acknowledged, sorted by
+ *     collection and reason
+ */
+public record Account(long pending, Duration pendingAge, List<AccountEntry> entries) {
+  /** The account of a node that has delivered everything. */
+  public static final Account EMPTY = new Account(0, Duration.ZERO, List.of());
+
+  public Account {
+    entries =
+        entries.stream()
+            .sorted(
+                Comparator.comparing(AccountEntry::collection).thenComparing(AccountEntry::reason))
+            .toList();
+  }
+
+  /** Returns the sum of the counts of the entries in one state. */
+  public long count(AccountEntry.State state) {
+    return entries.stream()
+        .filter(entry -> entry.state() == state)
+        .mapToLong(AccountEntry::count)
+        .sum();
+  }
+
+  /** Returns whether nothing is pending, withheld or lost. */
+  public boolean isEmpty() {
+    return pending == 0 && entries.isEmpty();
+  }
+}

@@ -1,0 +1,67 @@
+package io.defradb.db.account;
+
+import io.defradb.document.DocId;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The documents of one collection whose changes are withheld or lost for one reason. It contains no
+ * values of documents.
+ *
+ * @param reason the label of a {@link Reason}, possibly of one that only another release knows
+ * @param collection its name; empty if the collection is not known
+ * @param count the number of documents
+ * @param samples at most {@value #SAMPLES_MAX} of their DocIDs; further ones are left out
+ */
+public record AccountEntry(
+    State state, String reason, String collection, long count, List<String> samples) {
+  /** The greatest number of samples. */
+  public static final int SAMPLES_MAX = 5;
+
+  /** The states of a write that is neither delivered nor pending. */
+  public enum State {
+    /** The write is stored, and is not delivered until its cause is removed. */
+    WITHHELD,
+    /** The write will never take effect at its destination. */
+    LOST;
+
+    /** Returns {@code withheld} or {@code lost}. */
+    public String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  public AccountEntry {
+    samples = samples.stream().limit(SAMPLES_MAX).toList();
+  }
+
+  /** Creates an entry for {@code count} documents, of which {@code docIds} are some or all. */
+  public static AccountEntry of(
+      Reason reason, String collection, long count, Collection<DocId> docIds) {
+    List<String> samples = docIds.stream().limit(SAMPLES_MAX).map(DocId::text).toList();
+    return new AccountEntry(reason.state(), reason.label(), collection, count, samples);
+  }
+
+  /** Returns sentences that say what has happened, and what the operator can do. */
+  public String remedy() {
+    return Reason.ofLabel(reason)
+        .map(Reason::remedy)
+        .orElse("A newer release has recorded this reason. Its status has the remedy.");
+  }
+
+  /** Returns the entry as sentences for a status or a log. */
+  public String text() {
+    return "Changes of "
+        + (count == 1 ? "1 document" : count + " documents")
+        + (collection.isEmpty() ? "" : " of " + collection)
+        + " are "
+        + state.label()
+        + " ("
+        + reason
+        + "). "
+        + remedy()
+        + (samples.isEmpty() ? "" : " DocIDs: " + String.join(", ", samples))
+        + (samples.isEmpty() || samples.size() >= count ? "" : " and others");
+  }
+}

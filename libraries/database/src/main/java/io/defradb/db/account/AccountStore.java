@@ -1,0 +1,148 @@
+package io.defradb.db.account;
+
+import io.defradb.db.LocalState;
+import io.defradb.db.LocalState.Space;
+import io.defradb.db.Transaction;
+import io.defradb.db.log.ByteSink;
+import io.defradb.db.log.ByteSource;
+import io.defradb.document.DocId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores the withheld and lost writes, as part of the transaction that withholds or drops them. It
+ * has one record for each reason and collection, which names at most {@value #NAMED_MAX} documents
+ * and counts the others. Collections are given by name, so an entry outlives a drop. Two
+ * transactions that change one entry conflict. Not thread-safe.
+ */
+public final class AccountStore {
+  /** The number of documents that an entry names. */
+  public static final int NAMED_MAX = 256;
+
+  private static final int ENTRY = 'e';
+
+  private final Transaction transaction;
+
+  public AccountStore(Transaction transaction) {
+    this.transaction = transaction;
+  }
+
+  /** Adds documents to an entry. A document that the entry names already is counted once. */
+  public void add(Reason reason, String collection, Collection<DocId> docIds) {
+    add(reason, collection, docIds.size(), docIds);
+  }
+
+  /**
+   * Adds {@code count} documents, of which {@code docIds} are some or all. An acknowledged entry
+   * begins again with them.
+   */
+  public void add(Reason reason, String collection, long count, Collection<DocId> docIds) {
+    if (count > 0) {
+      StoredEntry old = read(reason, collection);
+      write(
+          reason,
+          collection,
+          old,
+          (old.isAcknowledged() ? old.cleared() : old).plus(count, docIds));
+    }
+  }
+
+  /**
+   * Replaces an entry with the result of a repeated examination. An acknowledged entry stays hidden
+   * unless it has further documents.
+   *
+   * @param count 0 = the entry is resolved
+   * @param docIds some or all of the documents
+   */
+  public void replace(Reason reason, String collection, long count, Collection<DocId> docIds) {
+    StoredEntry old = read(reason, collection);
+    StoredEntry next = old.cleared().plus(count, docIds);
+    boolean staysHidden = count > 0 && old.isAcknowledged() && old.covers(next);
+    write(reason, collection, old, staysHidden ? next.acknowledged(old.acknowledgedSeq()) : next);
+  }
+
+  /** Removes documents that an entry names, because their changes are delivered after all. */
+  public void resolve(Reason reason, String collection, Collection<DocId> docIds) {
+    StoredEntry old = read(reason, collection);
+    write(reason, collection, old, old.minus(Set.copyOf(docIds)));
+  }
+
+  /** Returns the documents that an entry names, also if it is acknowledged. */
+  public List<DocId> named(Reason reason, String collection) {
+    return read(reason, collection).named();
+  }
+
+  /** Returns the end of the log when an entry was last acknowledged; 0 if it never was. */
+  public long acknowledgedSeq(Reason reason, String collection) {
+    return read(reason, collection).acknowledgedSeq();
+  }
+
+  /** Returns the entries that are not acknowledged. */
+  public List<AccountEntry> entries() {
+    List<AccountEntry> entries = new ArrayList<>();
+    for (LocalState.Entry stored : records()) {
+      StoredEntry entry = StoredEntry.decode(stored.value());
+      if (entry.count() > 0 && !entry.isAcknowledged()) {
+        var key = new ByteSource(stored.key());
+        key.octet();
+        List<String> samples = entry.named().stream().map(DocId::text).toList();
+        entries.add(
+            new AccountEntry(entry.state(), key.text(), key.text(), entry.count(), samples));
+      }
+    }
+    return entries;
+  }
+
+  /**
+   * Hides entries until further documents are added to them, and returns these entries. It changes
+   * no document, so a withheld write is still delivered when its cause is removed.
+   *
+   * @param reason a label; {@code null} = all reasons
+   * @param collection a name; {@code null} = all collections
+   */
+  public List<AccountEntry> acknowledge(@Nullable String reason, @Nullable String collection) {
+    List<AccountEntry> selected =
+        entries().stream()
+            .filter(entry -> reason == null || reason.equals(entry.reason()))
+            .filter(entry -> collection == null || collection.equals(entry.collection()))
+            .toList();
+    for (AccountEntry entry : selected) {
+      byte[] key = key(entry.reason(), entry.collection());
+      StoredEntry next = read(key, entry.state()).acknowledged(transaction.log().newestSeq());
+      transaction.local().put(Space.ACCOUNT, key, next.encode());
+    }
+    return selected;
+  }
+
+  private List<LocalState.Entry> records() {
+    return transaction.local().list(Space.ACCOUNT, new byte[] {ENTRY});
+  }
+
+  private StoredEntry read(Reason reason, String collection) {
+    return read(key(reason.label(), collection), reason.state());
+  }
+
+  private StoredEntry read(byte[] key, AccountEntry.State state) {
+    byte[] stored = transaction.local().get(Space.ACCOUNT, key);
+    return stored == null ? StoredEntry.empty(state) : StoredEntry.decode(stored);
+  }
+
+  private void write(Reason reason, String collection, StoredEntry old, StoredEntry next) {
+    if (next.equals(old)) {
+      return;
+    }
+    byte[] key = key(reason.label(), collection);
+    if (next.count() == 0 && next.acknowledgedSeq() == 0) {
+      transaction.local().delete(Space.ACCOUNT, key);
+    } else {
+      transaction.local().put(Space.ACCOUNT, key, next.encode());
+    }
+  }
+
+  private static byte[] key(String reason, String collection) {
+    return new ByteSink().octet(ENTRY).text(reason).text(collection).toBytes();
+  }
+}

@@ -1,0 +1,79 @@
+package io.defradb.db.account;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.defradb.db.ConflictRetry;
+import io.defradb.db.StoreFixture;
+import io.defradb.document.DocId;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class AccountStoreTest {
+  private final StoreFixture fixture = StoreFixture.inMemory();
+
+  @AfterEach
+  void close() {
+    fixture.close();
+  }
+
+  private void change(Consumer<AccountStore> change) {
+    ConflictRetry.OWN.commit(
+        fixture.database(), transaction -> change.accept(new AccountStore(transaction)));
+  }
+
+  private List<AccountEntry> entries() {
+    return fixture.database().read(transaction -> new AccountStore(transaction).entries());
+  }
+
+  private static List<DocId> documents(int from, int to) {
+    return IntStream.range(from, to).mapToObj(number -> new DocId("bae-" + number)).toList();
+  }
+
+  @Test
+  void givenMoreDocumentsThanAnEntryNames_whenAdded_thenAllAreCountedAndFewAreStored() {
+    change(store -> store.add(Reason.ERASED, "Note", documents(0, 2)));
+    change(store -> store.add(Reason.ERASED, "Note", documents(0, 1000)));
+
+    assertThat(entries())
+        .containsExactly(AccountEntry.of(Reason.ERASED, "Note", 1000, documents(0, 5)));
+    change(store -> assertThat(store.named(Reason.ERASED, "Note")).hasSize(AccountStore.NAMED_MAX));
+  }
+
+  @Test
+  void givenWithheldDocuments_whenAllAreResolved_thenTheEntryEnds() {
+    change(store -> store.add(Reason.OUTSIDE_FILTER, "Note", documents(0, 2)));
+
+    change(store -> store.resolve(Reason.OUTSIDE_FILTER, "Note", documents(0, 1)));
+    assertThat(entries())
+        .containsExactly(AccountEntry.of(Reason.OUTSIDE_FILTER, "Note", 1, documents(1, 2)));
+    change(store -> store.resolve(Reason.OUTSIDE_FILTER, "Note", documents(1, 2)));
+    assertThat(entries()).isEmpty();
+  }
+
+  @Test
+  void givenAnAcknowledgedEntry_whenADocumentIsAdded_thenOnlyThatDocumentIsShown() {
+    change(store -> store.add(Reason.ERASED, "Note", documents(0, 3)));
+    change(store -> store.add(Reason.ERASED, "Task", documents(0, 1)));
+    change(store -> assertThat(store.acknowledge("erased", "Note")).hasSize(1));
+    assertThat(entries()).extracting(AccountEntry::collection).containsExactly("Task");
+
+    change(store -> store.add(Reason.ERASED, "Note", documents(2, 3)));
+
+    assertThat(entries()).contains(AccountEntry.of(Reason.ERASED, "Note", 1, documents(2, 3)));
+  }
+
+  @Test
+  void givenAnAcknowledgedFinding_whenFoundAgain_thenItReturnsOnlyWithFurtherDocuments() {
+    change(store -> store.replace(Reason.REJECTED, "Note", 2, documents(0, 2)));
+    change(store -> store.acknowledge(null, null));
+
+    change(store -> store.replace(Reason.REJECTED, "Note", 2, documents(0, 2)));
+    assertThat(entries()).isEmpty();
+    change(store -> store.replace(Reason.REJECTED, "Note", 2, documents(1, 3)));
+    assertThat(entries())
+        .containsExactly(AccountEntry.of(Reason.REJECTED, "Note", 2, documents(1, 3)));
+  }
+}
