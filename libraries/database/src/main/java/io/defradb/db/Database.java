@@ -1,6 +1,8 @@
 package io.defradb.db;
 
 import io.defradb.db.log.Origin;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,36 @@ public interface Database extends AutoCloseable {
     try (Transaction transaction = begin(true)) {
       return reader.apply(transaction);
     }
+  }
+
+  /**
+   * Waits until everything that a transaction can see at this moment survives a power failure. Call
+   * it between reading or committing, and telling another program a position or an acknowledgement.
+   * Writers do not wait for it.
+   *
+   * @throws io.defradb.error.DefraException STORAGE_FULL, STORAGE_FAILED
+   */
+  default void sync() {}
+
+  /**
+   * Does what {@link #sync} does, without blocking. Callers that share a sync get the same stage.
+   * Dependent actions may run on the thread that syncs, so they must be short.
+   */
+  default CompletionStage<Void> whenSynced() {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /** Returns a sequence number up to which the log survives a power failure. It does not block. */
+  default long syncedSeq() {
+    return Long.MAX_VALUE;
+  }
+
+  /**
+   * Opens a read-only transaction whose log survives a power failure. Use it to read commits and
+   * positions for another program.
+   */
+  default Transaction beginSynced() {
+    return begin(true);
   }
 
   /**

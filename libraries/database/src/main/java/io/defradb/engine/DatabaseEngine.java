@@ -50,6 +50,7 @@ public final class DatabaseEngine implements AutoCloseable {
   private final ExecutorService signing = WriteSetup.signing();
   private final ScheduledExecutorService lensTimer = lensTimer();
   private final ExecutorService loading = loading();
+  private final SyncThread syncing = new SyncThread();
   private final @Nullable ExternalAccess external;
   private boolean isClosed;
 
@@ -72,7 +73,8 @@ public final class DatabaseEngine implements AutoCloseable {
                     settings.durability(),
                     WriteSetup.settings(store, settings, signing, clock, random))
                 .withLenses(lenses)
-                .withBackground(loading),
+                .withBackground(loading)
+                .withSyncing(syncing),
             events);
     AccessBinding.bind(database, external);
     if (external != null) {
@@ -92,6 +94,9 @@ public final class DatabaseEngine implements AutoCloseable {
     background.schedule(maintenance);
     this.metadata = new MetadataCopy(files, settings.location().directory());
     maintenance.every("Copying the metadata", METADATA_CHECK, metadata::update);
+    if (store.isPersistent()) {
+      syncing.start(database, failures);
+    }
   }
 
   /**
@@ -220,6 +225,7 @@ public final class DatabaseEngine implements AutoCloseable {
     maintenance.close();
     background.close();
     database.close();
+    syncing.close();
     signing.shutdown();
     lensTimer.shutdown();
     loading.shutdown();

@@ -30,6 +30,19 @@ public interface KeyValueStore extends AutoCloseable {
   void write(WriteBatch batch, Durability durability);
 
   /**
+   * Makes all writes that a snapshot can see survive a power failure. Writers do not wait for it,
+   * concurrent callers share one sync, and it costs nothing if {@link #isSynced}.
+   *
+   * @throws DefraException STORAGE_FULL, STORAGE_FAILED: {@link #failure} then reports it, too
+   */
+  default void sync() {}
+
+  /** Returns whether {@link #sync} has nothing to do. It does not block. */
+  default boolean isSynced() {
+    return true;
+  }
+
+  /**
    * Writes a small batch that describes this run of the program, with sync. A store that cannot
    * write at present, such as one on a full disk, returns normally and applies the batch before its
    * next write. So a program can start and read on such a store.

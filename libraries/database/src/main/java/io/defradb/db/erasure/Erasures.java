@@ -122,6 +122,7 @@ public final class Erasures {
           new ErasureRate(transaction.local()).acquire(order.docIds().size(), order.time());
           return OrderProcessor.store(transaction, id, own(order));
         });
+    database.sync();
     LOG.atInfo()
         .addKeyValue("Order", id)
         .addKeyValue("Collection", collection)
@@ -152,6 +153,7 @@ public final class Erasures {
       }
     }
     processor.accept(own(order));
+    database.sync();
     return status(order.id());
   }
 

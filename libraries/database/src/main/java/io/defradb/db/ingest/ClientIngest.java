@@ -45,6 +45,7 @@ public final class ClientIngest {
           while (results == null) {
             results = attempt(batch, principal, rejected);
           }
+          database.sync(); // the client forgets the writes that have a result
           return results;
         });
   }

@@ -36,7 +36,8 @@ public final class Ingest {
   }
 
   /**
-   * Applies a batch completely or not at all.
+   * Applies a batch completely or not at all. The result survives a power failure, because the
+   * sender moves on.
    *
    * @throws IngestException an operation cannot be applied
    * @throws PositionMismatchException the stored position belongs to another source
@@ -47,7 +48,9 @@ public final class Ingest {
   public IngestResult apply(IngestBatch batch, Principal principal) {
     check(batch);
     requireFeed(batch.feedId());
-    return ConflictRetry.OWN.run(() -> applyOnce(batch, principal));
+    IngestResult result = ConflictRetry.OWN.run(() -> applyOnce(batch, principal));
+    database.sync();
+    return result;
   }
 
   private IngestResult applyOnce(IngestBatch batch, Principal principal) {
@@ -65,6 +68,7 @@ public final class Ingest {
   /** Returns the stored positions of one sink; {@code null}: of all sinks. */
   public List<StoredPosition> positions(@Nullable String sink) {
     try (Transaction transaction = database.begin(true)) {
+      database.sync();
       return SourceOffsetStore.list(transaction.local(), sink);
     }
   }
@@ -81,6 +85,7 @@ public final class Ingest {
       }
       SourceOffsetStore.remove(transaction.local(), source);
       transaction.commit();
+      database.sync();
       return true;
     }
   }
@@ -109,6 +114,7 @@ public final class Ingest {
             return true;
           }
         });
+    database.sync();
   }
 
   public String feedId() {

@@ -19,7 +19,7 @@ final class CommittedState {
   private final Set<StoreTransaction> openWriters = new HashSet<>();
   private final EventBus events;
   private CatalogState catalog;
-  private long lastSeq;
+  private volatile long lastSeq;
   private long commitCount;
 
   CommittedState(CatalogState catalog, long lastSeq, EventBus events) {
@@ -32,6 +32,7 @@ final class CommittedState {
     return catalog;
   }
 
+  /** Returns the end of the log. This method alone needs no lock. */
   long lastSeq() {
     return lastSeq;
   }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Commits concurrent transactions in groups: one committing thread writes a single batch for all
  * queued transactions, in the order of arrival. Sequence numbers are assigned only to transactions
- * without a conflict.
+ * without a conflict. A change of the catalog is always synced.
  *
  * <p>All private methods require the database's lock. Only {@link #writeUnlocked} releases it.
  */
@@ -191,7 +191,7 @@ final class GroupCommitter {
       if (!removed.isEmpty()) {
         locations.remove(removed, accepted.batch);
       }
-      store.write(accepted.batch, durability);
+      store.write(accepted.batch, accepted.catalog == null ? durability : Durability.SYNC);
       if (!removed.isEmpty()) {
         locations.finishRemoval();
       }

@@ -30,6 +30,7 @@ import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.Snapshot;
 import java.util.Comparator;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -59,6 +60,7 @@ public final class StoreDatabase implements Database {
   private final TransactionMemory memory;
   private final GroupCommitter groups;
   private final LargeWriter large;
+  private final SharedSyncs syncs;
 
   /** Guards the fields below. */
   private final ReentrantLock lock = new ReentrantLock();
@@ -85,6 +87,7 @@ public final class StoreDatabase implements Database {
     this.groups =
         new GroupCommitter(state, store, options.durability(), locations, lock, scheduler);
     this.large = new LargeWriter(state, store, options.durability(), locations, lock, scheduler);
+    this.syncs = new SharedSyncs(store, options, state::lastSeq);
   }
 
   /**
@@ -208,6 +211,35 @@ public final class StoreDatabase implements Database {
   @Override
   public Transaction begin(Origin origin) {
     return begin(false, origin);
+  }
+
+  @Override
+  public void sync() {
+    syncs.sync();
+  }
+
+  @Override
+  public CompletionStage<Void> whenSynced() {
+    return syncs.whenSynced();
+  }
+
+  @Override
+  public long syncedSeq() {
+    return syncs.syncedSeq();
+  }
+
+  @Override
+  public Transaction beginSynced() {
+    Transaction transaction = begin(true);
+    try {
+      if (!store.isSynced() && transaction.log().newestSeq() > syncedSeq()) {
+        sync();
+      }
+      return transaction;
+    } catch (RuntimeException | Error e) {
+      transaction.close();
+      throw e;
+    }
   }
 
   @Override

@@ -116,6 +116,13 @@ final class AcknowledgedWrites implements AutoCloseable {
     }
   }
 
+  /** Records that the acknowledged writes up to a sequence number are synced. */
+  synchronized void noteSynced(long sequence) {
+    if (Math.min(written, sequence) > synced) {
+      note(Math.min(written, sequence), true);
+    }
+  }
+
   @Override
   public synchronized void close() {
     try {

@@ -41,6 +41,7 @@ public final class RocksDbStore implements KeyValueStore {
   private final FolderGuard guard;
   private final SpaceGuard space;
   private final StoreRecovery recovery;
+  private final LogSync logSync;
   private final ManualCompaction compaction;
 
   /** Write-locked while only some column families have the changes of a large write. */
@@ -57,6 +58,7 @@ public final class RocksDbStore implements KeyValueStore {
     this.guard = guard;
     this.space = SpaceGuard.of(opener.directory(), opener.settings().reserveBytes());
     this.recovery = new StoreRecovery(opener, space, policy);
+    this.logSync = new LogSync(recovery, opener.directory());
     this.compaction = new ManualCompaction(this, opener.columns(), opener.directory());
   }
 
@@ -126,12 +128,24 @@ public final class RocksDbStore implements KeyValueStore {
           }
           long before = instance.sequence();
           instance.write(encoded, durability);
+          long sequence = before + batch.operations().size();
           if (hasData(batch)) {
-            recovery
-                .acknowledged()
-                .note(before + batch.operations().size(), durability == Durability.SYNC);
+            recovery.acknowledged().note(sequence, durability == Durability.SYNC);
+          }
+          if (durability == Durability.SYNC) {
+            logSync.noteSynced(sequence);
           }
         });
+  }
+
+  @Override
+  public void sync() {
+    logSync.sync();
+  }
+
+  @Override
+  public boolean isSynced() {
+    return logSync.isSynced();
   }
 
   private static boolean hasData(WriteBatch batch) {

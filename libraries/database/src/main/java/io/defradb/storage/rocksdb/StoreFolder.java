@@ -162,7 +162,11 @@ public final class StoreFolder {
   }
 
   static boolean hasLog(Path directory) {
-    return files(directory).stream().anyMatch(file -> LOG.matcher(name(file)).matches());
+    return !logs(directory).isEmpty();
+  }
+
+  static List<Path> logs(Path directory) {
+    return files(directory).stream().filter(file -> LOG.matcher(name(file)).matches()).toList();
   }
 
   /** Deletes the temporary files that a killed process has left in a locked directory. */

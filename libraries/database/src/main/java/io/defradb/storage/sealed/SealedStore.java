@@ -164,6 +164,16 @@ public final class SealedStore implements KeyValueStore {
   }
 
   @Override
+  public void sync() {
+    store.sync();
+  }
+
+  @Override
+  public boolean isSynced() {
+    return store.isSynced();
+  }
+
+  @Override
   public void flush() {
     store.flush();
   }

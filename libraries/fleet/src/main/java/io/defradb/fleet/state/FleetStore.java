@@ -49,11 +49,17 @@ public record FleetStore(Database database) {
     }
   }
 
-  /** Applies changes atomically. */
+  /**
+   * Applies changes atomically. They survive a power failure, except for the frequent changes of
+   * members, which are synced before the member gets its response.
+   */
   public void write(List<Change> changes) {
     if (!changes.isEmpty()) {
       ConflictRetry.OWN.commit(
           database, transaction -> changes.forEach(change -> write(transaction.local(), change)));
+    }
+    if (changes.stream().anyMatch(change -> change.table != Table.MEMBER)) {
+      database.sync();
     }
   }
 

@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves all protocols of a node's replication and fleet. It applies the limits, the check and the
- * codec of each {@link Protocol} before its server sees a request. Thread-safe.
+ * codec of each {@link Protocol} before its server sees a request. It holds each response until the
+ * database is synced, so a power failure takes back no position, commit or acknowledgement that a
+ * peer has received. Thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // every failure resets its stream
 public final class ProtocolRegistry {
@@ -65,8 +67,7 @@ public final class ProtocolRegistry {
     Protocol<C, Q> protocol = server.protocol();
     var slots = add(protocol);
     RpcServer.Handler handler =
-        (peer, request) ->
-            slots.run(peer, null, caller -> server.respond(caller, protocol.decode(request)));
+        (peer, request) -> slots.run(peer, null, caller -> response(server, caller, request));
     String id = protocol.ids().get(0);
     switch (protocol.transport()) {
       case MESSAGE -> host.handle(protocol.ids(), stream -> respond(server, slots, stream));
@@ -107,7 +108,14 @@ public final class ProtocolRegistry {
         gate, protocol.check(), new FairShareLimiter<>(limits.openMax(), limits.fairShare()));
   }
 
-  private static <C, Q> void respond(
+  private <C, Q> CompletionStage<Bytes> response(
+      ProtocolServer.OfRequests<C, Q> server, C caller, Bytes request) {
+    return server
+        .respond(caller, server.protocol().decode(request))
+        .thenCompose(response -> gate.database().whenSynced().thenApply(synced -> response));
+  }
+
+  private <C, Q> void respond(
       ProtocolServer.OfRequests<C, Q> server, Slots<C> slots, Stream stream) {
     Protocol<C, Q> protocol = server.protocol();
     slots
@@ -116,7 +124,7 @@ public final class ProtocolRegistry {
             caller ->
                 stream
                     .readToEnd(protocol.limits().requestBytesMax(), protocol.limits().timeout())
-                    .thenCompose(request -> server.respond(caller, protocol.decode(request)))
+                    .thenCompose(request -> response(server, caller, request))
                     .whenComplete(
                         (response, failure) -> {
                           if (failure != null) {

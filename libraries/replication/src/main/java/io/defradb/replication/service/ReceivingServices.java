@@ -106,7 +106,9 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
     sentCommits = new SentCommits(transport.client);
     received = new ReceivedCollections(context);
     BatchServer.Intake intake = receiver.bundles()::receive;
-    batches = new BatchServer(isSelective ? received.guardBatches(intake) : intake, workers);
+    batches =
+        new BatchServer(
+            isSelective ? received.guardBatches(intake) : intake, database::whenSynced, workers);
 
     subscriptions =
         new SubscribedTopics(

@@ -11,11 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** A disk that keeps a node's data when its process ends, and that can be full. */
+/** A disk that keeps a node's data when its process ends. It can be full, or lose its power. */
 public final class SimulatedDisk {
   private final List<WriteBatch> written = new ArrayList<>();
   private KeyValueStore stored = new MemoryStore();
   private boolean isFull;
+
+  /** The number of batches in {@link #written} that a power cut does not take. */
+  private int synced;
 
   public void setFull(boolean isFull) {
     this.isFull = isFull;
@@ -34,10 +37,22 @@ public final class SimulatedDisk {
     copy.writes().forEach(batch -> stored.write(batch, KeyValueStore.Durability.OS));
     written.clear();
     written.addAll(copy.writes());
+    synced = written.size();
+  }
+
+  /** Returns the number of writes that a power cut can take. */
+  public int countUnsynced() {
+    return written.size() - synced;
+  }
+
+  /** Loses the unsynced writes, except for the oldest {@code kept}. The node must not run. */
+  public void cutPower(int kept) {
+    restore(new Copy(List.copyOf(written.subList(0, Math.min(written.size(), synced + kept)))));
   }
 
   /** Opens the store for one process, which cannot change it after its end. */
   public KeyValueStore open(BooleanSupplier isAlive) {
+    synced = written.size(); // an opening store flushes what it finds in its log
     return new KeyValueStore() {
       @Override
       public Snapshot snapshot() {
@@ -53,6 +68,25 @@ public final class SimulatedDisk {
         }
         stored.write(batch, durability);
         written.add(batch);
+        if (durability == Durability.SYNC) {
+          sync();
+        }
+      }
+
+      @Override
+      public void sync() {
+        requireAlive();
+        synced = written.size();
+      }
+
+      @Override
+      public boolean isSynced() {
+        return countUnsynced() == 0;
+      }
+
+      @Override
+      public void flush() {
+        sync();
       }
 
       private void requireAlive() {

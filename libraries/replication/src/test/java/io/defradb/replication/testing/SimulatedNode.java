@@ -16,6 +16,7 @@ import io.defradb.db.verify.Finding;
 import io.defradb.db.verify.Verifier;
 import io.defradb.db.write.WriteRandom;
 import io.defradb.document.DocId;
+import io.defradb.engine.SyncThread;
 import io.defradb.identity.Identity;
 import io.defradb.libp2p.PeerReach;
 import io.defradb.libp2p.host.HostSettings;
@@ -207,7 +208,17 @@ public class SimulatedNode {
     if (isForgetting) {
       background.scheduleRound();
     }
+    scheduleSync(process, replica);
     listen(services, process);
+  }
+
+  private static void scheduleSync(SimulatedProcess process, Replica replica) {
+    process.schedule(
+        SyncThread.PERIOD,
+        () -> {
+          scheduleSync(process, replica);
+          replica.database().sync();
+        });
   }
 
   /** Returns what the node shares from this start on. A subclass creates its services here. */
@@ -250,10 +261,20 @@ public class SimulatedNode {
     running = null;
   }
 
+  /**
+   * Stops like a machine that loses its power. All unsynced writes vanish; they are at most {@link
+   * SyncThread#PERIOD} old.
+   */
+  public void cutPower() {
+    kill();
+    disk.cutPower(0);
+  }
+
   /** Stops gracefully; the end comes a moment later. */
   public void stop() {
     running().services.close();
     network.schedule().runFor(Duration.ofMillis(20));
+    replica().database().sync();
     kill();
   }
 

@@ -140,7 +140,7 @@ final class CatchUpTask {
     Set<String> names = new LinkedHashSet<>(progress.lacking());
     names.removeIf(name -> pushes.containsKey(name) && pushes.get(name).isLast());
     pushes.keySet().retainAll(names);
-    try (Transaction transaction = services.database().begin(true)) {
+    try (Transaction transaction = services.database().beginSynced()) {
       LocalChanges next =
           LocalChanges.read(transaction, progress.seq(), announced, DOCUMENTS_MAX - names.size());
       boolean isMore = next.seq() < announced;

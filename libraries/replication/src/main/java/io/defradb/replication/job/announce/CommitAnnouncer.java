@@ -139,7 +139,7 @@ public final class CommitAnnouncer implements AutoCloseable {
     if (skipUnheard()) {
       return;
     }
-    try (Transaction transaction = database.begin(true);
+    try (Transaction transaction = database.beginSynced();
         LogReader.Entries entries = transaction.log().after(seen.get())) {
       LogEntry next = entries.next();
       for (int i = 0; i < BATCH && next != null; i++) {

@@ -55,7 +55,7 @@ record DirectAnnouncements(
   }
 
   private void push(List<Change> changes, Function<String, Set<PeerId>> found) {
-    try (Transaction transaction = database.begin(true)) {
+    try (Transaction transaction = database.beginSynced()) {
       for (Change change : changes) {
         Set<PeerId> peers = new HashSet<>(found.apply(change.collectionId));
         peers.addAll(found.apply(change.chain()));

@@ -55,7 +55,7 @@ public record NewPeerNotifier(
 
   private void pushRecentCommits(PeerId peer, Set<String> subscribed) {
     Instant since = clock.instant().minus(CONNECT_TIME);
-    try (Transaction transaction = database.begin(true)) {
+    try (Transaction transaction = database.beginSynced()) {
       long before = Math.max(0, transaction.log().newestSeq() - COMMITS_MAX);
       try (LogReader.Entries entries = transaction.log().after(before)) {
         for (LogEntry entry = entries.next(); entry != null; entry = entries.next()) {

@@ -286,7 +286,7 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
 
   private CompletionStage<Boolean> exchange(
       PeerId peer, ExchangedCollection collection, DocumentSubset compared) {
-    var transfer = new Transfer(missing, protocol, peer, collection);
+    var transfer = new Transfer(missing, protocol, gate.database(), peer, collection);
     VisibleHeads.Use use =
         collection.isReplicated() ? VisibleHeads.Use.PUSH : VisibleHeads.Use.PULL;
     var comparison =

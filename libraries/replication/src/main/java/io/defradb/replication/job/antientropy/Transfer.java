@@ -1,5 +1,6 @@
 package io.defradb.replication.job.antientropy;
 
+import io.defradb.db.Database;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.gate.digest.ChainHeads;
 import io.defradb.replication.job.antientropy.MissingDocuments.FetchCount;
@@ -29,6 +30,7 @@ final class Transfer {
 
   private final MissingDocuments missing;
   private final ExchangeProtocol protocol;
+  private final Database database;
   private final PeerId peer;
   private final ExchangedCollection collection;
   private int differences;
@@ -40,10 +42,12 @@ final class Transfer {
   Transfer(
       MissingDocuments missing,
       ExchangeProtocol protocol,
+      Database database,
       PeerId peer,
       ExchangedCollection collection) {
     this.missing = missing;
     this.protocol = protocol;
+    this.database = database;
     this.peer = peer;
     this.collection = collection;
   }
@@ -89,8 +93,9 @@ final class Transfer {
     }
     var request = new ExchangeRequest.Offer(collection.collectionId(), chains.subList(0, end));
     List<ChainHeads> rest = chains.subList(end, chains.size());
-    return protocol
-        .request(peer, request, OFFER_LIMIT)
+    return database
+        .whenSynced()
+        .thenCompose(synced -> protocol.request(peer, request, OFFER_LIMIT))
         .thenCompose(
             response ->
                 offer(rest).thenApply(more -> ExchangeRequest.Offer.documents(response) + more));

@@ -101,7 +101,7 @@ final class BatchReader {
    */
   @Nullable PushBatch next(
       ReplicatorState state, ReplicatorState stored, Consumer<Duration> onLimited) {
-    try (Transaction transaction = database.begin(true)) {
+    try (Transaction transaction = database.beginSynced()) {
       PushBatch batch = null;
       for (FlowGroup group : pacer.groups(peer, state.flows(), transaction.catalog(), turn++)) {
         if (group.isLimited() && isBeingPushed(group, state, stored)) {
@@ -188,7 +188,7 @@ final class BatchReader {
    * @param peerHeads known heads of the documents on the peer
    */
   List<PushItem> pending(Collection<String> names, Map<DocId, List<Cid>> peerHeads) {
-    try (Transaction transaction = database.begin(true)) {
+    try (Transaction transaction = database.beginSynced()) {
       var progress = new PushProgress(transaction, peer);
       List<PushItem> items = new ArrayList<>();
       for (String name : names) {

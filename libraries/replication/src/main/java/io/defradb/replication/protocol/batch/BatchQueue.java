@@ -19,6 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -41,6 +42,7 @@ final class BatchQueue {
   private static final int SYMBOL_BYTES = 8;
 
   private final BatchServer.Intake intake;
+  private final Supplier<CompletionStage<Void>> whenSynced;
   private final Executor workers;
   private final FairShareLimiter<PeerId> memory = new FairShareLimiter<>(BYTES_MAX, FAIR_BYTES);
   private final LongAdder finished = new LongAdder();
@@ -66,7 +68,9 @@ final class BatchQueue {
 
   private record Batch(Packet packet, int bytes, CompletableFuture<Bytes> response) {}
 
-  BatchQueue(BatchServer.Intake intake, Executor workers) {
+  BatchQueue(
+      BatchServer.Intake intake, Supplier<CompletionStage<Void>> whenSynced, Executor workers) {
+    this.whenSynced = whenSynced;
     this.intake = intake;
     this.workers = workers;
   }
@@ -86,7 +90,7 @@ final class BatchQueue {
       source.waiting.add(batch);
     }
     startNext();
-    return batch.response;
+    return batch.response.thenCompose(response -> whenSynced.get().thenApply(synced -> response));
   }
 
   /** Forgets the batches of a stream that have not started. */

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /** Receives the batches that peers push. Thread-safe and non-blocking. */
 public final class BatchServer implements ProtocolServer.OfStreams<PeerId, ByteSource> {
@@ -38,8 +39,9 @@ public final class BatchServer implements ProtocolServer.OfStreams<PeerId, ByteS
     CompletionStage<List<Receipt>> receive(PeerId from, List<CommitBundle> bundles);
   }
 
-  public BatchServer(Intake intake, Executor workers) {
-    this.queue = new BatchQueue(intake, workers);
+  /** Creates a server. Each response waits for {@code whenSynced}, because the sender moves on. */
+  public BatchServer(Intake intake, Supplier<CompletionStage<Void>> whenSynced, Executor workers) {
+    this.queue = new BatchQueue(intake, whenSynced, workers);
   }
 
   /** Returns the number of batches that were rejected because too many were waiting. */

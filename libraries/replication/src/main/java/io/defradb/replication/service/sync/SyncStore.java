@@ -34,6 +34,7 @@ public final class SyncStore {
     Bytes configured = settings.peerKey();
     if (configured == null && records.get("k").isEmpty()) {
       records.put("k", Bytes.wrap(Libp2p.newKey()));
+      records.database().sync(); // peers and invitations are bound to the key
     }
     return PeerKeys.decodePrivate(configured == null ? records.get("k") : configured);
   }
