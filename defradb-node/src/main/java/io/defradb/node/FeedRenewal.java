@@ -31,12 +31,11 @@ public final class FeedRenewal {
    *     writes after the damage; otherwise it is rejected with CORRUPT
    */
   public static boolean run(NodeConfig config, boolean isLossAccepted) {
-    return StoreOpener.withStopped(
-        config, isLossAccepted, store -> renew(store, StoreOpener.durability(config)));
+    return StoreOpener.withStopped(config, isLossAccepted, FeedRenewal::renew);
   }
 
-  private static void renew(KeyValueStore store, KeyValueStore.Durability durability) {
-    try (FeedState feed = FeedState.open(store, durability, BootId.read(), new SecureRandom())) {
+  private static void renew(KeyValueStore store) {
+    try (FeedState feed = FeedState.open(store, BootId.read(), new SecureRandom())) {
       feed.renew();
     }
   }

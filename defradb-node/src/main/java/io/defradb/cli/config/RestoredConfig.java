@@ -1,12 +1,10 @@
 package io.defradb.cli.config;
 
 import io.defradb.cli.command.CommandException;
-import io.defradb.file.FileSync;
 import io.defradb.file.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 
@@ -52,13 +50,7 @@ public final class RestoredConfig {
     values.put(Setting.STORE.key(), Setting.STORE.initial());
     values.put(Setting.NO_ENCRYPTION.key(), !isEncrypted);
     values.put(Setting.NO_KEYRING.key(), !hasKeys);
-    PrivateFiles.makeFolder(settings.root());
-    Path part = file.resolveSibling("config.yaml.part");
-    Files.deleteIfExists(part);
-    Files.writeString(Files.createFile(part, PrivateFiles.file()), ConfigFile.write("", values));
-    FileSync.sync(part);
-    Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-    FileSync.sync(settings.root());
+    PrivateFiles.write(file, ConfigFile.write("", values));
     return true;
   }
 

@@ -367,9 +367,7 @@ public final class Settings {
     }
     values.put("log.caller", false);
     try {
-      PrivateFiles.makeFolder(root);
-      Files.createFile(target, PrivateFiles.file());
-      Files.writeString(target, ConfigFile.write(call.text(ROOT_FLAG).orElse(""), values));
+      PrivateFiles.write(target, ConfigFile.write(call.text(ROOT_FLAG).orElse(""), values));
       return true;
     } catch (IOException e) {
       throw new CommandException("open " + target + ": " + FileReason.of(e), e);

@@ -14,6 +14,7 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.InstantSource;
 import java.util.Locale;
@@ -43,6 +44,7 @@ public final class AuditLog implements Auditor {
     this.settings = settings;
     this.clock = clock;
     this.rejections = new MinuteCounts(clock);
+    this.hasPartialLine = endsWithinLine(settings.file());
     try {
       append(line("start").name("level").string(settings.level().name().toLowerCase(Locale.ROOT)));
     } catch (IOException failure) {
@@ -53,6 +55,21 @@ public final class AuditLog implements Auditor {
           settings.file(),
           "Reason",
           FileReason.of(failure));
+    }
+  }
+
+  /** Returns whether a power failure has truncated the last line of a readable file. */
+  private static boolean endsWithinLine(Path path) {
+    if (!Files.isRegularFile(path)) {
+      return false;
+    }
+    try (var file = Files.newByteChannel(path)) {
+      ByteBuffer last = ByteBuffer.allocate(1);
+      return file.size() > 0
+          && file.position(file.size() - 1).read(last) == 1
+          && last.get(0) != '\n';
+    } catch (IOException unreadable) {
+      return false;
     }
   }
 

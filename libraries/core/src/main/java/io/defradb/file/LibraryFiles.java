@@ -31,6 +31,7 @@ public final class LibraryFiles {
     Path part = Files.createTempFile(folder, UNPACK, PART);
     try (InputStream in = resource.openStream()) {
       Files.copy(in, part, StandardCopyOption.REPLACE_EXISTING);
+      FileSync.sync(part); // loading a library that a power failure has truncated crashes the JVM
       Files.move(part, library, StandardCopyOption.ATOMIC_MOVE);
     } finally {
       Files.deleteIfExists(part);

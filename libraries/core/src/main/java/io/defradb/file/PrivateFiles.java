@@ -5,10 +5,12 @@ import java.nio.file.FileSystemException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -28,11 +30,29 @@ public final class PrivateFiles {
     return attributes("rw-------");
   }
 
-  /** Creates a folder and its missing parents. */
+  /** Creates a folder and its missing parents, so that they survive a power failure. */
   public static void makeFolder(Path folder) throws IOException {
     if (!Files.isDirectory(folder)) { // a link to a folder is valid, too
+      Path parent = folder.toAbsolutePath().getParent();
+      if (parent != null) {
+        makeFolder(parent);
+      }
       Files.createDirectories(folder, attributes("rwx------"));
+      if (parent != null && Files.isReadable(parent)) {
+        FileSync.sync(parent);
+      }
     }
+  }
+
+  /** Writes a file in one step, so that a power failure leaves all of it or nothing. */
+  public static void write(Path file, String text) throws IOException {
+    Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent());
+    makeFolder(folder);
+    Path part = folder.resolve(file.getFileName() + ".part");
+    Files.deleteIfExists(part);
+    FileSync.sync(Files.writeString(Files.createFile(part, file()), text));
+    Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+    FileSync.sync(folder);
   }
 
   /**

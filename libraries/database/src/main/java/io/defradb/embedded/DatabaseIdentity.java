@@ -53,6 +53,7 @@ final class DatabaseIdentity {
         transaction.local().put(Space.SYNC, KEY, generated.toStored());
         transaction.commit();
       }
+      database.sync(); // a fleet binds its certificate to the identity
       use(generated);
     }
   }

@@ -70,7 +70,8 @@ final class EmbeddedChanges implements ChangeReader, OpenResources.Resource {
   public List<?> next() throws InterruptedException {
     var page = new Page(new ArrayList<>());
     reader.readAs(identity.principal());
-    if (open.use(() -> reader.read(page, Long.MAX_VALUE)) == FeedReader.Stop.END
+    if (open.use(() -> reader.read(page, Long.MAX_VALUE, FeedReader.Unsynced.INCLUDE))
+            == FeedReader.Stop.END
         && !page.isFull()
         && !isClosed) {
       wakeUps.poll(WAIT_SECONDS_MAX, TimeUnit.SECONDS);

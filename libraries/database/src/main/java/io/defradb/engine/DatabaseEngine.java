@@ -1,7 +1,10 @@
 package io.defradb.engine;
 
+import io.defradb.db.ConflictRetry;
 import io.defradb.db.ExternalAccess;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.Reason;
 import io.defradb.db.erasure.Erasures;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.FeedState;
@@ -21,6 +24,7 @@ import io.defradb.storage.sealed.KeyRotation;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
@@ -64,7 +68,7 @@ public final class DatabaseEngine implements AutoCloseable {
       @Nullable ExternalAccess external) {
     this.store = store;
     this.external = external;
-    this.feedState = FeedState.open(store, settings.durability(), BootId.read(), random);
+    this.feedState = FeedState.open(store, BootId.read(), random);
     this.lenses = new LensEngine(LensLimits.DEFAULT, lensTimer);
     this.database =
         StoreDatabase.open(
@@ -94,8 +98,19 @@ public final class DatabaseEngine implements AutoCloseable {
     background.schedule(maintenance);
     this.metadata = new MetadataCopy(files, settings.location().directory());
     maintenance.every("Copying the metadata", METADATA_CHECK, metadata::update);
+    failures.guard("Recording lost writes", this::recordLoss).run();
     if (store.isPersistent()) {
       syncing.start(database, failures);
+    }
+  }
+
+  /** Records a loss that an opening of the store has found. The next start repeats a failure. */
+  private void recordLoss() {
+    if (FeedState.hasLoss(store)) {
+      ConflictRetry.OWN.commit(
+          database,
+          transaction -> new AccountStore(transaction).add(Reason.LOST_ON_DISK, "", 1, List.of()));
+      FeedState.clearLoss(store);
     }
   }
 

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class StoreFixture implements AutoCloseable {
   private final KeyValueStore store = new MemoryStore();
   private final EventBus events = new EventBus();
-  private final FeedState feedState = FeedState.open(store, Durability.OS, "boot", new Random(1));
+  private final FeedState feedState = FeedState.open(store, "boot", new Random(1));
   private final Database database;
   private String sdl = "";
   private long seqAfterSchema;

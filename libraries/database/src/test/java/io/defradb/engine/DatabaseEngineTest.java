@@ -111,8 +111,7 @@ class DatabaseEngineTest {
     }
 
     try (KeyValueStore store = location().unseal(location().openFiles(), KEY, random)) {
-      assertThat(FeedState.open(store, Durability.OS, "another boot", random).feedId())
-          .isEqualTo(feedId);
+      assertThat(FeedState.open(store, "another boot", random).feedId()).isEqualTo(feedId);
     }
   }
 

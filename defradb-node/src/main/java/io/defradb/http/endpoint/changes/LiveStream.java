@@ -36,7 +36,7 @@ final class LiveStream implements StreamSource {
 
   @Override
   public void open(Runnable wake) {
-    subscription = feed.onAdvance(wake);
+    subscription = feed.onSynced(wake);
   }
 
   @Override
@@ -55,7 +55,8 @@ final class LiveStream implements StreamSource {
                 return out.isFull();
               }
             },
-            Long.MAX_VALUE);
+            Long.MAX_VALUE,
+            FeedReader.Unsynced.OMIT);
     long now = clock.millis();
     if (out.length() > 0) {
       lastSentMillis = now;

@@ -40,7 +40,7 @@ final class PageStream implements StreamSource {
   @Override
   public void open(Runnable wake) {
     if (isWaitAllowed) {
-      subscription = feed.onAdvance(wake);
+      subscription = feed.onSynced(wake);
     }
   }
 
@@ -70,7 +70,8 @@ final class PageStream implements StreamSource {
                 return out.isFull();
               }
             },
-            limit);
+            limit,
+            FeedReader.Unsynced.OMIT);
     if (stop == FeedReader.Stop.PAUSE) {
       if (isWaitAllowed && clock.millis() >= deadlineMillis) {
         limit = 0; // or a page with few matches would outlast its reader

@@ -75,7 +75,7 @@ final class SubscriptionStream implements StreamSource {
 
   @Override
   public void open(Runnable wake) {
-    listening = feed.onAdvance(wake);
+    listening = feed.onSynced(wake);
   }
 
   @Override
@@ -104,8 +104,9 @@ final class SubscriptionStream implements StreamSource {
     if (retries > 0 && nanoClock.getAsLong() - retryNanos < 0) {
       return Progress.waitAtMost(RETRY_PAUSE.toMillis());
     }
+    long syncedSeq = database.syncedSeq();
     try (Transaction transaction = database.begin(true)) {
-      return writeEvents(transaction, out);
+      return writeEvents(transaction, syncedSeq, out);
     } catch (FeedGoneException gone) {
       return end(gone, out);
     } catch (DefraException failure) {
@@ -129,7 +130,7 @@ final class SubscriptionStream implements StreamSource {
     return Progress.END;
   }
 
-  private Progress writeEvents(Transaction transaction, StreamBuffer out) {
+  private Progress writeEvents(Transaction transaction, long syncedSeq, StreamBuffer out) {
     CollectionVersion collection =
         transaction.catalog().activeByName(events.collection()).orElse(null);
     if (collection == null) {
@@ -145,12 +146,13 @@ final class SubscriptionStream implements StreamSource {
       feed.requireComplete(transaction, position.feedId(), position.seq(), collection);
     }
     if (hasCursors && sentSeq < 0) {
+      database.sync(); // the first cursor can name the newest entry
       writeHeartbeat(out);
     }
     try (LogReader.Entries entries = transaction.log().after(position.seq())) {
       for (int read = 0; read < ENTRIES_PER_PULL_MAX && !out.isFull(); read++) {
         LogEntry entry = entries.next();
-        if (entry == null) {
+        if (entry == null || entry.seq() > syncedSeq) {
           return Progress.WAIT;
         }
         boolean isSent =

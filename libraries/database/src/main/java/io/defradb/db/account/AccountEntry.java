@@ -52,8 +52,10 @@ public record AccountEntry(
 
   /** Returns the entry as sentences for a status or a log. */
   public String text() {
-    return "Changes of "
-        + (count == 1 ? "1 document" : count + " documents")
+    String documents = count == 1 ? "1 document" : count + " documents";
+    return (reason.equals(Reason.LOST_ON_DISK.label())
+            ? "The last writes before " + (count == 1 ? "a stop" : count + " stops")
+            : "Changes of " + documents)
         + (collection.isEmpty() ? "" : " of " + collection)
         + " are "
         + state.label()

@@ -36,7 +36,12 @@ public enum Reason {
           + " backup can have them."),
   COLLECTION_DROPPED(
       State.LOST,
-      "The collection was dropped before its changes were delivered. Only a backup can have them.");
+      "The collection was dropped before its changes were delivered. Only a backup can have them."),
+  LOST_ON_DISK(
+      State.LOST,
+      "The node has started without the end of its write-ahead log, after a power failure or"
+          + " damage. The documents are unknown. Repeat the writes of that moment if they are"
+          + " needed.");
 
   private final State state;
   private final String remedy;

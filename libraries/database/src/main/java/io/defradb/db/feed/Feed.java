@@ -21,6 +21,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +67,7 @@ public final class Feed {
   }
 
   /**
-   * Opens a reader.
+   * Opens a reader. All entries that the log has at this moment are synced, and so readable.
    *
    * @param feedId the feed that {@code start} belongs to; {@code null}: this one
    * @throws FeedGoneException the position does not exist in this feed
@@ -77,7 +79,7 @@ public final class Feed {
     if (query.collections().isEmpty()) {
       principal.rights().noteReadOfAll();
     }
-    try (Transaction transaction = database.begin(true)) {
+    try (Transaction transaction = database.beginSynced()) {
       LogReader log = transaction.log();
       requireFeed(feedId, log);
       Start.After place =
@@ -183,7 +185,7 @@ public final class Feed {
    */
   public SnapshotReader snapshot(SnapshotQuery query, Principal principal) {
     query.collections().forEach(principal.rights()::requireRead);
-    Transaction transaction = database.begin(true);
+    Transaction transaction = database.beginSynced();
     try {
       return new SnapshotReader(transaction, principal, query, state.feedId());
     } catch (RuntimeException e) {
@@ -199,7 +201,7 @@ public final class Feed {
    */
   public JsonWriter history(DocId docId, List<Cid> from, int limit, Principal principal) {
     principal.rights().noteReadOfAll();
-    try (Transaction transaction = database.begin(true)) {
+    try (Transaction transaction = database.beginSynced()) {
       return new DocumentHistory(transaction, principal, docId).page(from, limit);
     }
   }
@@ -207,6 +209,24 @@ public final class Feed {
   /** Calls {@code wake} whenever the log has advanced; it must not block. */
   public EventBus.Subscription onAdvance(Runnable wake) {
     return events.subscribe(event -> wake.run());
+  }
+
+  /**
+   * Has new entries synced, and then calls {@code wake}, which must not block. It serves readers
+   * that {@link FeedReader.Unsynced#OMIT omit} unsynced entries.
+   */
+  public EventBus.Subscription onSynced(Runnable wake) {
+    var awaited = new AtomicReference<@Nullable CompletionStage<Void>>();
+    Runnable request =
+        () -> {
+          CompletionStage<Void> sync = database.whenSynced();
+          if (!sync.equals(awaited.getAndSet(sync)) || sync.toCompletableFuture().isDone()) {
+            var unused = sync.whenComplete((done, failure) -> wake.run());
+          }
+        };
+    EventBus.Subscription subscription = onAdvance(request);
+    request.run(); // for the entries since the reader was opened
+    return subscription;
   }
 
   /** Returns the feeds that this one continues after a restore; see {@link FeedOrigins#read}. */
@@ -217,7 +237,7 @@ public final class Feed {
   }
 
   public FeedInfo info() {
-    try (Transaction transaction = database.begin(true)) {
+    try (Transaction transaction = database.beginSynced()) {
       LogReader log = transaction.log();
       long oldest = Math.max(log.oldestSeq(), FeedFloors.of(transaction, Set.of()) + 1);
       return new FeedInfo(

@@ -64,7 +64,7 @@ public final class FeedMarks {
    * @param docIds the document of each commit; may be empty
    */
   public List<Long> locate(List<Cid> commits, List<DocId> docIds, Principal principal) {
-    try (Transaction transaction = database.begin(true)) {
+    try (Transaction transaction = database.beginSynced()) {
       var access = new CommitAccess(transaction, principal);
       long newest = transaction.log().newestSeq();
       List<Long> seqs = new ArrayList<>();

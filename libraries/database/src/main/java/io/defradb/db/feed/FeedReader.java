@@ -41,6 +41,16 @@ public final class FeedReader {
     END
   }
 
+  /** The treatment of entries that a power failure could still take. */
+  public enum Unsynced {
+    /** The read waits for a sync. */
+    AWAIT,
+    /** The read ends before them; {@link Feed#onSynced} tells when to continue. */
+    OMIT,
+    /** They are read at once. Only for a reader in this process that stores no position. */
+    INCLUDE
+  }
+
   private final Database database;
   private final FeedState state;
   private final FeedQuery query;
@@ -122,19 +132,26 @@ public final class FeedReader {
     return seen;
   }
 
+  /** Reads the next entries, and waits for their sync. */
+  public Stop read(FeedSink sink, long limit) {
+    return read(sink, limit, Unsynced.AWAIT);
+  }
+
   /**
    * Reads the next entries.
    *
    * @param limit stops after the transaction in which {@link #seen} has reached this
    * @throws FeedGoneException the feed was renewed, or images that this reader needs were removed
    */
-  public Stop read(FeedSink sink, long limit) {
-    try (Transaction transaction = database.begin(true)) {
+  public Stop read(FeedSink sink, long limit, Unsynced unsynced) {
+    long end = unsynced == Unsynced.OMIT ? database.syncedSeq() : Long.MAX_VALUE;
+    try (Transaction transaction =
+        unsynced == Unsynced.AWAIT ? database.beginSynced() : database.begin(true)) {
       LogReader log = transaction.log();
       var access = new CommitAccess(transaction, principal);
       requireCurrent(log);
       FeedFloors.require(transaction, query.collections(), lastSeq, feedId);
-      newestSeq = log.newestSeq();
+      newestSeq = Math.min(end, log.newestSeq());
       try (LogReader.Entries entries = log.after(readSeq);
           EntryImages images = new EntryImages(log)) {
         for (int lookedAt = 0; lookedAt < LOOKED_AT_MAX && !sink.isFull(); lookedAt++) {
@@ -142,7 +159,8 @@ public final class FeedReader {
           if (next != null) {
             write(next, transaction, images, access, sink);
           } else {
-            LogEntry entry = entries.next();
+            LogEntry stored = entries.next();
+            LogEntry entry = stored == null || stored.seq() > end ? null : stored;
             boolean isFirst = entry == null || entry.txnId() > readSeq;
             if (isFirst && fold.size() > 0) { // the last entry of the transaction was removed
               fold.drainTo(waiting::add);

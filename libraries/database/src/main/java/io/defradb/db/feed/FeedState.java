@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
  * images of documents were removed. Thread-safe.
  *
  * <p>Sequence numbers are meaningful only together with the {@code feedId}. It changes with a new
- * store, after {@link #renew} or {@link #renewal}, and after a crash followed by a reboot if writes
- * were not synced: then log entries may have been lost, and their numbers would be assigned again.
+ * store, and after {@link #renew} or {@link #renewal}. It outlasts a power failure, because readers
+ * receive only synced entries. Earlier releases showed unsynced entries too, so their run gets a
+ * new ID if it may have lost some: the numbers would be assigned again.
  *
  * <p>The {@code storeId} is the first feed ID that was recorded. It never changes, and backups and
  * copies have it too, so it tells a continued store from an unrelated one.
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * feed: 01 -> 01 feedId, bootId (texts), isSynced(1), isClean(1): of the last run
  *       02 -> images removed up to: seq(8)
  *       03 -> storeId in ASCII
+ *       04 -> empty: an opening has found writes missing, and the account does not say so yet
  * </pre>
  */
 public final class FeedState implements AutoCloseable {
@@ -46,13 +48,12 @@ public final class FeedState implements AutoCloseable {
   private static final byte[] IDENTITY_KEY = {1};
   private static final byte[] IMAGES_KEY = {2};
   private static final byte[] STORE_KEY = {3};
+  private static final byte[] LOSS_KEY = {4};
   private static final int VERSION = 1;
   private static final int ID_BYTES = 16;
   private static final int AWAITED_MAX = 1000;
 
   private final KeyValueStore store;
-  private final boolean isSynced;
-  private final String bootId;
   private final Random random;
   private final String storeId;
   private final Set<String> awaitedConnectors = ConcurrentHashMap.newKeySet();
@@ -62,16 +63,8 @@ public final class FeedState implements AutoCloseable {
   private record Identity(String feedId, String bootId, boolean isSynced, boolean isClean) {}
 
   private FeedState(
-      KeyValueStore store,
-      boolean isSynced,
-      String bootId,
-      Random random,
-      String storeId,
-      String feedId,
-      long imagesRemovedUpTo) {
+      KeyValueStore store, Random random, String storeId, String feedId, long imagesRemovedUpTo) {
     this.store = store;
-    this.isSynced = isSynced;
-    this.bootId = bootId;
     this.random = random;
     this.storeId = storeId;
     this.feedId = feedId;
@@ -81,12 +74,10 @@ public final class FeedState implements AutoCloseable {
   /**
    * Reads the state, or creates it.
    *
-   * @param bootId changes with every boot of the machine; empty if unknown, and then every crash
-   *     counts as one with a reboot
-   * @param durability of the commits of this run: SYNC loses no number
+   * @param bootId changes with every boot of the machine; empty if unknown, and then every crash of
+   *     an earlier release counts as one with a reboot
    */
-  public static FeedState open(
-      KeyValueStore store, Durability durability, String bootId, Random random) {
+  public static FeedState open(KeyValueStore store, String bootId, Random random) {
     Identity last;
     long removed;
     byte[] recorded;
@@ -96,16 +87,14 @@ public final class FeedState implements AutoCloseable {
       byte[] images = snapshot.get(COLUMN, IMAGES_KEY);
       removed = images == null ? 0 : ByteBuffer.wrap(images).getLong();
     }
-    boolean isKnown =
-        last != null
-            && (last.isClean || last.isSynced || !bootId.isEmpty() && last.bootId.equals(bootId));
+    boolean isKill =
+        last != null && !bootId.isEmpty() && last.bootId.equals(bootId) && !hasLoss(store);
+    boolean isKnown = last != null && (last.isClean || last.isSynced || isKill);
     String feedId = last != null && isKnown ? last.feedId : newId(random);
     String firstFeedId = last == null ? feedId : last.feedId;
     String storeId =
         recorded == null ? firstFeedId : new String(recorded, StandardCharsets.US_ASCII);
-    var state =
-        new FeedState(
-            store, durability == Durability.SYNC, bootId, random, storeId, feedId, removed);
+    var state = new FeedState(store, random, storeId, feedId, removed);
     store.writeBeforeOthers(withStoreId(state.identity(false), storeId));
     return state;
   }
@@ -120,6 +109,23 @@ public final class FeedState implements AutoCloseable {
   /** Returns {@link #renewal()} for the copy of a store that may not have recorded its ID yet. */
   public static WriteBatch renewal(String storeId) {
     return withStoreId(renewal(), storeId);
+  }
+
+  /** Adds the note that acknowledged writes are missing to a batch. It needs no key. */
+  public static WriteBatch withLoss(WriteBatch batch) {
+    return batch.put(COLUMN, LOSS_KEY, new byte[0]);
+  }
+
+  /** Returns whether the store has the note of {@link #withLoss}. */
+  public static boolean hasLoss(KeyValueStore store) {
+    try (Snapshot snapshot = store.snapshot()) {
+      return snapshot.get(COLUMN, LOSS_KEY) != null;
+    }
+  }
+
+  /** Removes the note of {@link #withLoss}. */
+  public static void clearLoss(KeyValueStore store) {
+    store.write(new WriteBatch().delete(COLUMN, LOSS_KEY), Durability.SYNC);
   }
 
   private static WriteBatch withStoreId(WriteBatch batch, String storeId) {
@@ -189,7 +195,7 @@ public final class FeedState implements AutoCloseable {
    * mark of an earlier clean stop.
    */
   private WriteBatch identity(boolean isClean) {
-    byte[] value = encode(new Identity(feedId, bootId, isSynced, isClean));
+    byte[] value = encode(new Identity(feedId, "", true, isClean));
     return new WriteBatch().put(COLUMN, IDENTITY_KEY, value);
   }
 

@@ -48,7 +48,8 @@ final class SharedSyncs {
     return syncedSeq.get();
   }
 
-  private boolean advanceIfSynced() {
+  /** Returns whether nothing needs a sync, and then advances {@link #syncedSeq} to the end. */
+  boolean advanceIfSynced() {
     long seq = lastSeq.getAsLong();
     boolean isSynced = isEachCommitSynced || store.isSynced();
     if (isSynced) {

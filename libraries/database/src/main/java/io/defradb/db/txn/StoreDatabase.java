@@ -232,7 +232,7 @@ public final class StoreDatabase implements Database {
   public Transaction beginSynced() {
     Transaction transaction = begin(true);
     try {
-      if (!store.isSynced() && transaction.log().newestSeq() > syncedSeq()) {
+      if (!syncs.advanceIfSynced() && transaction.log().newestSeq() > syncedSeq()) {
         sync();
       }
       return transaction;

@@ -14,9 +14,10 @@ import org.slf4j.Logger;
  * RocksDB alone would silently drop everything after the first damage in its write-ahead log.
  *
  * @param reader the store, opened for reading, with the writes before any damage
- * @param hasLoss whether the store continues although acknowledged writes are or may be missing
+ * @param hasLoss whether the store continues although synced writes are or may be missing
+ * @param hasUnsyncedLoss whether the log ends early, but after its last sync
  */
-record LogCheck(RocksDbInstance reader, boolean hasLoss) {
+record LogCheck(RocksDbInstance reader, boolean hasLoss, boolean hasUnsyncedLoss) {
   private static final Logger LOG = Loggers.get("db");
 
   /**
@@ -40,23 +41,29 @@ record LogCheck(RocksDbInstance reader, boolean hasLoss) {
     }
     String detail = damage == null ? "a file *.log is truncated or missing" : damage;
     boolean isSameBoot = mark != null && mark.isOf(policy.bootId());
+    // A disk can lose its power while the machine runs. That shortens a log, and does no more.
+    boolean isOnlyShortened = damage == null && StoreFolder.hasLog(directory);
     boolean isLost =
-        mark == null ? damage != null : reader.sequence() < mark.required(policy.bootId());
+        mark == null
+            ? damage != null
+            : reader.sequence()
+                < (isOnlyShortened ? mark.synced() : mark.required(policy.bootId()));
     if (isLost && !policy.isAccepted()) {
       reader.close();
       throw lost(directory, detail);
     }
     // After a power failure, the mark can be older than the last synced write.
     boolean mayBeLost = damage != null && !isSameBoot;
+    boolean isShort = mark != null && reader.sequence() < mark.written();
     if (isLost) {
       warn("Accepting the loss of acknowledged writes; the change feed gets a new ID", detail);
     } else if (mayBeLost) {
       warn(
           "Dropping the damaged end of the write-ahead log; the change feed gets a new ID", detail);
-    } else if (mark != null && reader.sequence() < mark.written()) {
-      warn("Writes that were not synced were lost when the machine stopped", detail);
+    } else if (isShort) {
+      warn("The last writes were lost before their sync, as in a power failure", detail);
     }
-    return new LogCheck(reader, isLost || mayBeLost);
+    return new LogCheck(reader, isLost || mayBeLost, isShort && !isLost && !mayBeLost);
   }
 
   private static DefraException lost(Path directory, String detail) {

@@ -6,8 +6,11 @@ import io.defradb.storage.WriteBatch;
  * Specifies how a store is opened if its write-ahead log has lost writes.
  *
  * @param bootId identifies the current boot of the machine; empty if unknown. After another boot,
- *     only synced writes must still be there
+ *     unsynced writes may be damaged
  * @param isAccepted whether the store is opened although acknowledged writes are missing
- * @param afterLoss is written first if the store is opened without a part of its log
+ * @param afterLoss is written first if the store is opened without a part of its log that was or
+ *     may have been synced
+ * @param afterUnsyncedLoss is written first if only unsynced writes are known to be missing
  */
-public record LossPolicy(String bootId, boolean isAccepted, WriteBatch afterLoss) {}
+public record LossPolicy(
+    String bootId, boolean isAccepted, WriteBatch afterLoss, WriteBatch afterUnsyncedLoss) {}

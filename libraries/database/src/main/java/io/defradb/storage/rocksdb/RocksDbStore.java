@@ -66,7 +66,10 @@ public final class RocksDbStore implements KeyValueStore {
   public static RocksDbStore open(
       Path directory, List<ColumnFamily> columns, RocksDbSettings settings) {
     return open(
-        directory, columns, settings, new LossPolicy(BootId.read(), false, new WriteBatch()));
+        directory,
+        columns,
+        settings,
+        new LossPolicy(BootId.read(), false, new WriteBatch(), new WriteBatch()));
   }
 
   /**

@@ -78,6 +78,8 @@ final class StoreRecovery {
             && opener.columns().stream().allMatch(column -> reader.hasFamily(column.name()));
     if (check.hasLoss()) {
       deferred.add(policy.afterLoss());
+    } else if (check.hasUnsyncedLoss()) {
+      deferred.add(policy.afterUnsyncedLoss());
     }
     DefraException full = isReadable ? space.shortage(0) : null;
     if (full == null) {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.Deliveries.Delivered;
 import io.defradb.event.EventBus;
-import io.defradb.storage.KeyValueStore.Durability;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -18,8 +17,7 @@ import org.junit.jupiter.api.Test;
 class DeliveriesTest {
   private static final Duration TTL = Duration.ofDays(1);
   private final LogDatabase database = new LogDatabase();
-  private final FeedState state =
-      FeedState.open(database.store, Durability.OS, "boot", new Random(1));
+  private final FeedState state = FeedState.open(database.store, "boot", new Random(1));
   private final Instant now = Instant.parse("2026-01-02T03:04:05Z");
   private final Feed feed = new Feed(database, state, new EventBus(), () -> now);
   private Feed.Start.After read = new Feed.Start.After(9, now);

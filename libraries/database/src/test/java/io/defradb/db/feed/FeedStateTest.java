@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.KeyValueStore.Durability;
+import io.defradb.storage.WriteBatch;
 import io.defradb.storage.memory.MemoryStore;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -13,66 +17,86 @@ class FeedStateTest {
   private final KeyValueStore store = new MemoryStore();
   private final Random random = new Random(1);
 
-  private FeedState open(Durability durability, String bootId) {
-    return FeedState.open(store, durability, bootId, random);
+  private FeedState open(String bootId) {
+    return FeedState.open(store, bootId, random);
+  }
+
+  /** Leaves the record of a killed release that showed unsynced entries, and returns its feed. */
+  private String killEarlierRelease(String bootId) {
+    String feedId = open(bootId).feedId();
+    ByteBuffer record = ByteBuffer.allocate(7 + feedId.length() + bootId.length()).put((byte) 1);
+    for (String text : List.of(feedId, bootId)) {
+      record.putShort((short) text.length()).put(text.getBytes(StandardCharsets.US_ASCII));
+    }
+    store.write(
+        new WriteBatch().put(FeedState.COLUMN, new byte[] {1}, record.array()), Durability.OS);
+    return feedId;
   }
 
   @Test
   void aCleanStopKeepsTheFeedWhateverHappensToTheMachine() {
-    FeedState first = open(Durability.OS, "boot1");
+    FeedState first = open("boot1");
     first.close();
-    assertThat(open(Durability.OS, "boot2").feedId()).isEqualTo(first.feedId());
+    assertThat(open("boot2").feedId()).isEqualTo(first.feedId());
   }
 
   @Test
-  void aKillOnARunningMachineKeepsTheFeed() {
-    FeedState first = open(Durability.OS, "boot1");
-    assertThat(open(Durability.OS, "boot1").feedId()).isEqualTo(first.feedId());
+  void givenAnEarlierRelease_whenKilledOnARunningMachine_thenTheFeedStays() {
+    String feedId = killEarlierRelease("boot1");
+
+    assertThat(open("boot1").feedId()).isEqualTo(feedId);
   }
 
   @Test
-  void aRebootWithoutACleanStopMakesANewFeed() {
-    FeedState first = open(Durability.OS, "boot1");
-    FeedState second = open(Durability.OS, "boot2");
-    assertThat(second.feedId()).isNotEqualTo(first.feedId());
+  void givenAnEarlierRelease_whenRebootedWithoutACleanStop_thenANewFeedBegins() {
+    String feedId = killEarlierRelease("boot1");
+
+    FeedState second = open("boot2");
+    assertThat(second.feedId()).isNotEqualTo(feedId);
     second.close();
-    assertThat(open(Durability.OS, "boot3").feedId()).isEqualTo(second.feedId());
+    assertThat(open("boot3").feedId()).isEqualTo(second.feedId());
   }
 
   @Test
-  void aCleanStopDoesNotCoverTheNextRun() {
-    open(Durability.OS, "boot1").close();
-    FeedState second = open(Durability.OS, "boot2");
-    assertThat(open(Durability.OS, "boot3").feedId()).isNotEqualTo(second.feedId());
+  void givenACleanStop_whenAnEarlierReleaseRunsUntilAReboot_thenANewFeedBegins() {
+    open("boot1").close();
+    String feedId = killEarlierRelease("boot2");
+
+    assertThat(open("boot3").feedId()).isNotEqualTo(feedId);
   }
 
   @Test
-  void syncedWritesLoseNoNumber() {
-    FeedState first = open(Durability.SYNC, "boot1");
-    assertThat(open(Durability.SYNC, "boot2").feedId()).isEqualTo(first.feedId());
+  void givenAPowerFailureThatTookUnsyncedWrites_whenOpened_thenTheFeedStays() {
+    FeedState first = open("boot1");
+    store.write(FeedState.withLoss(new WriteBatch()), Durability.OS);
+
+    assertThat(open("boot2").feedId()).isEqualTo(first.feedId());
   }
 
   @Test
-  void whatCountsIsHowTheLastRunWrote() {
-    FeedState first = open(Durability.OS, "boot1");
-    assertThat(open(Durability.SYNC, "boot2").feedId()).isNotEqualTo(first.feedId());
+  void givenAnEarlierReleaseThatLostWrites_whenTheBootIsTheSame_thenANewFeedBegins() {
+    String feedId = killEarlierRelease("boot1");
+    store.write(FeedState.withLoss(new WriteBatch()), Durability.OS);
+
+    assertThat(open("boot1").feedId()).isNotEqualTo(feedId);
   }
 
   @Test
-  void whenTheBootIsNotKnownEveryUncleanStopCounts() {
-    FeedState first = open(Durability.OS, "");
-    assertThat(open(Durability.OS, "").feedId()).isNotEqualTo(first.feedId());
+  void givenAnEarlierRelease_whenTheBootIsNotKnown_thenEveryUncleanStopCounts() {
+    String feedId = killEarlierRelease("");
+
+    assertThat(open("").feedId()).isNotEqualTo(feedId);
   }
 
   @Test
   void aRenewedFeedIsKeptAndAnotherStoreHasAnother() {
-    FeedState state = open(Durability.OS, "boot1");
+    FeedState state = open("boot1");
     String before = state.feedId();
     state.renew();
     assertThat(state.feedId()).isNotEqualTo(before);
     state.close();
-    assertThat(open(Durability.OS, "boot1").feedId()).isEqualTo(state.feedId());
-    assertThat(FeedState.open(new MemoryStore(), Durability.OS, "boot1", random).feedId())
+    assertThat(open("boot1").feedId()).isEqualTo(state.feedId());
+    assertThat(FeedState.open(new MemoryStore(), "boot1", random).feedId())
         .isNotEqualTo(state.feedId());
   }
 }

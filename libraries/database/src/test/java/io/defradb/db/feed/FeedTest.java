@@ -41,8 +41,7 @@ class FeedTest {
   private static final FeedQuery IMAGES = new FeedQueryBuilder().parts(Part.AFTER).build();
 
   private final LogDatabase database = new LogDatabase();
-  private final FeedState state =
-      FeedState.open(database.store, Durability.OS, "boot", new Random(1));
+  private final FeedState state = FeedState.open(database.store, "boot", new Random(1));
   private Instant now = START;
   private final InstantSource clock = () -> now;
   private final Feed feed = new Feed(database, state, new EventBus(), clock);
@@ -305,7 +304,7 @@ class FeedTest {
             FeedGoneException.class, gone -> assertThat(gone.oldestSeq()).isEqualTo(2));
     assertThat(read(1, IMAGES)).containsExactly(2L);
     assertThat(read(0, ALL)).containsExactly(1L, 2L);
-    FeedState reopened = FeedState.open(database.store, Durability.OS, "boot", new Random(2));
+    FeedState reopened = FeedState.open(database.store, "boot", new Random(2));
     assertThat(reopened.imagesRemovedUpTo()).isEqualTo(1);
     reopened.renew();
     assertThat(reopened.imagesRemovedUpTo()).as("the store is the same").isEqualTo(1);

@@ -14,7 +14,6 @@ import io.defradb.document.FieldKind;
 import io.defradb.document.JsonWriter;
 import io.defradb.document.Value;
 import io.defradb.schema.CollectionVersion;
-import io.defradb.storage.KeyValueStore.Durability;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -76,7 +75,7 @@ class UnknownVersionTest {
   }
 
   private static Feed open(Replica replica) {
-    var state = FeedState.open(replica.store(), Durability.OS, "boot", new Random(3));
+    var state = FeedState.open(replica.store(), "boot", new Random(3));
     return new Feed(replica.database(), state, replica.events(), InstantSource.system());
   }
 

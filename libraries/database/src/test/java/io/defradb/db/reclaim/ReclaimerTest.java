@@ -16,7 +16,6 @@ import io.defradb.db.write.WriteRandom;
 import io.defradb.document.DocId;
 import io.defradb.storage.ColumnFamily;
 import io.defradb.storage.KeyValueStore;
-import io.defradb.storage.KeyValueStore.Durability;
 import io.defradb.storage.rocksdb.RocksDbSettings;
 import io.defradb.storage.rocksdb.RocksDbStore;
 import java.nio.file.Path;
@@ -90,10 +89,7 @@ class ReclaimerTest {
     KeyValueStore store = replica.store();
     var feed =
         new Feed(
-            database,
-            FeedState.open(store, Durability.OS, "", random),
-            replica.events(),
-            InstantSource.system());
+            database, FeedState.open(store, "", random), replica.events(), InstantSource.system());
     return new Reclaimer(
         database,
         store,

@@ -100,7 +100,7 @@ class SharedBlocksStepTest {
     var feed =
         new Feed(
             database,
-            FeedState.open(store, Durability.OS, "", new Random(1)),
+            FeedState.open(store, "", new Random(1)),
             replica.events(),
             InstantSource.system());
     new Reclaimer(

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Damages the write-ahead log in copies of an open store, which equal the folder after a kill. Use
@@ -41,16 +42,27 @@ class DamagedLogTest {
   private static final String BOOT = "boot";
   private static final String NEXT_BOOT = "next boot";
   private static final byte[] LOSS = {-1};
+  private static final byte[] UNSYNCED_LOSS = {-2};
 
   @TempDir Path folder;
 
   private static KeyValueStore open(Path directory, String bootId, boolean isLossAccepted) {
-    var policy = new LossPolicy(bootId, isLossAccepted, new WriteBatch().put(SCAN, LOSS, LOSS));
+    var policy =
+        new LossPolicy(
+            bootId,
+            isLossAccepted,
+            new WriteBatch().put(SCAN, LOSS, LOSS),
+            new WriteBatch().put(SCAN, UNSYNCED_LOSS, LOSS));
     return RocksDbStore.open(directory, List.of(POINT, SCAN), RocksDbSettings.DEFAULT, policy);
   }
 
   /** Returns a killed store whose log has more than one of RocksDB's blocks of 32 KiB. */
   private Path killed(Durability durability) throws IOException {
+    return killed(durability, 0);
+  }
+
+  /** Returns a killed store that was synced after {@code synced} writes; 0 = never. */
+  private Path killed(Durability durability, int synced) throws IOException {
     Path running = folder.resolve("running");
     try (KeyValueStore store = open(running, BOOT, false)) {
       for (int i = 0; i < WRITES; i++) {
@@ -60,6 +72,9 @@ class DamagedLogTest {
         store.write(new WriteBatch().put(POINT, key, value).put(SCAN, key, key), durability);
         if (i == FLUSHED - 1) {
           store.flush();
+        }
+        if (i == synced - 1) {
+          store.sync();
         }
       }
       return copy(running, "killed");
@@ -109,8 +124,12 @@ class DamagedLogTest {
   }
 
   private static boolean hasRecordedLoss(KeyValueStore store) {
+    return has(store, LOSS);
+  }
+
+  private static boolean has(KeyValueStore store, byte[] key) {
     try (Snapshot snapshot = store.snapshot()) {
-      return snapshot.get(SCAN, LOSS) != null;
+      return snapshot.get(SCAN, key) != null;
     }
   }
 
@@ -127,7 +146,7 @@ class DamagedLogTest {
   @Test
   @Tag("seeded")
   void givenAFlippedByteOrATruncationAnywhere_whenOpened_thenItIsRefused() throws IOException {
-    Path killed = killed(Durability.OS);
+    Path killed = killed(Durability.OS, WRITES);
     long size = Files.size(log(killed));
     byte[] intact = Files.readAllBytes(log(killed));
     for (int seed : SeedRange.of("log", 0, 20).stream().toArray()) {
@@ -190,6 +209,52 @@ class DamagedLogTest {
       assertThat(hasRecordedLoss(store)).isTrue();
     }
     open(killed, NEXT_BOOT, false).close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {BOOT, NEXT_BOOT})
+  void givenALogThatEndsAfterItsLastSync_whenOpened_thenItStartsAndRecordsTheLoss(String bootId)
+      throws IOException {
+    Path killed = killed(Durability.OS, WRITES - 5);
+    truncate(log(killed), Files.size(log(killed)) - 5000);
+
+    open(killed, bootId, false).close();
+
+    try (KeyValueStore store = open(killed, bootId, false)) {
+      assertThat(count(store, POINT)).isEqualTo(WRITES - 3);
+      assertThat(has(store, UNSYNCED_LOSS)).isTrue();
+      assertThat(hasRecordedLoss(store)).isFalse();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {BOOT, NEXT_BOOT})
+  void givenALogThatEndsBeforeItsLastSync_whenOpened_thenItIsRefused(String bootId)
+      throws IOException {
+    Path killed = killed(Durability.OS, WRITES - 2);
+    truncate(log(killed), Files.size(log(killed)) - 5000);
+
+    assertRefused(killed, bootId);
+  }
+
+  @Test
+  void givenAFlippedByteInUnsyncedWrites_whenTheMachineHasNotRebooted_thenItIsRefused()
+      throws IOException {
+    Path killed = killed(Durability.OS);
+    flip(log(killed), Files.size(log(killed)) / 2);
+
+    assertRefused(killed, BOOT);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 8, 16})
+  void givenAMarkThatDidNotReachTheDisk_whenOpened_thenItStarts(int zeros) throws IOException {
+    Path killed = killed(Durability.OS, WRITES);
+    Files.write(killed.resolve(AcknowledgedWrites.NAME), new byte[zeros]);
+
+    try (KeyValueStore store = open(killed, BOOT, false)) {
+      assertThat(count(store, POINT)).isEqualTo(WRITES);
+    }
   }
 
   @Test

@@ -15,7 +15,6 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.graphql.execution.JsonFilters;
 import io.defradb.replication.service.ServedDatabase;
-import io.defradb.storage.KeyValueStore.Durability;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Random;
@@ -35,12 +34,7 @@ public final class SimulatedRetention implements Retention.Worker {
     this.process = process;
     StoreDatabase database = replica.storeDatabase();
     var orders = new OrderMaintainer(database, replica.store(), OrderLimits.DEFAULT, this::check);
-    feed =
-        new Feed(
-            database,
-            FeedState.open(replica.store(), Durability.SYNC, "", random),
-            replica.events(),
-            clock);
+    feed = new Feed(database, FeedState.open(replica.store(), "", random), replica.events(), clock);
     retention =
         new Retention(database, replica.store(), feed, clock, JsonFilters::parse, orders, this);
     reclaimer = new Reclaimer(database, replica.store(), feed, orders, this::check);
