@@ -23,8 +23,46 @@ public record RegisteredDevice(
    *
    * @param count rises with each contact at any hub, so that hubs need no common clock
    * @param report {@code null} if the device has never reported
+   * @param reported when a hub has received the report
    */
-  public record Contact(long count, String hub, Instant time, @Nullable MemberReport report) {}
+  public record Contact(
+      long count, String hub, Instant time, @Nullable MemberReport report, Instant reported) {
+    /**
+     * Returns the contact that follows another.
+     *
+     * @param report {@code null} to keep the last report
+     */
+    public static Contact after(
+        @Nullable Contact last, String hub, Instant now, @Nullable MemberReport report) {
+      Instant time = Instant.ofEpochSecond(now.getEpochSecond());
+      long count = last == null ? 1 : last.count + 1;
+      return report == null && last != null
+          ? new Contact(count, hub, time, last.report, last.reported)
+          : new Contact(count, hub, time, report, time);
+    }
+
+    static @Nullable Contact newer(@Nullable Contact known, @Nullable Contact other) {
+      return known == null || (other != null && CONTACTS.compare(other, known) > 0) ? other : known;
+    }
+
+    static Contact of(Fields fields) {
+      return new Contact(
+          fields.number("count"),
+          fields.text("hub"),
+          fields.time("time"),
+          fields.optional("report", ReportCodec::decode),
+          fields.time(fields.has("reported") ? "reported" : "time"));
+    }
+
+    Fields toFields() {
+      return new Fields()
+          .put("count", count)
+          .put("hub", hub)
+          .put("time", time)
+          .put("report", report == null ? null : ReportCodec.encode(report))
+          .put("reported", reported);
+    }
+  }
 
   private static final Comparator<Certificate> CERTIFICATES =
       Comparator.comparingLong(Certificate::serial).thenComparing(Certificate::issued);
@@ -44,9 +82,7 @@ public record RegisteredDevice(
     return new RegisteredDevice(
         CERTIFICATES.compare(other.certificate, certificate) > 0 ? other.certificate : certificate,
         serials > 0 || (serials == 0 && invitation.isEmpty()) ? other.invitation : invitation,
-        contact == null || (other.contact != null && CONTACTS.compare(other.contact, contact) > 0)
-            ? other.contact
-            : contact);
+        Contact.newer(contact, other.contact));
   }
 
   /** Decodes a device. */
@@ -54,29 +90,14 @@ public record RegisteredDevice(
     return new RegisteredDevice(
         Certificate.of(fields.fields("certificate")),
         fields.bytes("invitation"),
-        fields.optional(
-            "contact",
-            contact ->
-                new Contact(
-                    contact.number("count"),
-                    contact.text("hub"),
-                    contact.time("time"),
-                    contact.optional("report", ReportCodec::decode))));
+        fields.optional("contact", Contact::of));
   }
 
   /** Encodes the device. */
   public Fields toFields() {
-    var fields =
-        new Fields().put("certificate", certificate.toFields()).put("invitation", invitation);
-    if (contact != null) {
-      fields.put(
-          "contact",
-          new Fields()
-              .put("count", contact.count)
-              .put("hub", contact.hub)
-              .put("time", contact.time)
-              .put("report", contact.report == null ? null : ReportCodec.encode(contact.report)));
-    }
-    return fields;
+    return new Fields()
+        .put("certificate", certificate.toFields())
+        .put("invitation", invitation)
+        .put("contact", contact == null ? null : contact.toFields());
   }
 }

@@ -16,13 +16,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The devices of a fleet, which every hub stores. Each change gets a version, so that other hubs
- * can request the changes since their last request. Thread-safe; lookups do not block.
+ * The devices of a fleet and the histories of all its members, which every hub stores. Each change
+ * gets a version, so that other hubs can request the changes since their last request. Thread-safe;
+ * lookups do not block.
  */
 public final class Registry {
   /** The limit of devices, including revoked devices. */
@@ -32,21 +34,32 @@ public final class Registry {
   private final Map<PeerId, RegisteredDevice> devices = new ConcurrentHashMap<>();
   private final Map<String, Member> signers = new ConcurrentHashMap<>();
 
-  /** The version of each device's last change, oldest first. */
-  private final Map<PeerId, Long> versions = new LinkedHashMap<>();
+  private final Map<PeerId, MemberHistory> histories = new ConcurrentHashMap<>();
+
+  /** The roles and labels that devices have got since the last {@link #takeCertified}. */
+  private final List<Certified> certified = new ArrayList<>();
+
+  /** The version of each record's last change, oldest first. */
+  private final Map<Key, Long> versions = new LinkedHashMap<>();
 
   /** The devices whose last contact is not stored yet. */
   private final Set<PeerId> unsaved = new TreeSet<>();
 
   private volatile long version;
 
-  /** Changed devices, and the version up to which they cover the changes. */
-  public record Page(List<RegisteredDevice> devices, long version) {}
+  private record Key(PeerId peer, boolean isHistory) {}
+
+  /** A device with a new role or new labels. {@code isNew} is true if it has just joined here. */
+  record Certified(Member member, boolean isNew) {}
+
+  /** Changed records, and the version up to which they cover the changes. */
+  public record Page(List<RegisteredDevice> devices, List<MemberHistory> histories, long version) {}
 
   /** Loads the stored devices. */
   public Registry(FleetStore store) {
     this.store = store;
     store.list(FleetStore.Table.MEMBER).stream().map(RegisteredDevice::of).forEach(this::publish);
+    store.list(FleetStore.Table.HISTORY).stream().map(MemberHistory::of).forEach(this::publish);
   }
 
   public Optional<RegisteredDevice> find(PeerId peer) {
@@ -62,6 +75,40 @@ public final class Registry {
     return devices.values();
   }
 
+  public Optional<MemberHistory> history(PeerId peer) {
+    return Optional.ofNullable(histories.get(peer));
+  }
+
+  public Collection<MemberHistory> histories() {
+    return histories.values();
+  }
+
+  /** Adds to the histories of members, and stores what is new. */
+  public synchronized void mergeHistories(List<MemberHistory> additions) {
+    Map<PeerId, MemberHistory> changed = new TreeMap<>();
+    for (MemberHistory addition : additions) {
+      MemberHistory known = changed.getOrDefault(addition.peer(), histories.get(addition.peer()));
+      MemberHistory merged = known == null ? addition : known.merge(addition);
+      if (!merged.equals(known)) {
+        changed.put(merged.peer(), merged);
+      }
+    }
+    store.write(
+        changed.values().stream()
+            .map(
+                it ->
+                    new FleetStore.Change(
+                        FleetStore.Table.HISTORY, it.peer().bytes(), it.toFields()))
+            .toList());
+    changed.values().forEach(this::publish);
+  }
+
+  synchronized List<Certified> takeCertified() {
+    List<Certified> taken = List.copyOf(certified);
+    certified.clear();
+    return taken;
+  }
+
   /** Returns the version of the last change. Versions begin again when the hub starts. */
   public long version() {
     return version;
@@ -75,6 +122,7 @@ public final class Registry {
     }
     RegisteredDevice device = merged(new RegisteredDevice(certificate, invitation, null));
     store.write(List.of(change(device), use));
+    certified.add(new Certified(device.member(), find(device.member().peer()).isEmpty()));
     publish(device);
   }
 
@@ -106,18 +154,15 @@ public final class Registry {
     if (device == null) {
       return;
     }
-    RegisteredDevice.Contact last = device.contact();
-    var contact =
-        new RegisteredDevice.Contact(
-            last == null ? 1 : last.count() + 1,
-            hub,
-            Instant.ofEpochSecond(now.getEpochSecond()),
-            report == null && last != null ? last.report() : report);
+    var contact = RegisteredDevice.Contact.after(device.contact(), hub, now, report);
     update(new RegisteredDevice(device.certificate(), device.invitation(), contact));
   }
 
   private void update(RegisteredDevice device) {
     unsaved.add(device.member().peer());
+    if (find(device.member().peer()).filter(it -> it.member().equals(device.member())).isEmpty()) {
+      certified.add(new Certified(device.member(), false));
+    }
     publish(device);
   }
 
@@ -127,9 +172,18 @@ public final class Registry {
     if (!member.did().isEmpty()) {
       signers.put(member.did(), member);
     }
-    versions.remove(member.peer());
+    advance(new Key(member.peer(), false));
+  }
+
+  private synchronized void publish(MemberHistory history) {
+    histories.put(history.peer(), history);
+    advance(new Key(history.peer(), true));
+  }
+
+  private void advance(Key key) {
+    versions.remove(key);
     long next = version + 1;
-    versions.put(member.peer(), next);
+    versions.put(key, next);
     version = next;
   }
 
@@ -145,17 +199,22 @@ public final class Registry {
         FleetStore.Table.MEMBER, device.member().peer().bytes(), device.toFields());
   }
 
-  /** Returns at most {@code max} devices that have changed after a version. */
+  /** Returns at most {@code max} records that have changed after a version. */
   public synchronized Page changedAfter(long after, int max) {
     List<RegisteredDevice> changed = new ArrayList<>();
-    for (Map.Entry<PeerId, Long> entry : versions.entrySet()) {
+    List<MemberHistory> changedHistories = new ArrayList<>();
+    for (Map.Entry<Key, Long> entry : versions.entrySet()) {
       if (entry.getValue() > after) {
-        find(entry.getKey()).ifPresent(changed::add);
-        if (changed.size() == max) {
-          return new Page(changed, entry.getValue());
+        if (entry.getKey().isHistory) {
+          history(entry.getKey().peer).ifPresent(changedHistories::add);
+        } else {
+          find(entry.getKey().peer).ifPresent(changed::add);
+        }
+        if (changed.size() + changedHistories.size() == max) {
+          return new Page(changed, changedHistories, entry.getValue());
         }
       }
     }
-    return new Page(changed, version);
+    return new Page(changed, changedHistories, version);
   }
 }

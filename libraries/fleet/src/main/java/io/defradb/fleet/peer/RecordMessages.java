@@ -1,6 +1,7 @@
 package io.defradb.fleet.peer;
 
 import io.defradb.fleet.description.Description;
+import io.defradb.fleet.hub.MemberHistory;
 import io.defradb.fleet.hub.RegisteredDevice;
 import io.defradb.fleet.hub.Registry;
 import io.defradb.fleet.hub.ReportCodec;
@@ -64,6 +65,7 @@ record RecordMessages(Membership membership) {
       Registry.Page page = membership.registry().changedAfter(request.number("a"), DEVICES_MAX);
       response
           .put("devices", page.devices().stream().map(this::withPresence).toList())
+          .put("histories", page.histories().stream().map(MemberHistory::toFields).toList())
           .put("a", page.version());
     }
     session.responded(own, version);
@@ -83,6 +85,10 @@ record RecordMessages(Membership membership) {
     boolean hasDevices = areHubs(state, session) && response.has("a");
     if (hasDevices) {
       acceptDevices(session, response.list("devices", Fields.class));
+      membership
+          .registry()
+          .mergeHistories(
+              response.list("histories", Fields.class).stream().map(MemberHistory::of).toList());
     }
     session.received(
         Inventory.read(response),

@@ -66,10 +66,7 @@ public final class Sessions {
 
   void recordHubContact(PeerId hub, String self, Instant now, @Nullable MemberReport report) {
     hubContacts.compute(
-        hub,
-        (peer, last) ->
-            new RegisteredDevice.Contact(
-                0, self, now, report == null && last != null ? last.report() : report));
+        hub, (peer, last) -> RegisteredDevice.Contact.after(last, self, now, report));
   }
 
   /** Returns the last contact with another hub since this node's start. */

@@ -4,6 +4,7 @@ import io.defradb.error.DefraException;
 import io.defradb.fleet.FleetStatus;
 import io.defradb.fleet.flow.Flows;
 import io.defradb.fleet.hub.Enrolment;
+import io.defradb.fleet.hub.HistoryRecorder;
 import io.defradb.fleet.hub.RootKey;
 import io.defradb.fleet.peer.HelloProtocol;
 import io.defradb.fleet.peer.Membership;
@@ -40,6 +41,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
   final RootKey rootKey;
   final Enrolment enrolment;
   final Rollout rollout;
+  final HistoryRecorder histories;
   final Flows flows;
   final DescriptionFollower follower;
   final HelloProtocol hello;
@@ -61,12 +63,14 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
       LinkServices links,
       FleetStore store,
       Membership membership,
-      Rollout rollout) {
+      Rollout rollout,
+      HistoryRecorder histories) {
     FleetRecords records = membership.records();
     this.node = node;
     this.links = links;
     this.membership = membership;
     this.rollout = rollout;
+    this.histories = histories;
     rootKey = new RootKey(records, node.fleetKeys(), links.random());
     enrolment =
         new Enrolment(
@@ -157,6 +161,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
   }
 
   private CompletionStage<Outcome> update() {
+    histories.record();
     follower.follow();
     DescriptionFollower.Progress progress = follower.progress();
     if (progress.number() > 0 || !progress.error().isEmpty()) {
@@ -207,6 +212,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
     Optional.ofNullable(joining).ifPresent(attempt -> attempt.admitted().cancel(false));
     flows.close();
     try {
+      histories.record();
       membership.registry().save();
     } catch (DefraException failure) {
       LOG.atWarn()

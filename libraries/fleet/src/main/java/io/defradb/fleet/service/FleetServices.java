@@ -7,6 +7,7 @@ import io.defradb.fleet.Fleet;
 import io.defradb.fleet.description.Description;
 import io.defradb.fleet.description.Role;
 import io.defradb.fleet.flow.Flows;
+import io.defradb.fleet.hub.HistoryRecorder;
 import io.defradb.fleet.hub.Registry;
 import io.defradb.fleet.peer.Membership;
 import io.defradb.fleet.peer.Sessions;
@@ -54,6 +55,7 @@ public final class FleetServices implements AutoCloseable {
   private final FleetStore store;
   private final FleetRecords records;
   private final Registry registry;
+  private final HistoryRecorder histories;
   private final MemberDirectory directory;
   private final FleetSharing sharing;
   private volatile @Nullable FleetMember member;
@@ -64,6 +66,7 @@ public final class FleetServices implements AutoCloseable {
     store = new FleetStore(database);
     records = new FleetRecords(store, node.peerKey());
     registry = new Registry(store);
+    histories = new HistoryRecorder(records, registry, store);
     directory = new MemberDirectory(registry);
     sharing = new FleetSharing(records, directory);
   }
@@ -85,7 +88,7 @@ public final class FleetServices implements AutoCloseable {
             directory,
             links.clones(),
             new Sessions());
-    member = new FleetMember(node, links, store, membership, rollout);
+    member = new FleetMember(node, links, store, membership, rollout, histories);
   }
 
   /**

@@ -131,7 +131,7 @@ record HubOperations(FleetMember member) implements Fleet {
   @Override
   public void revoke(String name, boolean keepsCommits) {
     requireHub();
-    member.enrolment.revoke(name, keepsCommits);
+    member.histories.recordRevocation(() -> member.enrolment.revoke(name, keepsCommits));
   }
 
   @Override

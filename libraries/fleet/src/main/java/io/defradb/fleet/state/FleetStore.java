@@ -21,6 +21,8 @@ public record FleetStore(Database database) {
     APPLIED('a'),
     RETENTION('t'),
     MEMBER('m'),
+    HISTORY('h'),
+    DEPARTURE('l'),
     INVITATION('i');
 
     private final char letter;
