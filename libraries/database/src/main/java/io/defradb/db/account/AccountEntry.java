@@ -1,6 +1,9 @@
 package io.defradb.db.account;
 
+import io.defradb.db.log.ByteSink;
 import io.defradb.document.DocId;
+import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Sha256;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -13,9 +16,18 @@ import java.util.Locale;
  * @param collection its name; empty if the collection is not known
  * @param count the number of documents
  * @param samples at most {@value #SAMPLES_MAX} of their DocIDs; further ones are left out
+ * @param acknowledgedSeq the end of the node's log when an earlier entry for this reason and
+ *     collection was acknowledged; 0 if none was
  */
 public record AccountEntry(
-    State state, String reason, String collection, long count, List<String> samples) {
+    State state,
+    String reason,
+    String collection,
+    long count,
+    List<String> samples,
+    long acknowledgedSeq) {
+  private static final int ID_BYTES = 6;
+
   /** The greatest number of samples. */
   public static final int SAMPLES_MAX = 5;
 
@@ -34,6 +46,22 @@ public record AccountEntry(
 
   public AccountEntry {
     samples = samples.stream().limit(SAMPLES_MAX).toList();
+  }
+
+  /** Creates an entry without an earlier acknowledgement. */
+  public AccountEntry(
+      State state, String reason, String collection, long count, List<String> samples) {
+    this(state, reason, collection, count, samples, 0);
+  }
+
+  /**
+   * Returns the name by which an operator acknowledges the entry. It changes with the documents, so
+   * an acknowledgement covers only what the operator has seen.
+   */
+  public String id() {
+    var out = new ByteSink().text(reason).text(collection).varint(count).varint(acknowledgedSeq);
+    samples.forEach(out::text);
+    return Bytes.wrap(Sha256.hash(out.toBytes())).slice(0, ID_BYTES).toHex();
   }
 
   /** Creates an entry for {@code count} documents, of which {@code docIds} are some or all. */

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,7 +91,13 @@ public final class AccountStore {
         key.octet();
         List<String> samples = entry.named().stream().map(DocId::text).toList();
         entries.add(
-            new AccountEntry(entry.state(), key.text(), key.text(), entry.count(), samples));
+            new AccountEntry(
+                entry.state(),
+                key.text(),
+                key.text(),
+                entry.count(),
+                samples,
+                entry.acknowledgedSeq()));
       }
     }
     return entries;
@@ -104,11 +111,19 @@ public final class AccountStore {
    * @param collection a name; {@code null} = all collections
    */
   public List<AccountEntry> acknowledge(@Nullable String reason, @Nullable String collection) {
-    List<AccountEntry> selected =
-        entries().stream()
-            .filter(entry -> reason == null || reason.equals(entry.reason()))
-            .filter(entry -> collection == null || collection.equals(entry.collection()))
-            .toList();
+    return acknowledge(
+        entry ->
+            (reason == null || reason.equals(entry.reason()))
+                && (collection == null || collection.equals(entry.collection())));
+  }
+
+  /** Hides the entries that still have one of some {@link AccountEntry#id}s, and returns them. */
+  public List<AccountEntry> acknowledge(Set<String> ids) {
+    return acknowledge(entry -> ids.contains(entry.id()));
+  }
+
+  private List<AccountEntry> acknowledge(Predicate<AccountEntry> isSelected) {
+    List<AccountEntry> selected = entries().stream().filter(isSelected).toList();
     for (AccountEntry entry : selected) {
       byte[] key = key(entry.reason(), entry.collection());
       StoredEntry next = read(key, entry.state()).acknowledged(transaction.log().newestSeq());

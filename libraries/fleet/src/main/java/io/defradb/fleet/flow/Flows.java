@@ -21,14 +21,17 @@ import io.defradb.schedule.Task;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * Keeps a member in sync with its hubs, as a plan describes. It has no thread of its own: all steps
@@ -56,6 +59,9 @@ public final class Flows implements AutoCloseable {
   private volatile Links links = Links.NONE;
   private volatile Runnable onChange = () -> {};
 
+  /** When the member last had all changes of its hubs, by the event loop's clock. */
+  private volatile long caughtUpNanos;
+
   /**
    * The progress of the exchange over a connection to a hub.
    *
@@ -77,6 +83,7 @@ public final class Flows implements AutoCloseable {
   /** Creates no link before the first {@link #update}. */
   public Flows(LinkServices services) {
     this.services = services;
+    this.caughtUpNanos = services.host().loop().nanoTime();
     this.context =
         new FlowContext(
             services,
@@ -176,6 +183,9 @@ public final class Flows implements AutoCloseable {
     if (!connected.containsAll(links.connected())) {
       context.tasks().execute(() -> context.pushes().suspendExcept(links.connected()));
     }
+    if (links.isCaughtUp) {
+      caughtUpNanos = services.host().loop().nanoTime();
+    }
     links =
         new Links(
             plan,
@@ -243,6 +253,41 @@ public final class Flows implements AutoCloseable {
         warnings);
   }
 
+  /**
+   * Returns for how long a device has not had all changes that flow down to it; zero if it has
+   * them. Hubs push to each other, so their backlogs show whether one is behind. Does not block.
+   */
+  public Duration behind() {
+    FlowPlan current = newest;
+    return links.isCaughtUp || current.linksAll() || current.pulled().isEmpty()
+        ? Duration.ZERO
+        : Duration.ofNanos(services.host().loop().nanoTime() - caughtUpNanos);
+  }
+
+  /** On a hub, returns the other hubs that lack a change from before a time. Reads the store. */
+  public List<PeerId> hubsBehind(Instant time) {
+    return hubBacklogs(newest).entrySet().stream()
+        .filter(it -> it.getValue().oldest() != null && it.getValue().oldest().isBefore(time))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private Map<PeerId, BacklogSize> hubBacklogs(FlowPlan current) {
+    Map<PeerId, BacklogSize> backlogs = new TreeMap<>();
+    try (Transaction transaction = services.database().begin(true)) {
+      for (PeerAddresses hub : current.hubs()) {
+        if (current.linksAll() && !hub.id().equals(services.host().id())) {
+          boolean hasPushed = !new PushProgress(transaction, hub.id()).filters().isEmpty();
+          backlogs.put(
+              hub.id(),
+              BacklogSize.read(
+                  transaction, hasPushed ? hub.id() : null, current, services.filters()));
+        }
+      }
+    }
+    return backlogs;
+  }
+
   /** Counts the rejected documents. Of those that are retried, only the listed ones are known. */
   private static long countRejected(PeerStatus hub) {
     return Math.max(
@@ -252,11 +297,16 @@ public final class Flows implements AutoCloseable {
             .count());
   }
 
-  /** Returns the backlog of the hub that has acknowledged most. */
+  /** Returns the smallest backlog of a device, which needs one hub, and the largest of a hub. */
   private BacklogSize backlog(FlowPlan current) {
-    if (current.linksAll()
-        && current.hubs().stream().allMatch(hub -> hub.id().equals(services.host().id()))) {
-      return BacklogSize.EMPTY;
+    if (current.linksAll()) {
+      Collection<BacklogSize> all = hubBacklogs(current).values();
+      return new BacklogSize(
+          all.stream().mapToLong(BacklogSize::documents).max().orElse(0),
+          all.stream()
+              .flatMap(each -> Stream.ofNullable(each.oldest()))
+              .min(Instant::compareTo)
+              .orElse(null));
     }
     List<PeerId> hubs = HubRecord.hubs(context.pushes().records);
     try (Transaction transaction = services.database().begin(true)) {

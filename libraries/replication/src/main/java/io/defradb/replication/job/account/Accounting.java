@@ -10,6 +10,8 @@ import io.defradb.replication.PeerStatus;
 import io.defradb.replication.job.replicator.Replicators;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Provides the node's account to every status. Thread-safe; its methods use the store. */
@@ -33,11 +35,19 @@ public final class Accounting {
 
   /** Acknowledges entries and returns them, see {@link AccountStore#acknowledge}. */
   public List<AccountEntry> acknowledge(@Nullable String reason, @Nullable String collection) {
+    return acknowledge(store -> store.acknowledge(reason, collection));
+  }
+
+  /** Acknowledges the entries that still have one of some IDs, and returns them. */
+  public List<AccountEntry> acknowledge(Set<String> ids) {
+    return acknowledge(store -> store.acknowledge(ids));
+  }
+
+  private List<AccountEntry> acknowledge(Function<AccountStore, List<AccountEntry>> change) {
     return ConflictRetry.OWN.run(
         () -> {
           try (Transaction transaction = database.begin(false)) {
-            List<AccountEntry> entries =
-                new AccountStore(transaction).acknowledge(reason, collection);
+            List<AccountEntry> entries = change.apply(new AccountStore(transaction));
             transaction.commit();
             return entries;
           }
