@@ -192,7 +192,7 @@ public record NodeConfig(
 
   /** The failure that an acknowledged write survives. */
   public enum Durability {
-    /** A crash of the process. */
+    /** A crash of the process. A crash of the machine can take the last second. */
     OS,
     /** A crash of the machine, by an fsync that all waiting writes share. */
     SYNC

@@ -99,7 +99,8 @@ public final class EmbeddedDatabaseBuilder {
 
   /**
    * Chooses whether each change is synced to disk before its method returns. Without this, the
-   * latest changes can be lost if the machine loses power, but not if only the process ends.
+   * changes of the last second can be lost if the machine loses power, but not if only the process
+   * ends.
    */
   public EmbeddedDatabaseBuilder syncWrites(boolean isSynced) {
     this.durability = isSynced ? Durability.SYNC : Durability.OS;
