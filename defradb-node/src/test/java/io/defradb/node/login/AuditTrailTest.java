@@ -25,6 +25,17 @@ class AuditTrailTest {
 
   @TempDir Path root;
 
+  @Test
+  void givenALineThatAPowerFailureTruncated_whenStarted_thenTheNextRecordHasItsOwnLine()
+      throws Exception {
+    Path file = Files.writeString(root.resolve("audit.jsonl"), "{\"time\":");
+
+    new LoginNode(root, Level.ADMIN).close();
+
+    assertThat(Files.readAllLines(file).get(0)).isEqualTo("{\"time\":");
+    assertThat(Files.readAllLines(file).get(1)).startsWith("{").contains("\"start\"");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "ADMIN, start admin rights rights denied login-failed denied admin",

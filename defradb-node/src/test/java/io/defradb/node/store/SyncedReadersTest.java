@@ -67,7 +67,7 @@ class SyncedReadersTest {
   /** Returns whether the store records that its last acknowledged write is synced. */
   private static boolean isSynced() throws IOException {
     ByteBuffer mark = ByteBuffer.wrap(Files.readAllBytes(root.resolve("data/ACKNOWLEDGED")));
-    return mark.getLong() == mark.getLong();
+    return mark.getLong(0) == mark.getLong(Long.BYTES);
   }
 
   private static void assertSyncedFor(Reader reader) throws Exception {

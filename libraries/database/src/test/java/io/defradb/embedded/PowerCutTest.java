@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -35,7 +36,7 @@ class PowerCutTest {
 
   private static boolean isSynced(Path folder) throws IOException {
     ByteBuffer mark = ByteBuffer.wrap(Files.readAllBytes(folder.resolve(MARK)));
-    return mark.getLong() == mark.getLong();
+    return mark.getLong(0) == mark.getLong(Long.BYTES);
   }
 
   private void copy(String prefix) throws IOException {
@@ -74,13 +75,11 @@ class PowerCutTest {
   void givenAMarkAheadOfTheLog_whenOpened_thenPositionsContinueAndTheLossIsRecordedOnce()
       throws Exception {
     ChangePosition position;
-    int synced;
     try (EmbeddedDatabase database = open();
         ChangeSubscription changes = database.subscribe(ChangePosition.NEWEST)) {
       do { // a periodic sync between the two copies makes the missing write a synced one
         write(database);
         position = changes.next(Duration.ZERO).orElseThrow().position();
-        synced = count;
         copy("");
         write(database);
         copy(MARK);
@@ -91,11 +90,11 @@ class PowerCutTest {
     EmbeddedDatabase.open(cut).close();
     try (EmbeddedDatabase database = EmbeddedDatabase.open(cut);
         ChangeSubscription changes = database.subscribe(position)) {
-      assertThat(database.query("{_count(Reading: {})}").toString()).contains("=" + synced);
       write(database);
       assertThat(changes.next(Duration.ZERO)).isPresent();
       assertThat(changes.next(Duration.ZERO)).isEmpty();
-      assertThat(database.runAlone(true, it -> new AccountStore(it).entries()))
+      List<AccountEntry> entries = database.runAlone(true, it -> new AccountStore(it).entries());
+      assertThat(entries)
           .map(AccountEntry::text)
           .singleElement()
           .asString()

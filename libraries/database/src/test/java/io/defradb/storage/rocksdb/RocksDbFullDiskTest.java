@@ -105,6 +105,8 @@ class RocksDbFullDiskTest {
     try (KeyValueStore store = RocksDbStore.open(data, StoreUnderKill.COLUMNS, settings)) {
       fill(store);
       assertExactlyTheAcknowledged(store);
+      store.sync(); // readers of the change feed need it
+      assertThat(store.isSynced()).isTrue();
       Files.delete(ballast);
       Awaitility.await()
           .ignoreExceptionsInstanceOf(DefraException.class)
